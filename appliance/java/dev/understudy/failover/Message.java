@@ -15,8 +15,8 @@ public sealed interface Message {
      * @param question its number, so that a late answer is not taken for that to another question
      * @param probes positions of its log, ascending
      * @param replica whether it is only read from; a server that is not active answers replicas alone
-     * @param told up to where the active server of this epoch has told it that everything is committed: what that one lacks of it, it has lost; null when
-     *     nothing is known, as from earlier versions
+     * @param told up to where the active server of this epoch has told it that everything is committed, or on disk: what that one lacks of it, it has
+     *     lost; null when nothing is known, as from earlier versions
      */
     record Follow(Epoch epoch, long question, List<Position> probes, boolean replica, Position told) implements Message {}
 

@@ -33,7 +33,7 @@ final class Parting {
     Message.Follow ask(long from, long to) {
         probes = Probes.of(self.log, from, to);
         question = self.nextQuestion();
-        return new Message.Follow(self.seen(), question, probes, self.settings.isReplica(), self.told());
+        return new Message.Follow(self.seen(), question, probes, self.settings.isReplica(), self.vouched());
     }
 
     /** Whether an answer is to the last question. */

@@ -297,6 +297,16 @@ final class Self {
         return isToLast && index >= log.first().index() ? log.at(index) : null;
     }
 
+    /**
+     * The newest position that the active server of the latest epoch must have, as far as is known here: what it told, or what its register says that it held.
+     * This server need not have that itself.
+     */
+    Position vouched() {
+        Position told = told();
+        Position held = told != null && facts.register().epoch().equals(facts.seen()) ? facts.register().held() : null;
+        return held != null && held.index() > told.index() ? held : told;
+    }
+
     /** Another server has something that was committed in the epoch of this one: if it is not here, it was lost. */
     void compare(Position committed) {
         if (committed != null && lacks(committed)) {

@@ -18,6 +18,12 @@ class SimulatorTest {
         assertTrue(figures.promotions() > STORIES, () -> "the stories were too quiet: " + figures);
     }
 
+    /** The active server is restored whole, and only a backup that was not in sync knows how far it had come. */
+    @Test
+    void aBackupThatIsBehindTellsARestoredServerWhatItHeld() {
+        assertEquals(0, Simulation.play(13_153, 1).lost());
+    }
+
     @Test
     void aSeedAlwaysTellsTheSameStory() {
         for (long seed = 1; seed <= 50; seed++) {

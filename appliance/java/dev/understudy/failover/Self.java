@@ -62,6 +62,17 @@ final class Self {
         // A promotion may come before the disk was asked.
         setDurable(facts.committed());
         setDurable(held(facts.register()));
+        releaseHeld();
+    }
+
+    /** What all in sync held is committed. A backup must go on knowing that when a server that was restored has told it of another value of the register. */
+    private void releaseHeld() {
+        Position held = held(facts.register());
+        boolean isFollowed = facts.register().epoch().equals(facts.seen()) && !isOwnEpoch();
+        if (isFollowed && !hasLost() && held != null && held.index() >= released && log.holds(held)) {
+            release(held.index());
+            confirm();
+        }
     }
 
     /** What a value of the register says that this server had on disk, as one of those in sync; null when it does not say. */

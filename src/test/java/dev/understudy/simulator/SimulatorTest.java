@@ -24,6 +24,12 @@ class SimulatorTest {
         assertEquals(0, Simulation.play(13_153, 1).lost());
     }
 
+    /** The active server is restored whole and goes on with a third one; its first backup has restarted, and hears of that. */
+    @Test
+    void aBackupKeepsWhatARestoredServerHadCommittedWhateverThatSaysLater() {
+        assertEquals(0, Simulation.play(77_961, 1).lost());
+    }
+
     @Test
     void aSeedAlwaysTellsTheSameStory() {
         for (long seed = 1; seed <= 50; seed++) {

@@ -97,11 +97,6 @@
       <version>${ratis.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
       <!-- For CompilerTest. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_core</artifactId>

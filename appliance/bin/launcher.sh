@@ -75,16 +75,16 @@ find_jar() {
 }
 
 # Sets detaching and monitoring to yes or no: whether the arguments ask for --detach and for --monitor (or an unambiguous
-# prefix of it), and not only for help or the version. And in_group: whether they name a group, or the file of a clustered database.
+# prefix of it), and not only for help or the version. And in_group and in_cluster: whether they name a group, and the file of a clustered database.
 read_daemon_options() {
-    detaching=no monitoring=no in_group=no
+    detaching=no monitoring=no in_group=no in_cluster=no
     for argument in "$@"; do
         case $argument in
             --) break ;;
             --de | --det | --deta | --detac | --detach) detaching=yes ;;
             --group | --group=*) in_group=yes ;;
             [!-]*)
-                [ ! -f "$argument" ] || ! IFS= read -r first < "$argument" || case $first in "OVSDB CLUSTER "*) in_group=yes ;; esac
+                [ ! -f "$argument" ] || ! IFS= read -r first < "$argument" || case $first in "OVSDB CLUSTER "*) in_cluster=yes ;; esac
                 ;;
             --m | --mo | --mon | --moni | --monit | --monito | --monitor) monitoring=yes ;;
             -h | -V | --h | --he | --hel | --help | --vers | --versi | --versio | --version)
@@ -184,7 +184,9 @@ launch() {
             read_daemon_options "$@"
             silent=$detaching
             # A member of a group, or of a cluster, loads three times as many classes: a cache with all of them would slow down every other server.
-            [ "$in_group" = yes ] && cache=member.aot || cache=server.aot
+            [ "$in_group$in_cluster" = nono ] && cache=server.aot || cache=member.aot
+            # Each write of a cluster runs through so much code that compiling it with full inlining takes a processor for a minute.
+            [ "$in_cluster" = no ] || server="$server -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"
             start "$cache" dev.understudy.cli.server.ServerMain "$server" "$@"
             ;;
         witness)

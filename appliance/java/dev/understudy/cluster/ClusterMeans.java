@@ -1,7 +1,7 @@
 package dev.understudy.cluster;
 
 import dev.understudy.disk.FileLocks;
-import dev.understudy.raft.MemberSettings;
+import dev.understudy.rpc.Credentials;
 import dev.understudy.transact.Execution;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
@@ -14,10 +14,11 @@ import java.util.function.Function;
  * @param locks the locks of the process on database files
  * @param runDirectory what relative names of UNIX sockets are relative to
  * @param execution what transactions of a database are executed with, given its name
- * @param identity what this server shows other members with TLS, given the directory of the log
+ * @param credentials what this server shows other members with {@code ssl:}, given the directory of the log
+ * @param secret what it shows them instead, with {@code tcp:} too; or null
  * @param background where something may wait for other members or for the disk
  * @param onCompacted called after each compaction, on any thread
  * @param onLeft told the name of a database whose cluster this server is no member of any more
  */
 public record ClusterMeans(FileLocks locks, Path runDirectory, Function<String, Execution.Means> execution,
-        Function<Path, MemberSettings.Identity> identity, Executor background, Runnable onCompacted, Consumer<String> onLeft) {}
+        Function<Path, Credentials> credentials, Credentials secret, Executor background, Runnable onCompacted, Consumer<String> onLeft) {}

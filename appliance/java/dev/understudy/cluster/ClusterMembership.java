@@ -11,8 +11,9 @@ import dev.understudy.raft.FailureTest;
 import dev.understudy.raft.Member;
 import dev.understudy.raft.MemberSettings;
 import dev.understudy.raft.MemberStatus;
-import dev.understudy.raft.PatientListener;
 import dev.understudy.raft.Search;
+import dev.understudy.rpc.Credentials;
+import dev.understudy.rpc.Port;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.transact.Writer;
@@ -114,7 +115,7 @@ final class ClusterMembership implements AutoCloseable {
                     throw new OvsdbException(ErrorTag.OVSDB_ERROR, file.directory() + ": is missing, and with it what this server has told its cluster (remove "
                             + "the database file, and use \"ovsdb-tool join-cluster\" to add a new server)");
                 }
-                if (isAlone() || PatientListener.isPossible(address())) {
+                if (isAlone() || Port.isPossible(address())) {
                     begin(isAlone());
                 } else {
                     tryOn(this::goOn);
@@ -167,7 +168,7 @@ final class ClusterMembership implements AutoCloseable {
      */
     void goOn() throws InterruptedException {
         if (!isAlone()) {
-            PatientListener.await(address());
+            Port.await(address());
         }
         if (!isRemoved) {
             participate(isAlone());
@@ -187,13 +188,15 @@ final class ClusterMembership implements AutoCloseable {
     }
 
     private MemberSettings settings(UuidAtom cluster, boolean founds) {
-        MemberSettings.Identity identity = address().startsWith("ssl:") ? means.identity().apply(file.directory()) : null;
+        Credentials credentials = address().startsWith("unix:") ? null
+                : address().startsWith("ssl:") && means.secret() == null ? means.credentials().apply(file.directory())
+                : means.secret();
         return new MemberSettings(cluster, host.serverId(), address(), means.runDirectory(), file.directory(),
-                file.header().origin() instanceof ClusterHeader.Beside, founds, file.electionTimerMs(), identity);
+                file.header().origin() instanceof ClusterHeader.Beside, founds, file.electionTimerMs(), credentials);
     }
 
     private void join(List<String> addresses) throws InterruptedException {
-        PatientListener.await(address());
+        Port.await(address());
         while (clusterId == null || host.member() == null) {
             UuidAtom found = Search.cluster(settings(UuidAtom.ZERO, false), addresses, clusterId);
             if (found != null) {

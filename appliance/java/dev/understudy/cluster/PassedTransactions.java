@@ -34,6 +34,8 @@ final class PassedTransactions implements Execution.Elsewhere {
     private long told;
     /** Whether a message is on its way, or will be after a pause. */
     private boolean isBusy;
+    /** Tells that message from those that were given up. */
+    private long attempt;
 
     PassedTransactions(ClusterHost host) {
         this.host = host;
@@ -99,7 +101,8 @@ final class PassedTransactions implements Execution.Elsewhere {
     /** Whatever leaders of earlier terms were told, and is not answered, was in vain. */
     void termBegan() {
         sent = 0;
-        send();
+        // What is on its way is for a leader of the past, which may never answer.
+        sendAgain(++attempt);
     }
 
     /** The log has an answer, perhaps for one of these. */
@@ -140,10 +143,11 @@ final class PassedTransactions implements Execution.Elsewhere {
             return;
         }
         isBusy = true;
+        long thisAttempt = ++attempt;
         UuidAtom leader = host.leader();
         Member member = host.member();
         if (leader == null || member == null || leader.equals(host.serverId()) || host.copy().isInDoubt()) {
-            host.later(this::sendAgain);
+            host.later(() -> sendAgain(thisAttempt));
             return;
         }
         long term = host.copy().term();
@@ -163,16 +167,18 @@ final class PassedTransactions implements Execution.Elsewhere {
             boolean isTaken = failure == null && answer.length > 0 && answer[0] == ClusterMessage.YES[0];
             if (isTaken && term == host.copy().term()) {
                 sent = Math.max(sent, sentNow);
-                sendAgain();
+                sendAgain(thisAttempt);
             } else {
-                host.later(this::sendAgain);
+                host.later(() -> sendAgain(thisAttempt));
             }
         }));
     }
 
-    private void sendAgain() {
-        isBusy = false;
-        send();
+    private void sendAgain(long after) {
+        if (after == attempt) {
+            isBusy = false;
+            send();
+        }
     }
 
     private void write(JsonWriter message, long serial, PendingTransaction transaction) {

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -133,6 +134,7 @@ final class RemoteTransactions {
                 }
                 default -> {
                     UuidAtom member = from;
+                    Optional.ofNullable(host.member()).ifPresent(self -> self.hurry(member));
                     takeAll(origins.computeIfAbsent(name, key -> new Origin(member)), name, message);
                 }
             }

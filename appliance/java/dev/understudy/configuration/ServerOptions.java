@@ -1,6 +1,7 @@
 package dev.understudy.configuration;
 
 import dev.understudy.replay.Tape;
+import dev.understudy.rpc.Credentials;
 import java.nio.file.Path;
 
 /**
@@ -13,11 +14,12 @@ import java.nio.file.Path;
  * @param ioLoops how many threads do network I/O
  * @param tape where what comes from outside comes from
  * @param failover what holds for all databases that other servers have copies of
+ * @param clusterSecret by which the members of its clusters know each other, or null
  */
 public record ServerOptions(Path runDirectory, Durability durability, TlsNames tls, boolean columnDiff, int ioLoops, Tape tape,
-        FailoverSettings failover) {
+        FailoverSettings failover, Credentials clusterSecret) {
     /** Options of a server that takes what comes as it comes. */
     public ServerOptions(Path runDirectory, Durability durability, TlsNames tls, boolean columnDiff, int ioLoops) {
-        this(runDirectory, durability, tls, columnDiff, ioLoops, Tape.NONE, FailoverSettings.DEFAULT);
+        this(runDirectory, durability, tls, columnDiff, ioLoops, Tape.NONE, FailoverSettings.DEFAULT, null);
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.GeneralSecurityException;
+import java.util.Arrays;
 import java.util.Set;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -13,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What all members know and nobody else. It never leaves the process; members prove that they know it. Any thread may use it. */
-final class Secret {
+public final class Secret {
     private static final Logger LOG = LoggerFactory.getLogger("group");
 
     /** What is shorter can be guessed by somebody who saw one proof. */
@@ -29,8 +30,12 @@ final class Secret {
         key = new SecretKeySpec(words, ALGORITHM);
     }
 
-    /** Reads a secret file. White space at its end is no part of the secret: editors add it. */
     static Secret read(Path file) throws GroupException {
+        return new Secret(words(file));
+    }
+
+    /** Reads a secret file. White space at its end is no part of the secret: editors add it. */
+    public static byte[] words(Path file) throws GroupException {
         byte[] words;
         try {
             if (Files.size(file) > FILE_LIMIT_BYTES) {
@@ -51,7 +56,7 @@ final class Secret {
             throw new GroupException("secret file " + file + " holds " + length + " bytes, at least " + LENGTH_MIN_BYTES
                     + " are needed (openssl rand -hex 32 makes a good one)");
         }
-        return new Secret(java.util.Arrays.copyOf(words, length));
+        return Arrays.copyOf(words, length);
     }
 
     private static void warnWhenOthersRead(Path file) throws IOException {

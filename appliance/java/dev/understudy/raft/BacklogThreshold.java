@@ -1,7 +1,7 @@
 package dev.understudy.raft;
 
 /**
- * How much may wait to be answered by another member, beside the log, before the connection to it is given up and made anew.
+ * How much may wait to be answered by another member, beside the log, before it is given up.
  *
  * @param messages how many messages
  * @param bytes how long these are together

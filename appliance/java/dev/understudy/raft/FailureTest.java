@@ -1,19 +1,17 @@
 package dev.understudy.raft;
 
+import dev.understudy.rpc.Call;
 import dev.understudy.socket.OwnFiles;
-import java.util.List;
+import java.io.IOException;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.ratis.grpc.server.GrpcServicesImpl;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.util.CodeInjectionForTesting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * What can be made to fail in the clusters of this process, to see that they bear it: the scenarios of {@code cluster/failure-test}. One is engaged at a time.
- * Where it may happen the program says so by {@link #strike}; what members say to each other comes by here only while something is engaged, as Ratis has it
- * for tests. Any thread may call.
+ * Where it may happen the program says so by {@link #strike}, and what members say to each other comes by here. Any thread may call.
  */
 public enum FailureTest {
     CRASH_BEFORE_SENDING_APPEND_REQUEST, CRASH_AFTER_SENDING_APPEND_REQUEST,
@@ -24,12 +22,6 @@ public enum FailureTest {
     TRANSFER_LEADERSHIP, TRANSFER_LEADERSHIP_AFTER_SENDING_APPEND_REQUEST, TRANSFER_LEADERSHIP_AFTER_STARTING_TO_ADD,
     CLEAR;
 
-    /** Where Ratis lets code in when another member speaks. */
-    private static final String LOG_COMES = "RaftServerImpl.appendEntries";
-    private static final String SNAPSHOT_COMES = "RaftServerImpl.installSnapshot";
-    private static final List<String> OTHERS_SPEAK = List.of("RaftServerImpl.requestVote", LOG_COMES, SNAPSHOT_COMES);
-
-    private static final long FOR_EVER_MS = 0;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private static volatile FailureTest engaged = CLEAR;
@@ -64,13 +56,6 @@ public enum FailureTest {
             engaged = this;
             FailureTest.class.notifyAll();
         }
-        if (this == CLEAR) {
-            CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
-            OTHERS_SPEAK.forEach(CodeInjectionForTesting::remove);
-        } else {
-            CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (self, nobody, message) -> speaks(message[0]));
-            OTHERS_SPEAK.forEach(point -> CodeInjectionForTesting.put(point, (self, other, message) -> hears(point)));
-        }
     }
 
     /** This is when it happens, if it is engaged. A crash does not return. */
@@ -93,29 +78,22 @@ public enum FailureTest {
     }
 
     /** Before a member says something to another one. */
-    private static boolean speaks(Object message) {
-        if (message instanceof AppendEntriesRequestProto request) {
-            if (request.getEntriesCount() > 0) {
-                CRASH_BEFORE_SENDING_APPEND_REQUEST.strike();
-            }
-            hold(STOP_RAFT_RPC, FOR_EVER_MS);
-        } else {
-            FailureTest test = engaged;
-            boolean isLost = test == STOP_RAFT_RPC || test == DONT_SEND_VOTE_REQUEST || test == DELAY_ELECTION && isEarly();
-            if (isLost && hold(test, RatisSettings.ANSWER_LIMIT_MS)) {
-                throw new IllegalStateException(test + ": nothing was sent");
-            }
+    static void speaks(Call call) throws IOException {
+        FailureTest test = engaged;
+        boolean isElection = call == Call.VOTE || call == Call.ELECTION;
+        if (test == STOP_RAFT_RPC || isElection && (test == DONT_SEND_VOTE_REQUEST || test == DELAY_ELECTION && isEarly())) {
+            hold(test, call);
         }
-        return true;
     }
 
     /** Before a member takes notice of what another one says. */
-    private static boolean hears(String point) {
-        if (point.equals(SNAPSHOT_COMES)) {
+    static void hears(Call call) throws IOException {
+        if (call == Call.SNAPSHOT) {
             CRASH_BEFORE_SENDING_INSTALL_SNAPSHOT_REPLY.strike();
         }
-        hold(STOP_RAFT_RPC, point.equals(LOG_COMES) ? FOR_EVER_MS : RatisSettings.ANSWER_LIMIT_MS);
-        return true;
+        if (engaged == STOP_RAFT_RPC && call != Call.MESSAGE && call != Call.CLUSTER) {
+            hold(STOP_RAFT_RPC, call);
+        }
     }
 
     /** Whether an election began less than an election timer ago. One that was not asked for during two of these is over. */
@@ -128,25 +106,18 @@ public enum FailureTest {
         return now - firstVoteMs < means.electionTimerMs;
     }
 
-    /**
-     * Keeps what is said for as long as a test is engaged.
-     *
-     * @param limitMs after which nobody waits for the answer any more
-     * @return whether the test is still engaged then
-     */
-    private static boolean hold(FailureTest test, long limitMs) {
-        synchronized (FailureTest.class) {
-            try {
-                while (engaged == test) {
-                    FailureTest.class.wait(limitMs);
-                    if (limitMs != FOR_EVER_MS) {
-                        break;
-                    }
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+    /** Keeps a call for as long as a test is engaged. It is lost when nobody waits for the answer any more. */
+    private static synchronized void hold(FailureTest test, Call call) throws IOException {
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(call.silenceLimitMs());
+        try {
+            while (engaged == test && endNs - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(FailureTest.class, endNs - System.nanoTime());
             }
-            return engaged == test;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (engaged == test) {
+            throw new IOException(test + ": the call is lost");
         }
     }
 }

@@ -3,6 +3,8 @@ package dev.understudy.raft;
 import dev.understudy.clusterfile.ClusterFile;
 import dev.understudy.clusterfile.ClusterHeader;
 import dev.understudy.clusterfile.ClusterLogWriter;
+import dev.understudy.rpc.Address;
+import dev.understudy.rpc.QuietGrpc;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.value.UuidAtom;

@@ -1,16 +1,15 @@
 package dev.understudy.raft;
 
 import dev.understudy.disk.PrivateDirectory;
+import dev.understudy.rpc.Address;
+import dev.understudy.rpc.QuietGrpc;
 import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -50,11 +49,12 @@ public final class Member implements AutoCloseable {
     private final Elections elections;
     private final SyncedMark synced;
     private final LogMachine machine;
-    /** Comes when the others cannot connect any more. */
-    private final CompletableFuture<Void> unreachable = new CompletableFuture<>();
+    private final Transport transport;
     private final Vitals vitals = new Vitals();
     private final RaftServer server;
     private final Post post;
+    /** Null until it has started. */
+    private volatile RaftServer.Division division;
 
     /** Writes a file. */
     public interface SnapshotWriter {
@@ -62,37 +62,36 @@ public final class Member implements AutoCloseable {
     }
 
     /**
-     * Begins to take part, or goes on with it. The others can connect as soon as {@link PatientListener} has the address.
+     * Begins to take part, or goes on with it. The others can connect as soon as {@link Port} has the address.
      *
      * @param told the last entry of the log of which the listener knows already; 0 when it knows nothing
      * @throws IOException when the directory cannot be used, or the log that is there
      */
     public Member(MemberSettings settings, LogListener listener, long told) throws IOException {
         this.settings = settings;
-        this.group = RaftGroupId.valueOf(new UUID(settings.cluster().high(), settings.cluster().low()));
+        this.group = settings.group();
         this.self = RaftPeerId.valueOf(settings.self().toString());
         this.elections = new Elections(RaftGroupMemberId.valueOf(self, group), settings.directory());
         QuietGrpc.settle();
         // A member that cannot go on ends, and not the process.
         ExitUtils.disableSystemExit();
         PrivateDirectory.make(settings.directory());
-        this.synced = MemberFiles.open(settings.directory().resolve(group.getUuid().toString()), settings);
-        this.machine = new LogMachine(listener, told, elections, settings.identity() != null, synced);
-        RaftProperties properties = RatisSettings.properties(settings, settings.founds());
-        Parameters parameters = RatisSettings.parameters(settings);
-        RatisSettings.listen(parameters, new Address(settings.address()), () -> unreachable.complete(null));
+        this.synced = MemberFiles.open(settings.groupDirectory(), settings);
+        this.machine = new LogMachine(listener, told, elections, settings.isSsl(), synced);
+        this.transport = new Transport(settings, new Replies(this, listener));
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(settings.founds() ? RaftGroup.valueOf(group, peer(settings.self(), settings.address())) : RaftGroup.valueOf(group))
                 .setStateMachineRegistry(id -> machine)
                 .setOption(RaftStorage.StartupOption.RECOVER)
-                .setProperties(properties)
-                .setParameters(parameters)
+                .setProperties(RatisSettings.properties(settings))
+                .setParameters(transport.parameters())
                 .build();
-        this.post = new Post(group, properties, parameters);
+        this.post = new Post(group, transport);
         try {
             server.start();
-            division();
+            RatisInternals.shortenPaths(server.getDivision(group));
+            division = server.getDivision(group);
         } catch (IOException | RuntimeException e) {
             close();
             throw new IOException(rootMessage(e), e);
@@ -117,7 +116,15 @@ public final class Member implements AutoCloseable {
     }
 
     RaftServer.Division division() throws IOException {
-        return server.getDivision(group);
+        RaftServer.Division started = division;
+        if (started == null) {
+            throw new IOException("this server is starting");
+        }
+        return started;
+    }
+
+    Transport transport() {
+        return transport;
     }
 
     MemberSettings settings() {
@@ -130,7 +137,7 @@ public final class Member implements AutoCloseable {
 
     /** Has another election timer from now on, in ms. */
     public void setElectionTimer(long timerMs) throws IOException {
-        RunningTimes.set(server, division(), timerMs);
+        RatisInternals.setElectionTimer(server, division(), timerMs);
     }
 
     /** Cuts an entry into the pieces that are proposed one by one. */
@@ -176,8 +183,7 @@ public final class Member implements AutoCloseable {
     /** How many entries are committed, as far as known here, that the listener was not told yet. */
     public long lagEntries() {
         try {
-            RaftServer.Division division = division();
-            return Math.max(0, division.getRaftLog().getLastCommittedIndex() - division.getInfo().getLastAppliedIndex());
+            return Math.max(0, division().getRaftLog().getLastCommittedIndex() - division().getInfo().getLastAppliedIndex());
         } catch (IOException e) {
             return 0;
         }
@@ -216,7 +222,7 @@ public final class Member implements AutoCloseable {
         try {
             RaftConfiguration members = division().getRaftConf();
             RaftPeer peer = members.getPeer(RaftPeerId.valueOf(member.toString()), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
-            return peer == null ? CompletableFuture.failedFuture(new IOException(member + " is not a member")) : post.ask(peer, message);
+            return peer == null ? CompletableFuture.failedFuture(new IOException(member + " is not a member")) : post.ask(peer.getAddress(), message);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -224,7 +230,12 @@ public final class Member implements AutoCloseable {
 
     /** The same for whoever is at an address, which may be no member yet. */
     public CompletableFuture<byte[]> ask(String address, byte[] message) {
-        return post.ask(Post.peer(address), message);
+        return post.ask(new Address(address).target(), message);
+    }
+
+    /** Clients of another member wait for what is committed next, so it is to hear of that at once. */
+    public void hurry(UuidAtom member) {
+        transport.hurry(RaftPeerId.valueOf(member.toString()));
     }
 
     public void setBacklogThreshold(BacklogThreshold threshold) {
@@ -340,15 +351,13 @@ public final class Member implements AutoCloseable {
     /** Returns when the log is closed and the address is free. */
     @Override
     public void close() {
-        QuietGrpc.close(() -> {
-            try {
+        // On a thread that nobody interrupts: that would leave the log half closed.
+        CompletableFuture.runAsync(() -> {
+            try (synced; transport) {
                 server.close();
-                synced.close();
-            } finally {
-                unreachable.complete(null);
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("while closing the log: {}", e.getMessage());
             }
-        });
-        post.close();
-        unreachable.join();
+        }, transport.threads()).join();
     }
 }

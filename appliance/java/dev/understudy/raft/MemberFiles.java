@@ -284,4 +284,9 @@ final class MemberFiles {
             return false;
         }
     }
+
+    /** Ratis saves a vote by a rename, and leaves it to the kernel when that is on the disk: after a power cut the member could vote again in the same term. */
+    static void syncVote(MemberSettings settings) throws IOException {
+        sync(settings.groupDirectory().resolve("current"));
+    }
 }

@@ -1,9 +1,12 @@
 package dev.understudy.raft;
 
+import dev.understudy.rpc.Address;
+import dev.understudy.rpc.Caller;
+import dev.understudy.rpc.Credentials;
 import dev.understudy.value.UuidAtom;
 import java.nio.file.Path;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.TrustManager;
+import java.util.UUID;
+import org.apache.ratis.protocol.RaftGroupId;
 
 /**
  * Who a member is and how it takes part.
@@ -16,14 +19,25 @@ import javax.net.ssl.TrustManager;
  * @param wasMember whether it has taken part before, so that its directory must have all that it told the others
  * @param founds whether it begins the cluster, and is the only member until others join
  * @param electionTimerMs without a word from the leader, another one is elected within this time, in ms
- * @param identity what it shows the others with {@code ssl:}; else null
+ * @param credentials what it shows the others over TLS; null for no TLS
  */
 public record MemberSettings(UuidAtom cluster, UuidAtom self, String address, Path runDirectory, Path directory, boolean wasMember,
-        boolean founds, long electionTimerMs, Identity identity) {
-    /**
-     * What a member shows the others, and whom it believes.
-     *
-     * @param key with its certificate
-     */
-    public record Identity(KeyManager key, TrustManager trust) {}
+        boolean founds, long electionTimerMs, Credentials credentials) {
+    RaftGroupId group() {
+        return RaftGroupId.valueOf(new UUID(cluster.high(), cluster.low()));
+    }
+
+    /** Where Ratis keeps what it has of this cluster. */
+    Path groupDirectory() {
+        return directory.resolve(cluster.toString());
+    }
+
+    boolean isSsl() {
+        return new Address(address).isSsl();
+    }
+
+    /** With which this member calls whoever is at an address. */
+    Caller caller(String otherAddress) {
+        return new Caller(new Address(otherAddress), runDirectory, credentials);
+    }
 }

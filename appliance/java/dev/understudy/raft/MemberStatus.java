@@ -1,5 +1,6 @@
 package dev.understudy.raft;
 
+import dev.understudy.rpc.Address;
 import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ public record MemberStatus(String role, long term, UuidAtom leader, UuidAtom vot
                 UuidAtom id = Member.id(peer.getId());
                 int place = followers.indexOf(id);
                 long end = info.isLeader() && id.equals(member.settings().self()) ? division.getRaftLog().getNextIndex() : -1;
-                peers.add(new Peer(id, Address.text(member.settings().identity() != null, peer.getAddress()), kind == RaftPeerRole.FOLLOWER,
+                peers.add(new Peer(id, Address.text(member.settings().isSsl(), peer.getAddress()), kind == RaftPeerRole.FOLLOWER,
                         place < 0 || place >= next.length ? end : next[place], place < 0 || place >= match.length ? Math.max(-1, end - 1) : match[place], -1,
                         silent.getOrDefault(id, -1L), true));
             }

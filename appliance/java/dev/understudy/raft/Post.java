@@ -1,123 +1,130 @@
 package dev.understudy.raft;
 
-import java.io.Closeable;
+import dev.understudy.rpc.Call;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcFactory;
-import org.apache.ratis.grpc.client.GrpcClientRpc;
+import org.apache.ratis.proto.RaftProtos.ClientMessageEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StaleReadRequestTypeProto;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings messages to other members, by the way that Ratis has for questions to one member alone. Any thread may call. */
-final class Post implements AutoCloseable {
+/** Brings messages to other members, in any order. They have the form that Ratis has for questions to one member alone. Any thread may call. */
+final class Post {
+    /** How many messages are on their way to one member; the others wait. */
+    private static final int UNDERWAY_LIMIT_MESSAGES = 4;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final RaftGroupId group;
+    private final Transport transport;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
-    private final GrpcClientRpc connections;
-    private final Map<RaftPeerId, Backlog> backlogs = new ConcurrentHashMap<>();
+    private final Map<String, Backlog> backlogs = new ConcurrentHashMap<>();
     private volatile BacklogThreshold threshold = BacklogThreshold.DEFAULT;
 
-    /** What waits for answers on one connection. */
-    private static final class Backlog {
-        private final Closeable connection;
-        private final AtomicInteger messages = new AtomicInteger();
-        private final AtomicLong bytes = new AtomicLong();
-        private final AtomicBoolean isGivenUp = new AtomicBoolean();
+    private record Question(byte[] message, CompletableFuture<byte[]> answer) {}
 
-        private Backlog(Closeable connection) {
-            this.connection = connection;
-        }
-    }
-
-    Post(RaftGroupId group, RaftProperties properties, Parameters parameters) {
+    Post(RaftGroupId group, Transport transport) {
         this.group = group;
-        this.connections = new GrpcFactory(parameters).newRaftClientRpc(client, properties);
+        this.transport = transport;
     }
 
-    /** Whoever is at an address. Ratis wants a name for it, and nobody looks at that. */
-    static RaftPeer peer(String address) {
-        String target = new Address(address).target();
-        return RaftPeer.newBuilder().setId(target).setAddress(target).build();
+    /** What each request begins with that is not Ratis' own. */
+    static RaftRpcRequestProto.Builder header(ClientId client, RaftGroupId group, String target) {
+        return RaftRpcRequestProto.newBuilder().setRequestorId(client.toByteString()).setReplyId(ByteString.copyFromUtf8(target))
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group));
     }
 
     void setThreshold(BacklogThreshold next) {
         threshold = next;
     }
 
-    /** Says something to a member; fails when it does not answer in time, or when too much waits for it. */
-    CompletableFuture<byte[]> ask(RaftPeer member, byte[] message) {
-        Backlog backlog;
-        try {
-            backlog = backlog(member);
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-        if (threshold.isExceeded(backlog.messages.incrementAndGet(), backlog.bytes.addAndGet(message.length)) && giveUp(member, backlog)) {
-            LOG.warn("{}: {} messages and {} bytes wait for it, which is too much: connecting anew", member.getAddress(), backlog.messages, backlog.bytes);
-        }
-        RaftClientRequest request = RaftClientRequest.newBuilder().setClientId(client).setServerId(member.getId()).setGroupId(group)
-                .setCallId(calls.incrementAndGet()).setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(message)))
-                .setType(RaftClientRequest.staleReadRequestType(0)).build();
-        return connections.sendRequestAsyncUnordered(request).handle((reply, failure) -> {
-            backlog.messages.decrementAndGet();
-            backlog.bytes.addAndGet(-message.length);
-            if (failure != null) {
-                if (connections.shouldReconnect(failure)) {
-                    giveUp(member, backlog);
-                }
-                throw new CompletionException(failure);
-            }
-            return answer(reply);
-        });
+    /** Says something to whoever is at an address, as the log writes it; fails when that does not answer in time, or when too much waits for it. */
+    CompletableFuture<byte[]> ask(String target, byte[] message) {
+        Question question = new Question(message, new CompletableFuture<>());
+        List<Question> dropped = backlogs.computeIfAbsent(target, Backlog::new).add(question);
+        dropped.forEach(one -> one.answer.completeExceptionally(new IOException("too much waits for " + target)));
+        return question.answer;
     }
 
-    private static byte[] answer(RaftClientReply reply) {
-        if (!reply.isSuccess()) {
-            throw new CompletionException(reply.getException() == null ? new IOException("refused") : reply.getException());
+    private byte[] call(String target, byte[] message) throws IOException {
+        RaftClientRequestProto request = RaftClientRequestProto.newBuilder().setRpcRequest(header(client, group, target).setCallId(calls.incrementAndGet()))
+                .setStaleRead(StaleReadRequestTypeProto.getDefaultInstance())
+                .setMessage(ClientMessageEntryProto.newBuilder().setContent(UnsafeByteOperations.unsafeWrap(message))).build();
+        RaftClientReplyProto reply = RaftClientReplyProto.parseFrom(transport.caller(target).call(Call.MESSAGE, request.toByteArray()));
+        if (!reply.getRpcReply().getSuccess()) {
+            throw new IOException("refused");
         }
         return reply.getMessage().getContent().toByteArray();
     }
 
-    private Backlog backlog(RaftPeer member) throws IOException {
-        connections.addRaftPeers(member);
-        Closeable connection = connections.getProxies().getProxy(member.getId());
-        return backlogs.compute(member.getId(), (id, known) -> known != null && known.connection == connection ? known : new Backlog(connection));
-    }
+    /** What waits to be sent to one member. */
+    private final class Backlog {
+        private final String target;
+        private final Queue<Question> waiting = new ArrayDeque<>();
+        private long bytes;
+        private int senders;
 
-    /**
-     * Has the next question connect anew, once for all that failed: what is asked on the new connection must not end with the old one. Closing that may take
-     * seconds.
-     *
-     * @return false when somebody has done so already
-     */
-    private boolean giveUp(RaftPeer member, Backlog backlog) {
-        boolean isFirst = backlog.isGivenUp.compareAndSet(false, true);
-        if (isFirst) {
-            Thread.ofVirtual().start(() -> connections.getProxies().resetProxy(member.getId()));
+        Backlog(String target) {
+            this.target = target;
         }
-        return isFirst;
-    }
 
-    @Override
-    public void close() {
-        QuietGrpc.close(connections);
+        /** Returns what is given up. */
+        synchronized List<Question> add(Question question) {
+            if (senders < UNDERWAY_LIMIT_MESSAGES) {
+                senders++;
+                transport.threads().execute(() -> send(question));
+                return List.of();
+            }
+            waiting.add(question);
+            bytes += question.message.length;
+            if (!threshold.isExceeded(senders + waiting.size(), bytes)) {
+                return List.of();
+            }
+            LOG.warn("{}: {} messages and {} bytes wait for it, which is too much: giving them up", target, waiting.size(), bytes);
+            return takeAll();
+        }
+
+        private synchronized List<Question> takeAll() {
+            List<Question> all = List.copyOf(waiting);
+            waiting.clear();
+            bytes = 0;
+            return all;
+        }
+
+        private synchronized Question next() {
+            Question question = waiting.poll();
+            if (question == null) {
+                senders--;
+            } else {
+                bytes -= question.message.length;
+            }
+            return question;
+        }
+
+        private void send(Question first) {
+            for (Question question = first; question != null; question = next()) {
+                try {
+                    question.answer.complete(call(target, question.message));
+                } catch (IOException | RuntimeException e) {
+                    // Each of the others would wait as long again.
+                    takeAll().forEach(other -> other.answer.completeExceptionally(e));
+                    question.answer.completeExceptionally(e);
+                }
+            }
+        }
     }
 }

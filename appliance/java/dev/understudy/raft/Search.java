@@ -1,17 +1,17 @@
 package dev.understudy.raft;
 
+import dev.understudy.rpc.Call;
+import dev.understudy.rpc.Caller;
 import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
-import org.apache.ratis.client.RaftClientRpc;
-import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.proto.RaftProtos.GroupListReplyProto;
+import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.GroupListReply;
-import org.apache.ratis.protocol.GroupListRequest;
-import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,38 +29,19 @@ public final class Search {
      * @return the id of a cluster, or null when nobody answers who is in the one that is wanted
      */
     public static UuidAtom cluster(MemberSettings self, List<String> addresses, UuidAtom wanted) {
-        QuietGrpc.settle();
-        ClientId client = ClientId.randomId();
-        RaftClientRpc connections = new GrpcFactory(RatisSettings.parameters(self)).newRaftClientRpc(client, RatisSettings.properties(self, false));
-        try {
-            long call = 0;
-            for (String address : addresses) {
-                RaftPeer peer = Post.peer(address);
-                connections.addRaftPeers(peer);
-                try {
-                    RaftClientReply reply = connections.sendRequest(new GroupListRequest(client, peer.getId(), RaftGroupId.randomId(), ++call));
-                    UuidAtom found = first(reply, wanted);
-                    if (found != null) {
+        for (String address : addresses) {
+            byte[] request = GroupListRequestProto.newBuilder().setRpcRequest(Post.header(ClientId.randomId(), RaftGroupId.randomId(), address)).build()
+                    .toByteArray();
+            try (Caller caller = self.caller(address)) {
+                for (RaftGroupIdProto group : GroupListReplyProto.parseFrom(caller.call(Call.CLUSTER, request)).getGroupIdList()) {
+                    UUID uuid = ProtoUtils.toRaftGroupId(group).getUuid();
+                    UuidAtom found = UuidAtom.of(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
+                    if (wanted == null || wanted.equals(found)) {
                         return found;
                     }
-                } catch (IOException | RuntimeException e) {
-                    LOG.debug("{} does not say which cluster is there: {}", address, e.getMessage());
                 }
-            }
-        } finally {
-            QuietGrpc.close(connections);
-        }
-        return null;
-    }
-
-    private static UuidAtom first(RaftClientReply reply, UuidAtom wanted) {
-        if (reply instanceof GroupListReply list) {
-            for (RaftGroupId group : list.getGroupIds()) {
-                UUID uuid = group.getUuid();
-                UuidAtom found = UuidAtom.of(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
-                if (wanted == null || wanted.equals(found)) {
-                    return found;
-                }
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("{} does not say which cluster is there: {}", address, e.getMessage());
             }
         }
         return null;

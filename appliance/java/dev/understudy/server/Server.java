@@ -99,8 +99,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
         Function<String, Execution.Means> means = name -> new Execution.Means(new Writer(threads.database("writer-" + name)), threads.encoders(),
                 threads.timer(), this::nowMs);
         this.relays = new Relays(network, means, this);
-        this.clusters = new Clusters(new ClusterMeans(fileLocks, options.runDirectory(), means, tls::forMembers, threads.administration(),
-                memoryTrim::compacted, this::removeDatabase), this, locks, threads.timer());
+        this.clusters = new Clusters(new ClusterMeans(fileLocks, options.runDirectory(), means, tls::forMembers, options.clusterSecret(),
+                threads.administration(), memoryTrim::compacted, this::removeDatabase), this, locks, threads.timer());
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
                 () -> participations.pairing().server(), backups::settings, backups::obstacle, relays, remotes, tls.tls(),
                 options.failover().mode()), options.tape()::dateMs);

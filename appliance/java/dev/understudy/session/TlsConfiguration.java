@@ -7,7 +7,7 @@ import dev.understudy.disk.SmallFile;
 import dev.understudy.engine.Changes;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
-import dev.understudy.raft.MemberSettings;
+import dev.understudy.rpc.Credentials;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.tls.Tls;
 import dev.understudy.tls.TlsSettings;
@@ -56,14 +56,14 @@ public final class TlsConfiguration {
      *
      * @param log the directory of the log
      */
-    public synchronized MemberSettings.Identity forMembers(Path log) {
+    public synchronized Credentials forMembers(Path log) {
         if (columnNames().findAny().isPresent() && !memories.containsKey(log)) {
             SmallFile memory = SmallFile.beside(log, ".keys", new LocalDisk());
             memories.put(log, memory);
             recall(memory);
             look();
         }
-        return new MemberSettings.Identity(tls.keyManager(), tls.trustManager());
+        return new Credentials(tls.keyManager(), tls.trustManager());
     }
 
     private void recall(SmallFile memory) {

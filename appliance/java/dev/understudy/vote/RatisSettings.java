@@ -1,6 +1,9 @@
 package dev.understudy.vote;
 
 import dev.understudy.raft.RatisDefaults;
+import dev.understudy.rpc.Credentials;
+import dev.understudy.rpc.Grpc;
+import dev.understudy.rpc.SecretKeys;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.RaftClientConfigKeys;
@@ -30,11 +33,17 @@ final class RatisSettings {
     private static final SizeInBytes APPEND_SIZE = SizeInBytes.valueOf("128KB");
     private static final SizeInBytes MESSAGE_LIMIT = SizeInBytes.valueOf("2MB");
     private static final int WAITING_COMMANDS_LIMIT = 1_024;
+    /**
+     * How long the leader waits after each failure to reach another voter, for ever: one that has come back must count at once, since the next may fail soon.
+     * Ratis would let it wait 1 s, later 5 s each time.
+     */
+    private static final String TRY_AGAIN = "100ms," + Integer.MAX_VALUE;
 
     private RatisSettings() {}
 
     static RaftProperties properties(VoteSettings settings) {
-        RaftProperties properties = RatisDefaults.properties(MESSAGE_LIMIT, MESSAGE_LIMIT);
+        RaftProperties properties = RatisDefaults.properties();
+        setGrpc(properties);
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, RatisDefaults.ms(RegisterQuestions.ANSWER_LIMIT_MS));
         if (settings.electorate().isVoter()) {
             Voter self = settings.electorate().voters().stream().filter(voter -> voter.name().equals(settings.electorate().self())).findFirst()
@@ -47,6 +56,16 @@ final class RatisSettings {
             keepLogSmall(properties);
         }
         return properties;
+    }
+
+    private static void setGrpc(RaftProperties properties) {
+        GrpcConfigKeys.setUseEpoll(properties, false);
+        GrpcConfigKeys.setMessageSizeMax(properties, MESSAGE_LIMIT);
+        GrpcConfigKeys.setFlowControlWindow(properties, MESSAGE_LIMIT);
+        GrpcConfigKeys.Server.setWorkerGroupSize(properties, 1);
+        GrpcConfigKeys.Server.setBossGroupSize(properties, 1);
+        GrpcConfigKeys.Client.setWorkerGroupSize(properties, 1);
+        RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, TRY_AGAIN);
     }
 
     private static void limitSizes(RaftProperties properties) {
@@ -75,9 +94,9 @@ final class RatisSettings {
 
     /** Who knows the secret of the group has a key that the others believe. */
     static Parameters parameters(VoteSettings settings) {
-        VoterIdentity identity = VoterIdentity.of(settings.secret());
+        Credentials credentials = SecretKeys.of(settings.secret(), "voters");
         Parameters parameters = new Parameters();
-        RatisDefaults.secure(parameters, "voters", identity.keyManager(), identity.trustManager(), "TLSv1.3");
+        GrpcConfigKeys.TLS.setConf(parameters, Grpc.tls("voters", credentials).setProtocols(List.of("TLSv1.3")).build());
         return parameters;
     }
 }

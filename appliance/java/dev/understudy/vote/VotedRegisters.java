@@ -2,7 +2,7 @@ package dev.understudy.vote;
 
 import dev.understudy.failover.Register;
 import dev.understudy.failover.RegisterStore;
-import dev.understudy.raft.QuietGrpc;
+import dev.understudy.rpc.QuietGrpc;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

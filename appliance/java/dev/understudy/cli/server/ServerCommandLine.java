@@ -9,14 +9,18 @@ import dev.understudy.cli.Option;
 import dev.understudy.cli.OptionParser;
 import dev.understudy.cli.TapeOptions;
 import dev.understudy.cli.TlsOptions;
-import dev.understudy.configuration.Configuration.NamedDatabase;
 import dev.understudy.configuration.Configuration;
+import dev.understudy.configuration.Configuration.NamedDatabase;
 import dev.understudy.configuration.ConfigurationFile;
 import dev.understudy.configuration.DatabaseSettings.InFile;
 import dev.understudy.configuration.Durability;
 import dev.understudy.configuration.RemoteSettings;
 import dev.understudy.configuration.TlsNames;
 import dev.understudy.control.Version;
+import dev.understudy.group.GroupException;
+import dev.understudy.group.Secret;
+import dev.understudy.rpc.Credentials;
+import dev.understudy.rpc.SecretKeys;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +48,7 @@ final class ServerCommandLine {
     private final PairOptionsReader pair;
     private final HttpOptions http = new HttpOptions();
     private String run;
+    private String clusterSecret;
     private Durability durability = Durability.PEER;
 
     ServerCommandLine(String program, Directories directories, LogOptions logging) {
@@ -68,7 +73,7 @@ final class ServerCommandLine {
             checkThatTapesCan(configuration);
         }
         return new ServerSettings(configuration, file(operands), controlSocket(), daemon, run, tlsNames(), durability, columnDiff,
-                dataConversion, tape.ofServer(), pair.failover(daemon::lasting), http.settings(tls, daemon::lasting));
+                dataConversion, tape.ofServer(), pair.failover(daemon::lasting), http.settings(tls, daemon::lasting), clusterSecret());
     }
 
     /** All options, in the order in which an ambiguity lists them. */
@@ -89,6 +94,7 @@ final class ServerCommandLine {
                         Option.flag("disable-file-column-diff", () -> columnDiff = false),
                         Option.flag("disable-file-no-data-conversion", () -> dataConversion = false),
                         Option.required("config-file", value -> configurationFile = value),
+                        Option.required("cluster-secret", value -> clusterSecret = value).yielding(),
                         Option.required("durability", value -> durability = durability(value)).yielding()))
                 .flatMap(List::stream).toList();
     }
@@ -152,6 +158,14 @@ final class ServerCommandLine {
     private TlsNames tlsNames() {
         return new TlsNames(tls.privateKey(), tls.certificate(), tls.caCert(), tls.bootstrap(), tls.peerCaCert(), tls.protocols(), tls.ciphers(),
                 tls.ciphersuites(), tls.serverName(), pair.serverCertificates(tls));
+    }
+
+    private Credentials clusterSecret() {
+        try {
+            return clusterSecret == null ? null : SecretKeys.of(Secret.words(Path.of(clusterSecret)), "members");
+        } catch (GroupException e) {
+            throw new FatalException("--cluster-secret: " + e.getMessage());
+        }
     }
 
     private Path controlSocket() {

@@ -23,6 +23,7 @@ public final class ServerMain {
     static ServerProgram program(Runnable ready) {
         String program = System.getProperty("understudy.program", "ovsdb-server");
         return new ServerProgram(program, System.getenv(), (settings, directories) -> new Server(new ServerOptions(
-                directories.run(), settings.durability(), settings.tls(), settings.columnDiff(), IO_LOOPS, settings.tape(), settings.failover())), ready);
+                directories.run(), settings.durability(), settings.tls(), settings.columnDiff(), IO_LOOPS, settings.tape(), settings.failover(),
+                settings.clusterSecret())), ready);
     }
 }

@@ -8,6 +8,7 @@ import dev.understudy.configuration.FailoverSettings;
 import dev.understudy.configuration.TlsNames;
 import dev.understudy.observe.HttpSettings;
 import dev.understudy.replay.Tape;
+import dev.understudy.rpc.Credentials;
 import java.nio.file.Path;
 
 /**
@@ -25,7 +26,8 @@ import java.nio.file.Path;
  * @param tape where what comes from outside comes from
  * @param failover what holds for all databases that other servers have copies of
  * @param http where health and figures are told over HTTP, or null for nowhere
+ * @param clusterSecret by which the members of its clusters know each other, or null
  */
 record ServerSettings(Configuration configuration, ConfigurationFile configurationFile, Path unixctl, DaemonOptions daemon, String run, TlsNames tls,
-        Durability durability, boolean columnDiff, boolean dataConversion, Tape tape, FailoverSettings failover, HttpSettings http) {
+        Durability durability, boolean columnDiff, boolean dataConversion, Tape tape, FailoverSettings failover, HttpSettings http, Credentials clusterSecret) {
 }

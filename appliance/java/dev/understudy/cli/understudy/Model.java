@@ -19,7 +19,7 @@ enum Model {
     /** The voter that has no database. */
     WITNESS("the witness of such a group, without a database", List.of("witness"), List.of("group", "group-secret", "server-name")),
     /** Servers of which a majority has each write. */
-    CLUSTER("three servers or more, of which a majority has each write", List.of("cluster", "address", "join"), List.of("schema", "listen"));
+    CLUSTER("three servers or more, of which a majority has each write", List.of("cluster", "address", "join", "cluster-secret"), List.of("schema", "listen"));
 
     private final String description;
     /** The options that only this one has, but for those that another one names, too. */

@@ -2,10 +2,10 @@ package dev.understudy.cli.understudy;
 
 import dev.understudy.cli.Directories;
 import dev.understudy.clusterfile.ClusterHeader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** What whoever has made an instance does next, there and on other hosts. */
 final class NextSteps {
@@ -40,11 +40,16 @@ final class NextSteps {
                 "The first time, all of them have to be started before one is active."));
     }
 
-    void cluster(ClusterHeader member) {
+    /** @param secret the option that names it */
+    void cluster(ClusterHeader member, Optional<String> secret) {
+        if (secret.isEmpty()) {
+            lines.addAll(List.of("", "Without --cluster-secret, whoever reaches " + member.localAddress()
+                    + (member.localAddress().startsWith("ssl:") ? " with a certificate of the authority" : "") + " can act as a member."));
+        }
         lines.addAll(List.of("",
                 "On each other host, once this one runs, with the same --listen:",
                 "  understudy setup " + instance + " --schema=" + member.name() + " --join="
-                        + member.localAddress().substring(member.localAddress().indexOf(':') + 1)));
+                        + member.localAddress().substring(member.localAddress().indexOf(':') + 1) + secret.map(" "::concat).orElse("")));
     }
 
     void print() {

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 final class SetupCommand {
     private static final int FIRST_PORT = 6641;
     private static final int VOTERS_MIN = 3;
-    private static final List<String> VALUES = List.of("schema", "listen", "partner", "server-name", "address", "join", "group", "group-secret");
+    private static final List<String> VALUES = List.of("schema", "listen", "partner", "server-name", "address", "join", "group", "group-secret", "cluster-secret");
     private static final List<String> FLAGS = List.of("active", "cluster", "witness");
 
     private final Directories directories;
@@ -167,16 +168,22 @@ final class SetupCommand {
             }
             case CLUSTER -> {
                 lines.add(Instance.MEMBER);
+                clusterSecret().ifPresent(lines::add);
                 plan.clustered(name, scheme, ports, false, isGuided);
             }
             case WITNESS -> throw new IllegalStateException("has no database");
         }
         plan.make(account);
         if (model == Model.CLUSTER) {
-            steps.cluster(Instance.membership(database));
+            steps.cluster(Instance.membership(database), clusterSecret());
         }
         write(lines);
         steps.print();
+    }
+
+    /** The option that names it, if there is one. */
+    private Optional<String> clusterSecret() {
+        return Optional.ofNullable(given.get("cluster-secret")).map(file -> "--cluster-secret=" + readSecret(file));
     }
 
     private Model model(Path database) {

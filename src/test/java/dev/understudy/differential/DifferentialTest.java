@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DifferentialTest {
     private static final String SEED = "understudy.differential.seed";
     private static final String STORIES = "understudy.differential.stories";
-    private static final int TRANSACTIONS = 20_000;
+    private static final int TRANSACTIONS = Integer.getInteger("understudy.differential.transactions", 20_000);
     private static final int STORIES_A_SERVER = 8;
     private static final int TRANSACTIONS_A_STORY = 500;
     private static final long FIRST_SEED = 7048;

@@ -23,8 +23,6 @@ final class Machine {
     private static final long DISK_MIB = 64;
     private static final Duration COMMAND_LIMIT = Duration.ofSeconds(60);
     private static final Duration END_LIMIT = Duration.ofSeconds(30);
-    private static final long BLOCK_BYTES = 4_096;
-    private static final String BALLAST = "ballast";
     private static final int TAIL_CHARACTERS = 3_000;
 
     private final String name;
@@ -246,22 +244,11 @@ final class Machine {
 
     /** Takes all space of the disk. */
     void fill() throws IOException {
-        int number = 0;
-        for (long size = DISK_MIB << 20; size >= BLOCK_BYTES; size /= 2) {
-            try {
-                command("fallocate", "--length", Long.toString(size), data().resolve(BALLAST + ++number).toString());
-            } catch (IOException e) {
-                // So much is not there.
-            }
-        }
+        Disk.fill(data());
     }
 
-    /** Gives it back, for good: after a power cut the disk would be full again otherwise. */
     void free() throws IOException {
-        for (Path file : files(BALLAST)) {
-            Files.delete(file);
-        }
-        command("sync", "--file-system", data().toString());
+        Disk.free(data());
     }
 
     /** All files beside its database whose names hold this. */

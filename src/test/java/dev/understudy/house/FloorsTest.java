@@ -26,7 +26,7 @@ class FloorsTest {
             entry("engine", 3), entry("disk", 3), entry("tls", 3),
             entry("monitor", 4), entry("record", 4), entry("wire", 4),
             entry("storage", 5), entry("replication", 5), entry("failover", 5), entry("client", 5),
-            entry("clusterfile", 6), entry("peering", 6), entry("group", 6),
+            entry("clusterfile", 6), entry("peering", 6), entry("group", 6), entry("rpc", 6),
             entry("raft", 7), entry("configuration", 7),
             entry("transact", 8), entry("vote", 8), entry("register", 8),
             entry("relay", 9), entry("cluster", 9),

@@ -1,5 +1,6 @@
 package dev.understudy.raft;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,48 +9,41 @@ import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What becomes of messages to a member that does not answer. */
 @Timeout(60)
 class PostTest {
-    private static final int ACCEPT_LIMIT_MS = 20_000;
-
     @Test
-    void whenTooMuchWaitsForAMemberItIsConnectedToAnew() throws IOException {
+    void whenTooMuchWaitsForAMemberThatIsGivenUp() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            silent.setSoTimeout(ACCEPT_LIMIT_MS);
-            String address = "tcp:127.0.0.1:" + silent.getLocalPort();
-            MemberSettings settings = new MemberSettings(UuidAtom.ZERO, UuidAtom.of(1, 1), address, Path.of("."), Path.of("."), false, false, 1_000, null);
-            try (Post post = new Post(RaftGroupId.randomId(), RatisSettings.properties(settings, false), RatisSettings.parameters(settings))) {
+            String target = "127.0.0.1:" + silent.getLocalPort();
+            MemberSettings settings = new MemberSettings(UuidAtom.ZERO, UuidAtom.of(1, 1), "tcp:" + target, Path.of("."), Path.of("."), false, false, 1_000,
+                    null);
+            try (Transport transport = new Transport(settings, null)) {
+                Post post = new Post(RaftGroupId.randomId(), transport);
                 post.setThreshold(new BacklogThreshold(BacklogThreshold.MIN_MESSAGES, 0));
                 List<CompletableFuture<byte[]>> answers = new ArrayList<>();
-                answers.add(post.ask(Post.peer(address), new byte[1]));
-                try (Socket first = silent.accept()) {
-                    while (answers.size() < BacklogThreshold.MIN_MESSAGES) {
-                        answers.add(post.ask(Post.peer(address), new byte[1]));
-                    }
-                    post.ask(Post.peer(address), new byte[1]);
-                    answers.forEach(answer -> assertFalse(failureOf(answer) instanceof TimeoutIOException, "was waited for to the end"));
-                    CompletableFuture<byte[]> next = post.ask(Post.peer(address), new byte[1]);
-                    try (Socket second = silent.accept()) {
-                        assertInstanceOf(TimeoutIOException.class, failureOf(next), "the new connection was given up for what failed on the old one");
-                    }
+                while (answers.size() < BacklogThreshold.MIN_MESSAGES) {
+                    answers.add(post.ask(target, new byte[1]));
                 }
+                post.ask(target, new byte[1]);
+                assertEquals("too much waits for " + target, failureOf(answers.getLast()).getMessage());
+                assertInstanceOf(SocketTimeoutException.class, failureOf(post.ask(target, new byte[1])), "was given up for what came before it");
+                assertInstanceOf(SocketTimeoutException.class, failureOf(answers.getFirst()));
             }
         }
     }
 
     private static Throwable failureOf(CompletableFuture<byte[]> answer) {
-        return answer.handle((bytes, thrown) -> thrown).join().getCause();
+        return answer.handle((bytes, thrown) -> thrown).join();
     }
 
     @Test

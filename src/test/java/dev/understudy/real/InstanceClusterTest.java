@@ -89,11 +89,13 @@ class InstanceClusterTest {
     void begin() throws IOException {
         Path schema = Files.writeString(directory.resolve("schema"),
                 "{\"name\":\"D\",\"version\":\"1.0.0\",\"tables\":{\"T\":{\"isRoot\":true,\"columns\":{\"serial\":{\"type\":\"integer\"}}}}}");
-        Member first = new Member("a", "--cluster", "--schema=" + schema);
+        String secret = "--cluster-secret=" + Files.writeString(directory.resolve("secret"), "known to the members alone");
+        Member first = new Member("a", "--cluster", "--schema=" + schema, secret);
+        assertTrue(Files.readAllLines(first.home.resolve("nb.conf")).contains(secret));
         first.start();
         first.write(1);
         for (String name : List.of("b", "c")) {
-            Member next = new Member(name, "--schema=D", "--join=127.0.0.1:" + first.address);
+            Member next = new Member(name, "--schema=D", "--join=127.0.0.1:" + first.address, secret);
             next.start();
             next.awaitRows(1);
         }

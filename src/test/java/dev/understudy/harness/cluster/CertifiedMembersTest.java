@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.harness.pair.Waiting;
 import dev.understudy.harness.pair.Writers;
 import dev.understudy.real.Certificates;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +62,24 @@ class CertifiedMembersTest {
                 String status = cluster.control(i, "cluster/status", "Ledger");
                 assertTrue(status.contains(cluster.member(2).address()) && !status.contains(cluster.member(stranger).address()), status);
             }
+        }
+    }
+
+    @Test
+    void whoLacksTheSecretIsNoMemberAndIsToldSo() throws IOException {
+        List<String> options = new ArrayList<>(List.of("--cluster-secret=" + Files.writeString(directory.resolve("secret"), "known to the members alone\n")));
+        try (Cluster cluster = Cluster.begin(directory, LedgerSchema.in(directory), "tcp", options)) {
+            cluster.write(cluster.join(), 1, 1);
+            options.set(0, "--cluster-secret=" + Files.writeString(directory.resolve("guess"), "guessed by a stranger"));
+            int guesser = cluster.beginToJoin();
+            options.clear();
+            int plain = cluster.beginToJoin();
+            String refusal = cluster.member(0).address() + " and this server do not accept each other as members: ";
+            Map.of(guesser, "it has no secret, or another one", plain, "it demands a secret").forEach((stranger, reason) -> {
+                Waiting.until(Cluster.LIMIT, () -> count(cluster, stranger, refusal) == 1 && count(cluster, stranger, reason) > 0,
+                        () -> cluster.server(stranger).tail());
+                assertFalse(cluster.control(0, "cluster/status", "Ledger").contains(cluster.member(stranger).address()));
+            });
         }
     }
 

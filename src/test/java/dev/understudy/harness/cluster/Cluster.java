@@ -68,10 +68,14 @@ final class Cluster implements AutoCloseable {
         return begin(directory, LedgerSchema.in(directory)).grown(count);
     }
 
-    /** The same, but nobody takes a leader for dead that is only slow. Who is dead is replaced seconds later. */
+    /** The same, but nobody takes a leader for dead that is only slow. */
     static Cluster ofPatientLedger(Path directory, int count) {
+        return ofLedger(directory, count, PATIENT_TIMER_MS);
+    }
+
+    static Cluster ofLedger(Path directory, int count, int electionTimerMs) {
         Cluster cluster = new Cluster(directory, "tcp", List.of());
-        cluster.add(cluster.file(0), "create-cluster", "--election-timer=" + PATIENT_TIMER_MS, LedgerSchema.in(directory).toString());
+        cluster.add(cluster.file(0), "create-cluster", "--election-timer=" + electionTimerMs, LedgerSchema.in(directory).toString());
         return cluster.grown(count);
     }
 

@@ -2,7 +2,7 @@ package dev.understudy.harness.cluster;
 
 import dev.understudy.harness.pair.Client;
 import dev.understudy.harness.pair.Contents;
-import dev.understudy.harness.pair.Host;
+import dev.understudy.harness.pair.Disk;
 import dev.understudy.harness.pair.Ledger;
 import dev.understudy.harness.pair.Member;
 import dev.understudy.harness.pair.Program;
@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -35,10 +36,13 @@ public final class Faults implements AutoCloseable {
     private static final int REST_MS = 2;
     private static final int LAST_MS = 1_500;
     private static final int AFTERWARDS_WRITES = 50;
+    private static final Duration AWAY_LIMIT = Duration.ofSeconds(10);
 
     private final Path directory;
     private final Wiring wiring;
     private final List<Member> members = new ArrayList<>();
+    /** The longest time from the end of a fault until all were members again. */
+    private Duration longestAway = Duration.ZERO;
 
     /** What is done. */
     enum Fault {
@@ -49,32 +53,42 @@ public final class Faults implements AutoCloseable {
         /** The cable between the leader and the others is pulled for a while; clients reach it. */
         CUT_OFF,
         /** The power of all hosts is cut at once: what was not synced is gone. */
-        POWER_CUT
+        POWER_CUT,
+        /** The leader's disk is full until it has noticed. */
+        FULL_DISK,
+        /** The leader is killed, and its log is emptied. It must refuse to start, and is replaced as its message says. */
+        DAMAGE
     }
 
     /** Starts a cluster. */
     Faults() throws IOException {
         directory = Files.createTempDirectory("cluster-faults");
         wiring = new Wiring(directory);
-        List<String> addresses = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            Host host = wiring.host("s" + i);
-            Member member = new Member(Program.OURS, host, "ledger.db");
-            String address = "tcp:" + host.forMembers() + ":" + host.groupPort();
-            List<String> command = new ArrayList<>(List.of(Program.OURS.tool().toString(), i == 0 ? "create-cluster" : "join-cluster",
-                    member.database().toString(), i == 0 ? LedgerSchema.in(directory).toString() : "Ledger", address));
-            command.addAll(addresses);
-            Shell.run(command);
+            Member member = new Member(Program.OURS, wiring.host("s" + i), "ledger.db");
+            create(member);
             member.start(List.of());
             members.add(member);
-            addresses.add(address);
             awaitConnected(member);
         }
+    }
+
+    private static String address(Member member) {
+        return "tcp:" + member.host().forMembers() + ":" + member.host().groupPort();
+    }
+
+    /** Makes the file of a new server. */
+    private void create(Member member) throws IOException {
+        List<String> command = new ArrayList<>(List.of(Program.OURS.tool().toString(), members.isEmpty() ? "create-cluster" : "join-cluster",
+                member.database().toString(), members.isEmpty() ? LedgerSchema.in(directory).toString() : "Ledger", address(member)));
+        members.stream().filter(other -> other != member).map(Faults::address).forEach(command::add);
+        Shell.run(command);
     }
 
     public static void main(String[] arguments) throws IOException {
         try (Faults faults = new Faults()) {
             System.out.println(faults.run(arguments.length == 0 ? 1 : Integer.parseInt(arguments[0]), List.of(Fault.values())));
+            System.out.printf("no member was away for more than %,d ms after its trouble (goal %,d)%n", faults.longestAway.toMillis(), AWAY_LIMIT.toMillis());
         }
     }
 
@@ -137,7 +151,7 @@ public final class Faults implements AutoCloseable {
         switch (fault) {
             case KILL -> {
                 leader.kill();
-                leader.start();
+                leader.launch(List.of());
             }
             case PAUSE -> {
                 leader.pause();
@@ -159,8 +173,30 @@ public final class Faults implements AutoCloseable {
                     member.launch(List.of());
                 }
             }
+            case FULL_DISK -> {
+                Disk.fill(leader.host().disk());
+                Waiting.until(LIMIT, () -> !has(leader, "connected"), () -> "does not notice that its disk is full: " + leader);
+                Disk.free(leader.host().disk());
+            }
+            case DAMAGE -> damage(leader);
         }
+        long overNs = System.nanoTime();
         members.forEach(Faults::awaitConnected);
+        longestAway = Collections.max(List.of(longestAway, Duration.ofNanos(System.nanoTime() - overNs)));
+    }
+
+    private void damage(Member member) throws IOException {
+        String log = member.database() + ".raft";
+        member.kill();
+        Shell.run("find", log, "-name", "log_*", "-exec", "truncate", "--size=0", "{}", "+");
+        member.launch(List.of());
+        Waiting.until(LIMIT, () -> !member.isRunning(), () -> "starts with an empty log: " + member);
+        if (!member.toString().contains("join-cluster")) {
+            throw new AssertionError("does not say how it is replaced: " + member);
+        }
+        Shell.run("rm", "-r", log, member.database().toString());
+        create(member);
+        member.launch(List.of());
     }
 
     @Override

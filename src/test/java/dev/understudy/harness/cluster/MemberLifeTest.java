@@ -78,6 +78,16 @@ class MemberLifeTest {
         assertTrue(cluster.control(server, "understudy/status").contains("database Ledger: failed"), () -> cluster.control(server, "understudy/status"));
     }
 
+    /** The election timer is longer than this test waits. */
+    @Test
+    void aLeaderWhoseProcessEndsIsReplacedWithoutTheElectionTimer() {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3, 600_000)) {
+            cluster.server(cluster.leader()).kill();
+            cluster.write(cluster.leader(), 1, 1);
+            assertEquals(1, cluster.entries(cluster.leader()).size());
+        }
+    }
+
     @Test
     void whoCannotSaveAVoteVotesAgainOnceThereIsSpace() throws IOException {
         mount(3);

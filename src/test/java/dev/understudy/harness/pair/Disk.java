@@ -13,6 +13,8 @@ import java.nio.file.Path;
 public final class Disk {
     /** EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH, from the kernel's include/uapi/linux/ext4.h. */
     private static final String SHUT_DOWN = "import fcntl, os, struct, sys; fcntl.ioctl(os.open(sys.argv[1], os.O_RDONLY), 0x8004587d, struct.pack('I', 2))";
+    private static final long BLOCK_BYTES = 4_096;
+    private static final String BALLAST = "ballast";
     private static final int UNMOUNT_ATTEMPTS = 200;
     private static final long UNMOUNT_PAUSE_MS = 10;
 
@@ -39,6 +41,24 @@ public final class Disk {
     private void mount() throws IOException {
         Shell.run("mount", "-o", "loop", image.toString(), directory.toString());
         mounted = true;
+    }
+
+    /** Takes all space that is left on the disk of a directory. */
+    public static void fill(Path directory) throws IOException {
+        int number = 0;
+        for (long size = Long.highestOneBit(Files.getFileStore(directory).getTotalSpace()) * 2; size >= BLOCK_BYTES; size /= 2) {
+            try {
+                Shell.run("fallocate", "--length", Long.toString(size), directory.resolve(BALLAST + ++number).toString());
+            } catch (IOException e) {
+                // So much is not there.
+            }
+        }
+    }
+
+    /** Gives it back, for good: after a power cut the disk would be full again otherwise. */
+    public static void free(Path directory) throws IOException {
+        Shell.run("find", directory.toString(), "-maxdepth", "1", "-name", BALLAST + "*", "-delete");
+        Shell.run("sync", "--file-system", directory.toString());
     }
 
     public void cutPower() throws IOException {

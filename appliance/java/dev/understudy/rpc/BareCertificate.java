@@ -1,4 +1,4 @@
-package dev.understudy.vote;
+package dev.understudy.rpc;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,17 +1,19 @@
-package dev.understudy.raft;
+package dev.understudy.rpc;
 
+import dev.understudy.socket.Remote;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 
 /**
  * Where a member listens for the others: {@code tcp:HOST:PORT}, {@code ssl:HOST:PORT} or {@code unix:FILE}, as {@link
  * dev.understudy.clusterfile} has accepted it. A host may be a name, which is looked up again whenever a connection has to be made.
  */
-record Address(String text) {
-    static final String UNIX = "unix";
+public record Address(String text) {
+    private static final String UNIX = "unix";
     /** Where OVSDB is when no port is said. */
     private static final int PORT_DEFAULT = 6640;
 
@@ -20,23 +22,33 @@ record Address(String text) {
     }
 
     /** The host, without brackets. */
-    String host() {
+    private String host() {
         String host = text.substring("tcp:".length(), text.lastIndexOf(':'));
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
 
-    int port() {
+    private int port() {
         String port = text.substring(text.lastIndexOf(':') + 1);
         return port.isEmpty() ? PORT_DEFAULT : Integer.parseInt(port);
     }
 
-    /** Where to listen; of no meaning for a UNIX socket. Waits for the name to be looked up. */
-    InetSocketAddress socket() throws UnknownHostException {
-        return isUnix() ? new InetSocketAddress(0) : new InetSocketAddress(InetAddress.getByName(host()), port());
+    /** Whether members at such addresses show the certificates that they show clients. */
+    public boolean isSsl() {
+        return text.startsWith("ssl:");
     }
 
-    /** As gRPC wants it. */
-    String target() {
+    /** Of one that is no UNIX socket. Waits for the name to be looked up. */
+    InetSocketAddress socket() throws UnknownHostException {
+        return new InetSocketAddress(InetAddress.getByName(host()), port());
+    }
+
+    /** Of a UNIX socket, whose name may be relative to a directory. */
+    Path file(Path runDirectory) {
+        return ((Remote.FilePlace) Remote.parse(text, runDirectory).place()).path();
+    }
+
+    /** As it stands in the log, which is how gRPC writes it. */
+    public String target() {
         if (isUnix()) {
             try {
                 return new URI(UNIX, text.substring(UNIX.length() + 1), null).toString();
@@ -47,8 +59,8 @@ record Address(String text) {
         return (host().indexOf(':') >= 0 ? "[" + host() + "]" : host()) + ":" + port();
     }
 
-    /** The text of an address that gRPC knows. */
-    static String text(boolean isEncrypted, String target) {
+    /** The text of an address in the log. */
+    public static String text(boolean isEncrypted, String target) {
         return target.startsWith(UNIX + ":") ? UNIX + ":" + URI.create(target).getSchemeSpecificPart() : (isEncrypted ? "ssl:" : "tcp:") + target;
     }
 }

@@ -1,12 +1,9 @@
-package dev.understudy.raft;
+package dev.understudy.rpc;
 
 import dev.understudy.wire.NoObjects;
-import java.io.Closeable;
-import java.io.IOException;
 import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What is inside Ratis and does not know of us: gRPC writes to java.util.logging, which writes to standard error; Netty unpacks a native library to a temporary
@@ -14,7 +11,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class QuietGrpc {
     private static final String PACKAGE = "org.apache.ratis.thirdparty.";
-    private static final org.slf4j.Logger LOG = LoggerFactory.getLogger("raft");
 
     /** Loggers are forgotten, with their levels, when nobody holds them. */
     private static final List<Logger> LOGGERS = silenced();
@@ -27,20 +23,6 @@ public final class QuietGrpc {
         Logger logger = Logger.getLogger(PACKAGE + "io.grpc");
         logger.setLevel(Level.OFF);
         return List.of(logger);
-    }
-
-    /**
-     * Closes connections without waiting. Netty keeps its threads for two seconds, in case that somebody still wants something of them, and Ratis waits for
-     * that.
-     */
-    static void close(Closeable connections) {
-        Thread.ofPlatform().daemon().name("raft-end").start(() -> {
-            try {
-                connections.close();
-            } catch (IOException | RuntimeException e) {
-                LOG.debug("while closing the connections to other members: {}", e.getMessage());
-            }
-        });
     }
 
     /** To be called before anything of Ratis is used. */

@@ -1,4 +1,4 @@
-package dev.understudy.vote;
+package dev.understudy.rpc;
 
 import dev.understudy.tls.ChainTrust;
 import java.io.ByteArrayInputStream;
@@ -19,48 +19,47 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * What all voters of a group have in common and nobody else: a key that is derived from the group's secret, slowly, and a certificate that says
+ * What all have in common who know a secret, and nobody else: a key that is derived from the secret, slowly, and a certificate that says
  * nothing but that key. TLS 1.3 with it on both sides proves that each knows the secret, and hides what they say. Certificates of an authority
- * would not do: they say who somebody is, not that he votes, and the clients of a database have certificates of the same authority.
+ * would not do: they say who somebody is, not that he is a member, and the clients of a database have certificates of the same authority.
  */
-final class VoterIdentity {
+public final class SecretKeys {
     /** Makes trying out secrets expensive for somebody who was shown the public key; takes a tenth of a second on a cold JVM. */
     private static final int DERIVATION_ROUNDS = 50_000;
 
     private static final int SEED_BYTES = 32;
-    private static final String ALIAS = "voter";
+    private static final String ALIAS = "secret";
 
     private final PrivateKey key;
     private final X509Certificate certificate;
 
-    private VoterIdentity(PrivateKey key, X509Certificate certificate) {
+    private SecretKeys(PrivateKey key, X509Certificate certificate) {
         this.key = key;
         this.certificate = certificate;
     }
 
-    /** That of those who know the secret. */
-    static VoterIdentity of(byte[] secret) {
+    /** @param purpose who they are; one secret gives another key for each */
+    public static Credentials of(byte[] secret, String purpose) {
         try {
-            KeyPair pair = pair(seed(secret));
+            KeyPair pair = pair(seed(secret, purpose));
             byte[] encoded = BareCertificate.of(pair);
             X509Certificate certificate = (X509Certificate) CertificateFactory.getInstance("X.509")
                     .generateCertificate(new ByteArrayInputStream(encoded));
             certificate.verify(pair.getPublic());
-            return new VoterIdentity(pair.getPrivate(), certificate);
+            SecretKeys keys = new SecretKeys(pair.getPrivate(), certificate);
+            return new Credentials(keys.new Keys(), keys.new Trust());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK cannot make the voters' key: " + e.getMessage(), e);
+            throw new IllegalStateException("this JDK cannot make a key of a secret: " + e.getMessage(), e);
         }
     }
 
-    private static byte[] seed(byte[] secret) throws GeneralSecurityException {
+    private static byte[] seed(byte[] secret, String purpose) throws GeneralSecurityException {
         char[] password = HexFormat.of().formatHex(secret).toCharArray();
-        byte[] salt = "understudy voters".getBytes(StandardCharsets.UTF_8);
+        byte[] salt = ("understudy " + purpose).getBytes(StandardCharsets.UTF_8);
         PBEKeySpec specification = new PBEKeySpec(password, salt, DERIVATION_ROUNDS, SEED_BYTES * 8);
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(specification).getEncoded();
@@ -75,14 +74,6 @@ final class VoterIdentity {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
         generator.initialize(NamedParameterSpec.ED25519, new Seed(seed));
         return generator.generateKeyPair();
-    }
-
-    KeyManager keyManager() {
-        return new Keys();
-    }
-
-    TrustManager trustManager() {
-        return new Trust();
     }
 
     private static final class Seed extends SecureRandom {
@@ -146,13 +137,13 @@ final class VoterIdentity {
         }
     }
 
-    /** The other one is a voter if it has the same key; that it has it, the handshake proves. */
+    /** The other one knows the secret if it has the same key; that it has it, the handshake proves. */
     private final class Trust extends ChainTrust {
         @Override
         protected void check(X509Certificate[] chain, String authType, boolean isClient) throws CertificateException {
             if (chain == null || chain.length != 1
                     || !MessageDigest.isEqual(chain[0].getPublicKey().getEncoded(), certificate.getPublicKey().getEncoded())) {
-                throw new CertificateException("not a voter of this group, or with another secret");
+                throw new CertificateException("it has no secret, or another one");
             }
         }
     }

@@ -1,0 +1,184 @@
+package dev.understudy.raft;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.metrics.LeaderElectionMetrics;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.ForwardingExecutorService;
+import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.function.CheckedConsumer;
+
+/**
+ * All that reaches into a member of Ratis where that has no interface. It changes when things happen and on which thread, and never what is decided. The names
+ * are those of the version in pom.xml; with another one the tests of clusters fail if they differ.
+ */
+final class RatisInternals {
+    private RatisInternals() {}
+
+    /** Saves a hand-over between threads for each entry, and a wait that now and then lasts 100 ms. */
+    static void shortenPaths(RaftServer.Division division) {
+        put(division, "serverExecutor", new FollowersExecutor(division.getInfo(), (ExecutorService) get(division, "serverExecutor")));
+        Object updater = call(call(division, "getState"), "getStateMachineUpdater");
+        AwaitForSignal before = (AwaitForSignal) get(updater, "awaitForSignal");
+        put(updater, "awaitForSignal", new KeptSignal());
+        before.signal();
+    }
+
+    /** Has a leader find out what is committed, on the thread that runs it. Changes of members are left to the leader's own thread: they may end this one. */
+    static Runnable commit(RaftServer.Division division, LeaderState leader) {
+        Method isRunning = method(leader, "isRunning", 0);
+        Method updateCommit = method(leader, "updateCommit", 0);
+        return () -> JavaUtils.runAsUnchecked(() -> {
+            synchronized (division) {
+                if ((boolean) isRunning.invoke(leader) && division.getRaftConf().getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex()) {
+                    updateCommit.invoke(leader);
+                }
+            }
+        });
+    }
+
+    /** Ratis reads the times by which a member tells that there is no leader only when the member begins. */
+    static void setElectionTimer(RaftServer server, RaftServer.Division division, long electionTimerMs) {
+        RaftProperties properties = server.getProperties();
+        TimeDuration before = division.properties().maxRpcTimeout();
+        RatisSettings.setTimes(properties, electionTimerMs, false);
+        TimeDuration min = RaftServerConfigKeys.Rpc.timeoutMin(properties);
+        TimeDuration max = RaftServerConfigKeys.Rpc.timeoutMax(properties);
+        // The least is never more than the most, whoever looks meanwhile.
+        boolean isLonger = max.compareTo(before) > 0;
+        put(division.properties(), isLonger ? "rpcTimeoutMax" : "rpcTimeoutMin", isLonger ? max : min);
+        put(division.properties(), isLonger ? "rpcTimeoutMin" : "rpcTimeoutMax", isLonger ? min : max);
+        // When the process stood still for longer than this, others may lead by now.
+        TimeDuration pause = RaftServerConfigKeys.LeaderElection.leaderStepDownWaitTime(properties);
+        put(division, "leaderStepDownWaitTime", pause);
+        put(get(server, "pauseMonitor"), "handler", (CheckedConsumer<TimeDuration, IOException>) extra ->
+                call(server, "handleJvmPause", extra, RaftServerConfigKeys.closeThreshold(properties), pause));
+        waitAnew(division);
+    }
+
+    /**
+     * Ends the waits that began with the times before: that of a leader until it speaks again, and that of a follower until it misses the leader. Roles change
+     * with the same lock held.
+     */
+    private static void waitAnew(RaftServer.Division division) {
+        synchronized (division) {
+            Object role = call(division, "getRole");
+            if (division.getInfo().isLeader()) {
+                call(call(role, "getLeaderStateNonNull"), "notifySenders");
+            } else if (division.getInfo().isFollower()) {
+                call(role, "shutdownFollowerState");
+                call(role, "startFollowerState", division, "another election timer");
+            }
+        }
+    }
+
+    /** Has a follower know of no leader in a term until it hears from one, so that it would vote for another. */
+    static void forgetLeader(RaftServer.Division division, long term) {
+        synchronized (division) {
+            if (isFollower(division.getInfo(), term)) {
+                call(call(division, "getState"), "setLeader", null, "its port is closed");
+            }
+        }
+    }
+
+    /** Has a follower that knows of no leader in a term do what it does when its election timer has run out. */
+    static void stand(RaftServer.Division division, long term) {
+        synchronized (division) {
+            if (isFollower(division.getInfo(), term) && division.getInfo().getLeaderId() == null && isIdle(division)) {
+                ((LeaderElectionMetrics) call(division, "getLeaderElectionMetrics")).onLeaderElectionTimeout();
+                call(division, "changeToCandidate", false);
+            }
+        }
+    }
+
+    private static boolean isFollower(DivisionInfo member, long term) {
+        return member.isFollower() && member.getCurrentTerm() == term && member.getLifeCycleState().isRunning();
+    }
+
+    /** Whether nothing of the last leader is still being written. */
+    private static boolean isIdle(RaftServer.Division division) {
+        return division.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp() <= 0;
+    }
+
+    private static Field field(Object holder, String name) throws NoSuchFieldException {
+        Field field = holder.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+
+    private static Object get(Object holder, String name) {
+        return JavaUtils.callAsUnchecked(() -> field(holder, name).get(holder));
+    }
+
+    private static void put(Object holder, String name, Object value) {
+        JavaUtils.runAsUnchecked(() -> field(holder, name).set(holder, value));
+    }
+
+    private static Object call(Object holder, String name, Object... arguments) {
+        return JavaUtils.callAsUnchecked(() -> method(holder, name, arguments.length).invoke(holder, arguments));
+    }
+
+    private static Method method(Object holder, String name, int parameters) {
+        for (Method method : holder.getClass().getDeclaredMethods()) {
+            if (method.getName().equals(name) && method.getParameterCount() == parameters) {
+                method.setAccessible(true);
+                return method;
+            }
+        }
+        throw new NoSuchMethodError(name);
+    }
+
+    /** A follower has only its short answers made here, which the thread that has synced the log can do itself. A leader waits here for other members. */
+    private static final class FollowersExecutor extends ForwardingExecutorService {
+        private final DivisionInfo member;
+        private final ExecutorService threads;
+
+        FollowersExecutor(DivisionInfo member, ExecutorService threads) {
+            this.member = member;
+            this.threads = threads;
+        }
+
+        @Override
+        protected ExecutorService delegate() {
+            return threads;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            if (member.isLeader()) {
+                threads.execute(task);
+            } else {
+                task.run();
+            }
+        }
+    }
+
+    /** Ratis' own is lost when it comes just before the wait. */
+    private static final class KeptSignal extends AwaitForSignal {
+        private final Semaphore signals = new Semaphore(0);
+
+        KeptSignal() {
+            super("commits");
+        }
+
+        @Override
+        public boolean await(long time, TimeUnit unit) throws InterruptedException {
+            return signals.drainPermits() > 0 || signals.tryAcquire(time, unit);
+        }
+
+        @Override
+        public void signal() {
+            signals.release();
+        }
+    }
+}

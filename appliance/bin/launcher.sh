@@ -7,6 +7,7 @@
 # What the environment may say:
 #   UNDERSTUDY_JAVA         the Java 25 to use: a home directory or a java executable
 #   UNDERSTUDY_JVM_OPTIONS  further options for the JVM, split at blanks, after ours
+#   TMPDIR                  where temporary files go
 #   UNDERSTUDY_AOT_OUTPUT   record this run and write an ahead-of-time cache there (the build does this)
 #
 # What the JVM is told, as system properties:
@@ -151,6 +152,7 @@ start() {
     fi
     [ "$options" != "$server" ] || set -- -XX:OnOutOfMemoryError="'$bin/out-of-memory.sh' %p" "$@"
     set -- -Djava.library.path="$build/lib/META-INF/native" -XX:ErrorFile="${OVS_LOGDIR:-/var/log/openvswitch}/$program-crash-%p.log" "$@"
+    [ ! -d "${TMPDIR:-}" ] || set -- -Djava.io.tmpdir="$TMPDIR" "$@"
     [ "$detaching" = yes ] && set -- -Dunderstudy.ready.fd=9 "$@"
     set -- "$java" "$@"
     [ "$monitoring" = yes ] && set -- /bin/sh "$bin/monitor.sh" "$silent" "$@"

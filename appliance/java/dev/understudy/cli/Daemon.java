@@ -3,11 +3,11 @@ package dev.understudy.cli;
 import dev.understudy.control.Commands;
 import dev.understudy.control.ControlServer;
 import dev.understudy.replay.Tape;
+import dev.understudy.socket.HostNames;
 import dev.understudy.vlog.Vlog;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -44,6 +44,7 @@ public final class Daemon {
      */
     public void begin(DaemonOptions options, boolean isOwnProcess) {
         ProcessName.set(program);
+        HostNames.forgetSoon();
         if (isOwnProcess) {
             FatalSignals.handle(teardown);
         }

@@ -4,6 +4,7 @@ import dev.understudy.tls.Tls;
 import dev.understudy.tls.TlsContext;
 import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +20,11 @@ import org.slf4j.LoggerFactory;
 final class HttpProcess implements AutoCloseable {
     /** After so long at most the server tells how it fares, though nothing has changed. */
     static final int HEARTBEAT_MS = 1_000;
-    /** Its heap is small, and takes no time to collect. Room is for the answers that clients have not taken yet. */
-    private static final List<String> OPTIONS = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xms8m", "-Xmx128m",
+    /**
+     * Its heap is small, and takes no time to collect. Room is for the answers that clients have not taken yet. With 8 MB it would not start from the package's
+     * archive for members.
+     */
+    private static final List<String> OPTIONS = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xms16m", "-Xmx128m",
             "-XX:+ExitOnOutOfMemoryError");
     /** What this program was started with and that one is, too: properties, archives of classes, and rights. */
     private static final List<String> SHARED_OPTIONS = List.of("-D", "-Xlog:", "-XX:AOTCache=", "-XX:SharedArchiveFile=", "-XX:+UseCompactObjectHeaders",
@@ -47,7 +51,13 @@ final class HttpProcess implements AutoCloseable {
         Stream.of(own.split("\0")).filter(word -> SHARED_OPTIONS.stream().anyMatch(word::startsWith)).forEach(command::add);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), HttpMain.class.getName(), NetUtil.toSocketAddressString(settings.address())));
         Process process = new ProcessBuilder(command).start();
-        Thread.ofPlatform().daemon().name("http-log").start(() -> process.errorReader().lines().forEach(LOG::warn));
+        Thread.ofPlatform().daemon().name("http-log").start(() -> {
+            try {
+                process.errorReader().lines().forEach(LOG::warn);
+            } catch (UncheckedIOException ended) {
+                // Ending the process closes its streams.
+            }
+        });
         return new HttpProcess(process);
     }
 

@@ -240,6 +240,10 @@ public final class Port implements Closeable {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
+            acceptor = null;
+            if (address.isUnix()) {
+                SocketFile.unlink(address.file(runDirectory));
+            }
         }
         links.forEach(Link::close);
         if (grpc != null) {

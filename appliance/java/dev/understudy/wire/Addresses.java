@@ -1,5 +1,6 @@
 package dev.understudy.wire;
 
+import dev.understudy.socket.HostNames;
 import dev.understudy.socket.Remote.PortPlace;
 import io.netty.util.NetUtil;
 import java.net.Inet6Address;
@@ -11,9 +12,6 @@ import java.util.List;
 
 /** From places to socket addresses and back to the text of log lines. */
 final class Addresses {
-    /** How long the JVM may answer a name from memory: as good as not at all, since each attempt is to see the present address. */
-    private static final String NAME_CACHE_SECONDS = "1";
-
     private Addresses() {
     }
 
@@ -25,8 +23,7 @@ final class Addresses {
 
     /** Every address of a place, in the system's order of preference. Blocks for as long as the resolver takes. */
     static List<InetSocketAddress> resolve(PortPlace place) throws UnknownHostException {
-        java.security.Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
-        java.security.Security.setProperty("networkaddress.cache.negative.ttl", "0");
+        HostNames.forgetSoon();
         List<InetSocketAddress> addresses = new ArrayList<>();
         for (InetAddress address : InetAddress.getAllByName(place.host())) {
             addresses.add(new InetSocketAddress(address, place.port()));

@@ -13,14 +13,14 @@ help:
 	@echo "make test-packages  as root: build the packages, then install and use them as the manual says, on machines of their own with a real systemd"
 	@echo "make test-newest  the tests that compare with Open vSwitch, and some with OVN, beside the newest version that Debian has"
 	@echo "make test-pacemaker  as root: the tests with real Pacemaker clusters, which take a quarter of an hour"
-	@echo "make bench  build, then measure this server against Open vSwitch's in turn (ROWS=, SERVERS=, ROUNDS=)"
+	@echo "make bench  build, then measure this server against the newest Open vSwitch's in turn (ROWS=, SERVERS=, ROUNDS=)"
 	@echo "make bench-failover  build, then measure pairs of servers through faults, as root (ROWS=, SERVERS=, ROUNDS=, SEED=)"
 	@echo "make bench-cluster  build, then measure clusters of three servers against Open vSwitch's (ROWS=, SERVERS=, ROUNDS=)"
 	@echo "make lab    build, then run a Pacemaker cluster of three nodes on this machine, as root, to look at and to break"
 	@echo "make bench-pacemaker  build, then measure such clusters through incidents, ours beside OVN's agent, as root (ROWS=, SERVERS=, ROUNDS=, SEED=)"
 	@echo "make simulate SEED=1 SEEDS=1000    play so many failovers with random faults; without SEEDS one, told in full"
 	@echo "make chaos SEED=1 SECONDS=60    build, then do what may befall a pair with a witness under writers, as root; nothing may be lost"
-	@echo "make chaos-cluster ROUNDS=1    build, then kill, stop, cut off and unplug the servers of a cluster under writers, as root"
+	@echo "make chaos-cluster ROUNDS=1    build, then kill, stop and cut off the servers of a cluster, fill and damage their disks, under writers, as root"
 	@echo "make drill SEED=1 ROUNDS=10    build, then do to pairs what operators do to them, at random, under writers, as root; nothing may be lost"
 	@echo "make build  compile and package into target/, without tests"
 	@echo "make packages  build target/*.deb and target/*.rpm, with a Java runtime of their own"
@@ -40,19 +40,28 @@ test-packages: tools
 	@src/test/bin/install-packages packages
 	$(MVN) -B -Ppackages verify
 
-test-newest: tools
+CLIENT_TESTS = OvnTest,VsctlTest,PythonIdlTest,PythonIndexTest,FailoverClientsTest
+
+test-newest: build target/newest-peer target/stable-peer
 	@src/test/bin/install-packages
-	@[ -d target/newest-peer ] || src/test/bin/newest-peer target/newest-peer
-	env --default-signal=HUP $(MVN) -B test -Dunderstudy.newest=target/newest-peer \
-		-Dtest='dev/understudy/commands/*Test,dev/understudy/differential/*Test,CompatibilityTest,OvnTest,FailoverClientsTest'
+	env --default-signal=HUP $(MVN) -B test -Dunderstudy.newest=target/newest-peer -Dunderstudy.differential.transactions=100000 \
+		-Dtest='dev/understudy/commands/*Test,dev/understudy/differential/*Test,CompatibilityTest,$(CLIENT_TESTS)'
+	$(MVN) -B test -Dunderstudy.newest=target/stable-peer -Dtest='$(CLIENT_TESTS)'
+	$(MVN) -B test -Dunderstudy.differential.transactions=100000 -Dtest=DifferentialTest
+
+target/newest-peer:
+	src/test/bin/newest-peer $@
+
+target/stable-peer:
+	src/test/bin/newest-peer $@ trixie
 
 test-pacemaker: tools
 	@src/test/bin/install-packages pacemaker
 	$(MVN) -B test -Dtest=PacemakerTest
 
-bench: build
+bench: build target/newest-peer
 	@src/test/bin/install-packages
-	@exec src/test/bin/bench --rows=$(ROWS) --servers=$(SERVERS) --rounds=$(ROUNDS) $(BENCH)
+	@exec src/test/bin/bench --peer=$(CURDIR)/target/newest-peer/usr/sbin/ovsdb-server --rows=$(ROWS) --servers=$(SERVERS) --rounds=$(ROUNDS) $(BENCH)
 
 demo-failover: build
 	@exec src/test/bin/demo-failover $(SERVERS)

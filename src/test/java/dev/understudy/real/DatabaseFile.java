@@ -9,7 +9,7 @@ import java.nio.file.Path;
 public final class DatabaseFile {
     public static final Path NORTHBOUND = Path.of(ServerKind.installed("/usr/share/ovn/ovn-nb.ovsschema"));
     public static final Path SOUTHBOUND = Path.of(ServerKind.installed("/usr/share/ovn/ovn-sb.ovsschema"));
-    public static final Path SWITCH = Path.of("/usr/share/openvswitch/vswitch.ovsschema");
+    public static final Path SWITCH = Path.of(ServerKind.installed("/usr/share/openvswitch/vswitch.ovsschema"));
 
     private DatabaseFile() {
     }

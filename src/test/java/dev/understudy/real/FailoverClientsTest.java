@@ -3,6 +3,7 @@ package dev.understudy.real;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.understudy.harness.pair.LoopbackHost;
 import dev.understudy.harness.pair.Member;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -127,15 +129,17 @@ class FailoverClientsTest {
         start(List.of("OVN_Northbound", "OVN_Southbound", "log"), List.of(DatabaseFile.NORTHBOUND, DatabaseFile.SOUTHBOUND, schema));
         String remotes = members.get(0).remote() + "," + members.get(1).remote();
         try (Taps forNorthd = Taps.to(addresses()); Taps forFollower = Taps.to(addresses());
-                OvnNetwork network = new OvnNetwork(directory, remotes, forNorthd.remotes());
+                OvnNetwork network = new OvnNetwork(directory, remotes, forNorthd.remotes()); Hypervisor hypervisor = new Hypervisor(directory, remotes);
                 Program.Running follower = python("follow.py", forFollower.remotes(), schema, STOP).start()) {
             network.build();
             network.check();
+            hypervisor.plug("ls1-p1");
+            network.north("wait-until", "Logical_Switch_Port", "ls1-p1", "up=true");
             Waiting.until(LIMIT, () -> follower.outSoFar().startsWith("ready"), () -> follower.outSoFar() + follower.errSoFar());
             for (int turn = 1; turn <= FAILOVERS; turn++) {
                 failOver(turn);
                 awaitActive();
-                network.north("--wait=sb", "ls-add", "after" + turn);
+                network.north("--wait=hv", "ls-add", "after" + turn);
                 assertTrue(network.south("lflow-list", "after" + turn).contains("Datapath"));
                 // A connection that lasts this long, with something said at its end, lets these clients come back soon the next time.
                 Waiting.pause(RECONNECT_MS);
@@ -162,6 +166,65 @@ class FailoverClientsTest {
         assertEquals(contents(active(), "log", "Event"), contents(backup(), "log", "Event"));
     }
 
+    @Test
+    void ovsdbappAndLibovsdbHoldWhatTheDatabasesDoThroughFailoversRestartsAndConversions() throws IOException {
+        Path follow = directory.resolve("follow");
+        Program.of("go", "build", "-o", follow.toString(), Path.of("src/test/go/follow.go").toAbsolutePath().toString())
+                .environment("GO111MODULE", "off").environment("CGO_ENABLED", "0")
+                .environment("GOPATH", "/usr/share/gocode").environment("GOCACHE", directory.resolve("go").toString()).limit(LIMIT.multipliedBy(5)).output();
+        start(List.of("OVN_Northbound", "OVN_Southbound"), List.of(DatabaseFile.NORTHBOUND, DatabaseFile.SOUTHBOUND));
+        String remotes = members.get(0).remote() + "," + members.get(1).remote();
+        try (OvnNetwork network = new OvnNetwork(directory, remotes, remotes)) {
+            network.build();
+        }
+        awaitInSync();
+        try (Program.Running ovsdbapp = python("neutron.py", remotes, DatabaseFile.NORTHBOUND, DatabaseFile.SOUTHBOUND.toString()).start();
+                Program.Running libovsdb = Program.of(follow.toString(), "OVN_Northbound")
+                        .with(addresses().stream().map(address -> Integer.toString(address.getPort())).toList()).in(directory).start()) {
+            for (int turn = 1; turn <= 6; turn++) {
+                switch (turn) {
+                    case 1 -> { }
+                    case 4 -> restart();
+                    case 5 -> convert();
+                    default -> failOver(turn);
+                }
+                awaitActive();
+                String write = Files.createFile(directory.resolve("write-" + turn)).getFileName().toString();
+                Waiting.until(LIMIT, () -> ovsdbapp.outSoFar().contains(write), ovsdbapp::errSoFar);
+                awaitCopy(ovsdbapp, "ovsdbapp", DatabaseFile.NORTHBOUND);
+                awaitCopy(ovsdbapp, "ovsdbapp", DatabaseFile.SOUTHBOUND);
+                awaitCopy(libovsdb, "libovsdb", DatabaseFile.NORTHBOUND);
+            }
+        }
+    }
+
+    private void restart() {
+        members.forEach(Member::stop);
+        for (int member : List.of(active, 1 - active)) {
+            members.get(member).start(with(member, MODEL, "--sync-from=" + members.get(1 - member).remote()));
+        }
+    }
+
+    /** Gives both databases one more table. */
+    private void convert() throws IOException {
+        for (Path file : List.of(DatabaseFile.NORTHBOUND, DatabaseFile.SOUTHBOUND)) {
+            ObjectNode schema = ((ObjectNode) Json.parse(Files.readString(file))).put("version", "99.0.0");
+            schema.withObject("tables").set("Later", Json.of("{'isRoot':true,'columns':{'name':{'type':'string'}}}"));
+            Program.of(ServerKind.PEER.client(), "convert", active().remote(), Files.writeString(directory.resolve("later"), schema.toString()).toString())
+                    .output();
+        }
+    }
+
+    private void awaitCopy(Program.Running client, String library, Path schemaFile) throws IOException {
+        JsonNode schema = Json.parse(Files.readString(schemaFile));
+        Path file = directory.resolve(library + "-" + schema.get("name").asText() + ".json");
+        try (JsonRpcClient server = PairStage.client(active())) {
+            Set<String> cells = Cells.of(server, schema);
+            assertTrue(cells.size() > 100, cells::toString);
+            Waiting.until(LIMIT, () -> Cells.of(Json.parse(Files.readString(file))).equals(cells), () -> file + " is not the database: " + client.errSoFar());
+        }
+    }
+
     private static List<String> contents(Member member, String database, String table) {
         try (JsonRpcClient client = PairStage.client(member)) {
             List<String> rows = new ArrayList<>();
@@ -173,7 +236,6 @@ class FailoverClientsTest {
     }
 
     private Program python(String name, String remotes, Path schema, String... arguments) {
-        return Program.of("/usr/bin/python3", Path.of("src/test/python").toAbsolutePath().resolve(name).toString(), remotes,
-                schema.toString()).with(arguments).in(directory).limit(LIMIT);
+        return ServerKind.python(name).with(remotes, schema.toString()).with(arguments).in(directory).limit(LIMIT);
     }
 }

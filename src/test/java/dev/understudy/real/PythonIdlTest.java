@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Programs on the {@code ovs.db.idl} library of Debian's python3-openvswitch keep a replica through all changes. */
 class PythonIdlTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final Path PROGRAMS = Path.of("src/test/python").toAbsolutePath();
     private static final String STOP = "1000000";
     static final String SCHEMA = """
             {"name":"log","version":"1.0.0","tables":{
@@ -61,7 +60,7 @@ class PythonIdlTest {
     }
 
     private Program program(String name, String... arguments) {
-        return Program.of("/usr/bin/python3", PROGRAMS.resolve(name).toString(), server.remote(), schema.toString())
+        return ServerKind.python(name).with(server.remote(), schema.toString())
                 .with(arguments).in(directory).limit(LIMIT);
     }
 

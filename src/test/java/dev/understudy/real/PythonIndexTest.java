@@ -31,8 +31,7 @@ class PythonIndexTest {
                 .database(DatabaseFile.create(ServerKind.underTest(), directory, "net", schema)).start();
                 JsonRpcClient client = server.connect()) {
             insert(client, 5);
-            try (Program.Running reader = Program.of("/usr/bin/python3", Path.of("src/test/python/index.py").toAbsolutePath().toString(), server.remote(),
-                    schema.toString(), "4").in(directory).limit(LIMIT).start()) {
+            try (Program.Running reader = ServerKind.python("index.py").with(server.remote(), schema.toString(), "4").in(directory).limit(LIMIT).start()) {
                 Waiting.until(LIMIT, () -> reader.outSoFar().startsWith("ready"), () -> reader.outSoFar() + reader.errSoFar());
                 for (int number : new int[] {3, 4, 1}) {
                     insert(client, number);

@@ -35,6 +35,12 @@ public enum ServerKind {
         return Path.of(System.getProperty(NEWEST_PROPERTY, "") + name).toAbsolutePath().toString();
     }
 
+    /** A program of src/test/python, with the peer's library for Python. */
+    static Program python(String name) {
+        return Program.of("/usr/bin/python3", Path.of("src/test/python", name).toAbsolutePath().toString())
+                .environment("PYTHONPATH", PEER_IS_NEWEST ? installed("/python") : "");
+    }
+
     /** The server that the tests are about. */
     public static ServerKind underTest() {
         return valueOf(System.getProperty(PROPERTY, DEFAULT).toUpperCase(java.util.Locale.ROOT));

@@ -38,7 +38,7 @@ class VsctlTest {
     }
 
     private static String[] command(String... arguments) {
-        List<String> words = new ArrayList<>(List.of("ovs-vsctl", "--db=@server", "--no-wait", "--timeout=20"));
+        List<String> words = new ArrayList<>(List.of(ServerKind.installed("/usr/bin/ovs-vsctl"), "--db=@server", "--no-wait", "--timeout=20"));
         words.addAll(List.of(arguments));
         return words.toArray(String[]::new);
     }

@@ -11,7 +11,10 @@ usage="usage: understudy migrate NAME --from=FILE
   --from=FILE       the file of a server that does not run, standalone or clustered; it is copied
   --control=SOCKET  the control socket of a standalone server that runs: its database is followed, then writers are turned away there for a moment, and the
                     instance takes over with everything, on the same TCP ports and unix sockets
-  --back-to=FILE    stop the instance and write its database to FILE, for Open vSwitch's server"
+  --back-to=FILE    stop the instance and write its database to FILE, for Open vSwitch's server
+A cluster moves to an empty cluster that runs on the same hosts. Begin on the host that leads Open vSwitch's, then do the same on the others:
+  --control=SOCKET  from the member of Open vSwitch's that has this control socket, to the member NAME
+  --back-to=SOCKET  from the member NAME, to that of Open vSwitch's"
 
 # How long the instance may take to have a first copy.
 follow_limit_seconds=600
@@ -44,6 +47,39 @@ configuration=/etc/understudy/$name.conf
 database=/var/lib/understudy/$name.db
 ours=unix:/run/understudy/$name.sock
 links=/etc/tmpfiles.d/understudy-$name.conf
+
+remote_options() {
+    for remote in $remotes; do case $remote in punix:*) ;; *) echo "--remote=$remote" ;; esac; done
+}
+
+# Clients on this machine go on finding the sockets where they were, also after it has started anew.
+link_sockets() {
+    for remote in $remotes; do
+        socket=${remote#punix:}
+        [ "$socket" = "$remote" ] || echo "L+ $(readlink -f "${socket%/*}")/${socket##*/} - - - - ${ours#unix:}"
+    done >> "$links"
+    systemd-tmpfiles --create "$links"
+}
+
+if "$bin/ovsdb-tool" db-is-clustered "$database" 2> /dev/null; then
+    # shellcheck source=migrate-cluster.sh
+    . "$bin/migrate-cluster.sh"
+    if [ -n "$control" ]; then
+        move_cluster "$control" "${control%/*}" "$name" /run/understudy
+        link_sockets
+        remote_options >> "$configuration"
+        echo "understudy@$name serves $served. Stop and disable the service of the other server, and go on with the next host."
+        exit
+    elif [ -S "$back" ]; then
+        move_cluster "$name" /run/understudy "$back" "${back%/*}"
+        [ ! -e "$links" ] || while read -r _ socket _; do rm -f "$socket" && new ovsdb-server/add-remote "punix:$socket"; done < "$links"
+        rm -f "$links"
+        systemctl disable --now "understudy@$name"
+        echo "understudy@$name is stopped, and the server at $back serves $served. Go on with the next host. From its next start on it needs:"
+        remote_options
+        exit
+    fi
+fi
 
 if [ -n "$back" ]; then
     [ ! -e "$back" ] || die "$back is there already: put it elsewhere first"
@@ -91,6 +127,7 @@ theirs() {
 }
 served=$(theirs ovsdb-server/list-dbs | grep -v '^_Server$') || die "$control: no server of databases answers there"
 [ "$(echo "$served" | wc -l)" = 1 ] || die "the server has several databases ($(echo "$served" | tr '\n' ' ')): move each to a server of its own first"
+! theirs cluster/status "$served" > /dev/null 2>&1 || die "$served is a cluster: make a new one first, as /usr/share/doc/understudy/migration-cluster.md says"
 remotes=$(theirs ovsdb-server/list-remotes)
 door=${control%/*}/understudy-$name.sock
 
@@ -115,7 +152,7 @@ rm -f "$schema"
 adopt
 {
     echo "# Instance $name, which took the place of the server at $control. One option of ovsdb-server(1) a line, without quotes."
-    for remote in $remotes; do case $remote in punix:*) ;; *) echo "--remote=$remote" ;; esac; done
+    remote_options
 } > "$configuration"
 echo "--sync-from=unix:$door" >> "$configuration"
 echo "following the server at $control"
@@ -146,12 +183,7 @@ trap - EXIT HUP INT TERM
 sed -i '/^--sync-from=/d' "$configuration"
 systemctl enable --quiet "understudy@$name"
 
-# Clients on this machine go on finding the sockets where they were, also after it has started anew.
-for remote in $remotes; do
-    socket=${remote#punix:}
-    [ "$socket" = "$remote" ] || echo "L+ $(readlink -f "${socket%/*}")/${socket##*/} - - - - ${ours#unix:}"
-done > "$links"
-systemd-tmpfiles --create "$links"
+link_sockets
 theirs ovsdb-server/remove-remote "punix:$door"
 cat << END
 understudy@$name serves $served, with everything that was acknowledged.

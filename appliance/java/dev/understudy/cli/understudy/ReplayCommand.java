@@ -4,9 +4,6 @@ import dev.understudy.cli.Command;
 import dev.understudy.cli.FatalException;
 import dev.understudy.client.RpcConnection;
 import dev.understudy.client.SystemError;
-import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonText;
-import dev.understudy.json.JsonToken;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.storage.DiscardedFile;
@@ -14,7 +11,6 @@ import dev.understudy.storage.DiscardedTransaction;
 import dev.understudy.wire.JsonRpcMessage;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
@@ -80,7 +76,7 @@ final class ReplayCommand {
         try (RpcConnection connection = connecting.connect(server)) {
             for (DiscardedTransaction next = next(file); next != null; next = next(file)) {
                 JsonRpcMessage answer = connection.call("transact", parameters(next));
-                missing += missingRows(answer, done);
+                missing += Results.missingRows(answer, after(done));
                 done++;
             }
         } catch (IOException e) {
@@ -91,48 +87,5 @@ final class ReplayCommand {
 
     private static String after(int done) {
         return " (after " + done + " transactions)";
-    }
-
-    /** Looks at the results of a transaction: the end if it was refused, else how many operations had no row to work on. */
-    private static int missingRows(JsonRpcMessage answer, int done) {
-        if (answer.kind() == JsonRpcMessage.Kind.ERROR) {
-            throw new FatalException("transaction refused: " + text(answer.error()) + after(done));
-        }
-        int missing = 0;
-        JsonReader results = answer.result();
-        results.beginArray();
-        while (results.nextElement()) {
-            if (results.peek() == JsonToken.OBJECT) {
-                int start = results.position();
-                missing += hasNoRow(results, start, done) ? 1 : 0;
-            } else {
-                results.skipValue();
-            }
-        }
-        return missing;
-    }
-
-    private static boolean hasNoRow(JsonReader result, int start, int done) {
-        boolean none = false;
-        boolean refused = false;
-        result.beginObject();
-        while (result.nextMember()) {
-            String name = result.name();
-            refused |= name.equals("error");
-            if (name.equals("count") && result.peek() == JsonToken.NUMBER) {
-                none = result.readLong() == 0;
-            } else {
-                result.skipValue();
-            }
-        }
-        if (refused) {
-            result.seek(start);
-            throw new FatalException("transaction refused: " + text(result) + after(done));
-        }
-        return none;
-    }
-
-    private static String text(JsonReader value) {
-        return new String(JsonText.canonical(value), StandardCharsets.UTF_8);
     }
 }

@@ -78,6 +78,7 @@ final class UnderstudyProgram {
         this.tasks = new ArrayList<>(servers.tasks());
         tasks.addAll(List.of(setup.task(), remove.task()));
         tasks.add(new Task(new ReplayCommand(this::connect, out).command(), replayOptions));
+        tasks.add(new Task(new MirrorCommand(this::connect, out).command(), replayOptions));
         tasks.add(new Task(new Command("help", "[COMMAND]", 0, Command.ANY, words -> {
             out.print(help(words));
             out.flush();

@@ -112,6 +112,8 @@ final class Followers {
                 feed(from, follower);
                 tell(from);
             }
+            // Compaction was faster. Left with what it was sent before, it would wait for ever for what lies between.
+            case Message.Start _ when followers.containsKey(from) -> askAgain(from, followers.get(from));
             case Message.Held(Epoch epoch, Position upTo) -> {
                 Follower follower = followers.get(from);
                 if (follower == null || !follower.isStreaming) {

@@ -89,6 +89,8 @@ final class Judge {
     private final Set<Epoch> forced = new HashSet<>();
     /** What a promotion has cost that somebody had accepted. */
     private final Set<Position> givenUp = new HashSet<>();
+    /** What each server had when a person told it to take a copy instead. */
+    private final Map<ServerId, Set<Position>> waived = new HashMap<>();
     private long lost;
 
     /** @param isManual whether each server has a register of its own, and people decide who is active */
@@ -331,6 +333,11 @@ final class Judge {
         discarded(server, server.participant().epoch(), server.isReplica() || server.disk().facts.hasLost() ? List.of() : surplus);
     }
 
+    /** A person gives up what a server has of an epoch with two histories, whether the copy then comes or its log is cut. */
+    void isToBeReplaced(SimulatedServer server) {
+        waived.put(server.id(), history(server.log().last()));
+    }
+
     /** A server puts its surplus aside: what had been shown only if somebody has given it up, for good then. */
     void discarded(SimulatedServer server, Epoch under, List<Position> surplus) {
         if (forced.contains(under)) {
@@ -344,7 +351,8 @@ final class Judge {
             }
             // With async nobody can tell an active server that was put back from one that lost its newest records with its power.
             boolean isUnknown = policy instanceof CommitPolicy.Async && moment != null && isTwofold(moment.epoch());
-            boolean isExcused = isUnknown || moment != null && forks.stream().anyMatch(fork -> fork.excuses(moment) || decides(fork, moment));
+            boolean isWaived = moment != null && isTwofold(moment.epoch()) && waived.getOrDefault(server.id(), Set.of()).contains(entry);
+            boolean isExcused = isUnknown || isWaived || moment != null && forks.stream().anyMatch(fork -> fork.excuses(moment) || decides(fork, moment));
             if (isExcused) {
                 givenUp.add(entry);
             } else if (!(policy instanceof CommitPolicy.Async) && moment != null && !isKept(server, entry, moment)) {

@@ -30,6 +30,12 @@ class SimulatorTest {
         assertEquals(0, Simulation.play(77_961, 1).lost());
     }
 
+    /** Its disk was full, and its source compacts just when it asks for the rest. */
+    @Test
+    void aBackupThatAsksForWhatWasJustCompactedCatchesUp() {
+        assertEquals(0, Simulation.play(647_308, 1).lost());
+    }
+
     @Test
     void aSeedAlwaysTellsTheSameStory() {
         for (long seed = 1; seed <= 50; seed++) {

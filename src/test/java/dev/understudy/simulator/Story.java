@@ -368,10 +368,19 @@ final class Story {
         }
         replaceWhatIsAhead();
         if (isPeace || isForceUsed) {
-            servers.stream().filter(server -> server.isUp() && server.participant().standing(nowMs()).state().contains("older copy")).forEach(server ->
-                    server.handle(server.isReplica() || random.nextBoolean() ? new Event.Rejoin(true) : new Event.Promote(true, "operator")));
+            servers.stream().filter(server -> server.isUp() && server.participant().standing(nowMs()).state().contains("older copy")).forEach(this::choose);
         }
         in(100 + random.nextInt(400), this::look);
+    }
+
+    /** A person decides between what a server has kept and what the active one has. */
+    private void choose(SimulatedServer server) {
+        if (server.isReplica() || random.nextBoolean()) {
+            judge.isToBeReplaced(server);
+            server.handle(new Event.Rejoin(true));
+        } else {
+            server.handle(new Event.Promote(true, "operator"));
+        }
     }
 
     /** Has replicas take a copy that wait for what somebody has given up: at rest nothing is under way any more for which they could wait. */

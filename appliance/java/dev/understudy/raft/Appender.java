@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -20,6 +21,7 @@ import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.function.CheckedSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +82,12 @@ final class Appender extends LogAppenderBase {
         if (!isGathering && (System.nanoTime() - lingersUntilNs >= 0 || hasAppendEntries())) {
             LockSupport.unpark(thread);
         }
+    }
+
+    /** A leader that steps down would wait for this thread, and hold the lock meanwhile for which this thread may be waiting. */
+    @Override
+    public CompletableFuture<LifeCycle.State> stopAsync() {
+        return CompletableFuture.completedFuture(super.stopAsync().getNow(LifeCycle.State.CLOSING));
     }
 
     @Override

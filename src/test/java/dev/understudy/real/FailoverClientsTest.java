@@ -59,6 +59,7 @@ class FailoverClientsTest {
         files = names.stream().skip(1).map(name -> name + ".db").toList();
         members.get(0).start(with(0, MODEL));
         members.get(1).start(with(1, MODEL, "--sync-from=" + members.get(0).remote()));
+        awaitInSync();
     }
 
     private List<String> with(int member, String... options) {

@@ -1,6 +1,6 @@
 package dev.understudy.cluster;
 
-import dev.understudy.failover.Growth;
+import dev.understudy.failover.LagClock;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.raft.Member;
@@ -34,7 +34,7 @@ final class ClusterContacts implements AutoCloseable {
     private final Map<UuidAtom, Contact> contacts = new ConcurrentHashMap<>();
     private final AtomicInteger disconnections = new AtomicInteger();
     /** Of what is committed. */
-    private final Growth growth = new Growth();
+    private final LagClock lagClock = new LagClock();
     private ScheduledFuture<?> greeting;
 
     /** Another member. One greeting to it is under way at a time. */
@@ -60,7 +60,7 @@ final class ClusterContacts implements AutoCloseable {
         }
         try {
             MemberStatus status = member.status();
-            growth.mark(status.committed(), host.nowMs());
+            lagClock.mark(status.committed(), host.nowMs());
             byte[] text = new JsonWriter().beginObject().name(ClusterMessage.GREETING.word()).beginArray().value(host.serverId().toString())
                     .value(member.newestMembers()).endArray().endObject().toByteArray();
             List<UuidAtom> others = status.members().stream().map(MemberStatus.Peer::id).filter(id -> !id.equals(host.serverId())).toList();
@@ -126,7 +126,7 @@ final class ClusterContacts implements AutoCloseable {
         boolean isSilent = peer.silentMs() > host.membership().electionTimerMs();
         long answeredMs = contact.answeredAtMs < 0 ? -1 : host.nowMs() - contact.answeredAtMs;
         long silentMs = peer.silentMs() < 0 || answeredMs < 0 ? Math.max(peer.silentMs(), answeredMs) : Math.min(peer.silentMs(), answeredMs);
-        long lagMs = peer.matchIndex() < 0 ? -1 : growth.lackingMs(peer.matchIndex(), host.nowMs());
+        long lagMs = peer.matchIndex() < 0 ? -1 : lagClock.lackingMs(peer.matchIndex(), host.nowMs());
         return new MemberStatus.Peer(peer.id(), peer.address(), peer.votes(), peer.nextIndex(), peer.matchIndex(), lagMs, silentMs,
                 contact.isConnected && !isSilent);
     }

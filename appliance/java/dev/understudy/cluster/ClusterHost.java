@@ -64,7 +64,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
     private final ClusterCopy copy;
     private final ClusterMembership membership;
     private final ClusterRevival revival;
-    private final ClusterPresence presence;
+    private final ClusterAvailability presence;
     private final ClusterContacts contacts;
     private final ClusterConversion conversion = new ClusterConversion(this);
     private final Semaphore waiting = new Semaphore(WAITING_LIMIT_BYTES);
@@ -89,7 +89,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         this.copy = new ClusterCopy(this, new Proposals(() -> member, this::proposeLater), snapshots);
         this.membership = new ClusterMembership(this, file, means);
         this.revival = new ClusterRevival(this, file.directory(), execution.timer());
-        this.presence = new ClusterPresence(this, owner, execution.timer());
+        this.presence = new ClusterAvailability(this, owner, execution.timer());
         this.contacts = new ClusterContacts(this, execution.timer());
         Database place = new Database(ServedDatabase.placeFor(name()), uuids);
         copy.begin(new LoggedDatabase(place, EphemeralColumns.NONE, new Position(UuidAtom.ZERO, 0, UuidAtom.ZERO)), 0, 0);
@@ -176,7 +176,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         return conversion;
     }
 
-    ClusterPresence presence() {
+    ClusterAvailability presence() {
         return presence;
     }
 

@@ -6,12 +6,12 @@ import dev.understudy.disk.IoErrors;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.raft.BacklogThreshold;
+import dev.understudy.raft.ClusterSearch;
 import dev.understudy.raft.Entry;
 import dev.understudy.raft.FailureTest;
 import dev.understudy.raft.Member;
 import dev.understudy.raft.MemberSettings;
 import dev.understudy.raft.MemberStatus;
-import dev.understudy.raft.Search;
 import dev.understudy.rpc.Credentials;
 import dev.understudy.rpc.Port;
 import dev.understudy.schema.ErrorTag;
@@ -198,7 +198,7 @@ final class ClusterMembership implements AutoCloseable {
     private void join(List<String> addresses) throws InterruptedException {
         Port.await(address());
         while (clusterId == null || host.member() == null) {
-            UuidAtom found = Search.cluster(settings(UuidAtom.ZERO, false), addresses, clusterId);
+            UuidAtom found = ClusterSearch.cluster(settings(UuidAtom.ZERO, false), addresses, clusterId);
             if (found != null) {
                 clusterId = found;
                 participate(false);

@@ -2,10 +2,10 @@ package dev.understudy.cluster;
 
 import dev.understudy.failover.CommitPolicy;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.FollowerStanding;
+import dev.understudy.failover.FollowerStatus;
 import dev.understudy.failover.Register;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.peering.DatabaseStatus;
 import dev.understudy.peering.MemberReport;
 import dev.understudy.peering.PeerStatus;
@@ -25,13 +25,13 @@ final class ClusterOverview {
     private static final int NAME_CHARACTERS = 4;
     private static final long UNKNOWN = -1;
 
-    private final ClusterStanding state;
+    private final ClusterState state;
     /** Null as long as this server is no member. */
     private final MemberStatus member;
     private final ServerId leader;
     private final boolean leads;
 
-    private ClusterOverview(ClusterStanding state) {
+    private ClusterOverview(ClusterState state) {
         this.state = state;
         this.member = state.member() == MemberStatus.OUTSIDE ? null : state.member();
         this.leader = member == null || member.leader() == null ? null : name(member.leader());
@@ -42,7 +42,7 @@ final class ClusterOverview {
         return new ServerId(server.toString().substring(0, NAME_CHARACTERS));
     }
 
-    static DatabaseStatus of(ClusterStanding state) {
+    static DatabaseStatus of(ClusterState state) {
         return new ClusterOverview(state).status();
     }
 
@@ -50,7 +50,7 @@ final class ClusterOverview {
         ServerId self = name(state.serverId());
         UuidAtom cluster = state.clusterId() == null ? UuidAtom.ZERO : state.clusterId();
         if (member == null) {
-            Standing outside = new Standing(Standing.Role.BACKUP, Standing.Condition.WAITING, state.standing().toString(), Epoch.NONE, Register.NONE,
+            RoleStatus outside = new RoleStatus(RoleStatus.Role.BACKUP, RoleStatus.Condition.WAITING, state.standing().toString(), Epoch.NONE, Register.NONE,
                     new CommitPolicy.Sync(1), null, new Position(cluster, 0, UuidAtom.ZERO), 0, 0, false, List.of());
             return new DatabaseStatus(state.name(), outside, List.of(), 0, "", self);
         }
@@ -64,17 +64,18 @@ final class ClusterOverview {
             inSync.add(self);
         }
         Epoch epoch = new Epoch(member.term(), leader == null ? Epoch.NONE.active() : leader);
-        List<FollowerStanding> followers = leads ? peers.stream().map(PeerStatus::following).toList() : List.of();
-        Standing.Role role = leads ? Standing.Role.ACTIVE : member.role().equals("candidate") ? Standing.Role.PROMOTING : Standing.Role.BACKUP;
-        Standing.Condition condition = !isMember() ? Standing.Condition.BROKEN : leader == null ? Standing.Condition.WAITING : Standing.Condition.WORKING;
-        Standing standing = new Standing(role, condition, does(), epoch, leader == null ? Register.NONE
+        List<FollowerStatus> followers = leads ? peers.stream().map(PeerStatus::following).toList() : List.of();
+        RoleStatus.Role role = leads ? RoleStatus.Role.ACTIVE : member.role().equals("candidate") ? RoleStatus.Role.PROMOTING : RoleStatus.Role.BACKUP;
+        RoleStatus.Condition condition = !isMember() ? RoleStatus.Condition.BROKEN
+                : leader == null ? RoleStatus.Condition.WAITING : RoleStatus.Condition.WORKING;
+        RoleStatus standing = new RoleStatus(role, condition, does(), epoch, leader == null ? Register.NONE
                 : new Register(Math.max(1, member.term()), epoch, inSync, null), new CommitPolicy.Sync(Math.max(1, peers.size())), leads ? null : leader,
                 new Position(cluster, member.last(), UuidAtom.ZERO), member.last(), member.committed(), false, followers);
         return new DatabaseStatus(state.name(), standing, peers, 0, "", self);
     }
 
     private boolean isMember() {
-        return state.standing() == ClusterStanding.Condition.MEMBER;
+        return state.standing() == ClusterState.Condition.MEMBER;
     }
 
     private String does() {
@@ -91,8 +92,8 @@ final class ClusterOverview {
         boolean isKnown = peer.matchIndex() >= 0;
         long lag = isKnown ? Math.max(0, member.committed() - peer.matchIndex()) : UNKNOWN;
         boolean isLeader = id.equals(leader);
-        FollowerStanding following = !leads ? null
-                : new FollowerStanding(id, !peer.votes(), isKnown && !isSilent, peer.matchIndex(), lag, peer.lagMs());
+        FollowerStatus following = !leads ? null
+                : new FollowerStatus(id, !peer.votes(), isKnown && !isSilent, peer.matchIndex(), lag, peer.lagMs());
         String does = isSilent ? "" : isLeader ? "leads the cluster" : leader == null ? "" : "following " + leader;
         return new PeerStatus(id, isSilent ? null : peer.address(), isLeader ? "active" : peer.votes() ? "backup" : "replica", null,
                 isLeader || isKnown && !isSilent && lag <= KEEPS_UP_ENTRIES, following, null,

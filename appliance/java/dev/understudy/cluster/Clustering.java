@@ -13,7 +13,7 @@ public interface Clustering {
     /** Of a server that has no clustered databases and never had. */
     Clustering NONE = new Clustering() {
         @Override
-        public ClusterStanding state(String database) {
+        public ClusterState state(String database) {
             throw unknown();
         }
 
@@ -59,12 +59,12 @@ public interface Clustering {
     }
 
     /** How this server stands in the clusters of all databases, in the order of their names. */
-    default List<ClusterStanding> states() {
+    default List<ClusterState> states() {
         return List.of();
     }
 
     /** How this server stands in the cluster of a database. */
-    ClusterStanding state(String database);
+    ClusterState state(String database);
 
     /**
      * Has this server leave the cluster for good; returns before it has.

@@ -133,21 +133,21 @@ public final class Clusters implements Clustering, AutoCloseable {
     }
 
     @Override
-    public ClusterStanding state(String database) {
+    public ClusterState state(String database) {
         ClusterHost host = find(database);
         ClusterMembership membership = host.membership();
-        ClusterStanding.Condition standing = host.presence().failure() != null ? ClusterStanding.Condition.FAILED
-                : membership.isLeaving() ? ClusterStanding.Condition.LEAVING
-                : !membership.hasJoined() ? ClusterStanding.Condition.JOINING
-                : host.presence().isConnected() ? ClusterStanding.Condition.MEMBER : ClusterStanding.Condition.DISCONNECTED;
+        ClusterState.Condition standing = host.presence().failure() != null ? ClusterState.Condition.FAILED
+                : membership.isLeaving() ? ClusterState.Condition.LEAVING
+                : !membership.hasJoined() ? ClusterState.Condition.JOINING
+                : host.presence().isConnected() ? ClusterState.Condition.MEMBER : ClusterState.Condition.DISCONNECTED;
         MemberStatus status = status(host);
-        return new ClusterStanding(host.name(), host.clusterId(), host.serverId(), membership.address(), standing, membership.remotes(),
+        return new ClusterState(host.name(), host.clusterId(), host.serverId(), membership.address(), standing, membership.remotes(),
                 membership.electionTimerMs(), membership.nextElectionTimerMs(), host.contacts().disconnections(),
                 status == null ? MemberStatus.OUTSIDE : status, host.path(), host.sizeBytes());
     }
 
     @Override
-    public List<ClusterStanding> states() {
+    public List<ClusterState> states() {
         return hosts.values().stream().map(host -> state(host.name())).toList();
     }
 

@@ -1,6 +1,6 @@
 package dev.understudy.control;
 
-import dev.understudy.cluster.ClusterStanding;
+import dev.understudy.cluster.ClusterState;
 import dev.understudy.cluster.Clustering;
 import dev.understudy.raft.BacklogThreshold;
 import dev.understudy.raft.FailureTest;
@@ -26,7 +26,7 @@ public final class ClusterCommands {
     public static void register(Commands commands, Administration administration) {
         ClusterCommands self = new ClusterCommands(administration);
         commands.add(new Command("cluster/cid", "DB", 1, 1, (options, arguments) -> {
-            ClusterStanding state = self.clustering().state(arguments.getFirst());
+            ClusterState state = self.clustering().state(arguments.getFirst());
             if (state.clusterId() == null) {
                 throw new CommandException("cluster id not yet known");
             }

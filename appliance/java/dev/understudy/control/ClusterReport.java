@@ -1,6 +1,6 @@
 package dev.understudy.control;
 
-import dev.understudy.cluster.ClusterStanding;
+import dev.understudy.cluster.ClusterState;
 import dev.understudy.raft.MemberStatus;
 import dev.understudy.value.UuidAtom;
 
@@ -10,7 +10,7 @@ final class ClusterReport {
 
     private ClusterReport() {}
 
-    static String text(ClusterStanding state) {
+    static String text(ClusterState state) {
         StringBuilder out = new StringBuilder();
         out.append(name(state.serverId(), state.address())).append('\n');
         out.append("Name: ").append(state.name()).append('\n');
@@ -43,7 +43,7 @@ final class ClusterReport {
     }
 
     /** Each pair of members has one connection here for what the one says and one for what the other says. */
-    private static void appendConnections(StringBuilder out, ClusterStanding state) {
+    private static void appendConnections(StringBuilder out, ClusterState state) {
         out.append("Connections:");
         if (state.member() == MemberStatus.OUTSIDE) {
             state.remotes().forEach(address -> out.append(" (->").append(name(UuidAtom.ZERO, address)).append(')'));
@@ -69,7 +69,7 @@ final class ClusterReport {
         }
     }
 
-    private static void append(StringBuilder out, MemberStatus.Peer peer, ClusterStanding state) {
+    private static void append(StringBuilder out, MemberStatus.Peer peer, ClusterState state) {
         out.append("    ").append(name(peer.id(), peer.address())).append(" (").append(shown(peer.id())).append(" at ").append(peer.address()).append(')');
         if (peer.id().equals(state.serverId())) {
             out.append(" (self)");
@@ -89,7 +89,7 @@ final class ClusterReport {
         out.append('\n');
     }
 
-    private static String name(UuidAtom server, ClusterStanding state) {
+    private static String name(UuidAtom server, ClusterState state) {
         return server == null ? "unknown" : server.equals(state.serverId()) ? "self" : state.member().members().stream()
                 .filter(peer -> peer.id().equals(server)).findFirst().map(peer -> name(server, peer.address())).orElse(shown(server));
     }

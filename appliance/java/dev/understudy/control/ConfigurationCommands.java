@@ -1,9 +1,9 @@
 package dev.understudy.control;
 
-import dev.understudy.cluster.ClusterStanding;
+import dev.understudy.cluster.ClusterState;
 import dev.understudy.configuration.AdministrationException;
-import dev.understudy.configuration.Configuration.NamedDatabase;
 import dev.understudy.configuration.Configuration;
+import dev.understudy.configuration.Configuration.NamedDatabase;
 import dev.understudy.configuration.ConfigurationFile;
 import dev.understudy.configuration.DatabaseSettings.InFile;
 import dev.understudy.configuration.RemoteSettings;
@@ -48,7 +48,7 @@ public final class ConfigurationCommands {
         commands.add(new Command("ovsdb-server/reload", "", 0, 0, (options, arguments) -> self.reload()));
         SyncCommands.register(commands, server, configurator, self::changing);
         PairingCommands.register(commands, server::pairing,
-                () -> server.clustering().states().stream().map(ClusterStanding::overview).toList(), server::health, server::roleHistory);
+                () -> server.clustering().states().stream().map(ClusterState::overview).toList(), server::health, server::roleHistory);
         RankingCommand.register(commands, server::rankings);
     }
 

@@ -3,9 +3,9 @@ package dev.understudy.control;
 import dev.understudy.configuration.CommitPolicies;
 import dev.understudy.failover.CommitPolicy;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.FollowerStanding;
+import dev.understudy.failover.FollowerStatus;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.group.Health;
 import dev.understudy.health.Finding;
 import dev.understudy.health.Judgement;
@@ -100,12 +100,12 @@ final class PairingReport {
     private List<List<String>> rows(DatabaseStatus status) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(HEADINGS);
-        Standing own = status.standing();
+        RoleStatus own = status.standing();
         ServerId self = status.self(server);
         rows.add(List.of("*" + self, own.role().toString(), yes(own.isInSync(self)), Long.toString(own.last().index()), "-", "-", "-",
                 own.state()));
         for (PeerStatus peer : status.peers()) {
-            FollowerStanding following = peer.following();
+            FollowerStatus following = peer.following();
             rows.add(List.of(peer.id().name(), role(status, peer), peer.role().equals(PeerStatus.WITNESS) ? "-" : yes(peer.inSync()),
                     following == null ? "-" : number(following.held()), following == null ? "-" : number(following.lagRecords()),
                     following == null || following.lagMs() < 0 ? "-" : seconds(following.lagMs()), peer.address() == null ? "none" : peer.address(),
@@ -195,7 +195,7 @@ final class PairingReport {
         status.standing().register().inSync().forEach(member -> out.value(member.name()));
         out.endArray().name("servers").beginArray();
         for (PeerStatus peer : status.peers()) {
-            FollowerStanding following = peer.following();
+            FollowerStatus following = peer.following();
             out.beginObject().name("server").value(peer.id().name()).name("role").value(role(status, peer)).name("in_sync").value(peer.inSync())
                     .name("connected").value(peer.address() != null).name("streaming").value(following != null && following.isStreaming())
                     .name("held").value(following == null ? -1 : following.held())

@@ -390,17 +390,17 @@ final class Active implements Role {
     }
 
     /** What this server does, or what is wrong, in words. */
-    Doing doing(long nowMs) {
+    Activity activity(long nowMs) {
         if (successor != null) {
-            return new Doing(Standing.Condition.WAITING, "handing over to " + successor);
+            return new Activity(RoleStatus.Condition.WAITING, "handing over to " + successor);
         } else if (isResigning) {
-            return new Doing(Standing.Condition.WAITING, "about to be a backup");
+            return new Activity(RoleStatus.Condition.WAITING, "about to be a backup");
         } else if (proposed != null && nowMs - waitingSinceMs >= self.timing.answerLimitMs()) {
-            return new Doing(Standing.Condition.REFUSING, self.awaitingRegister("writes wait: the register does not answer"));
+            return new Activity(RoleStatus.Condition.REFUSING, self.awaitingRegister("writes wait: the register does not answer"));
         }
         return serviceNow(nowMs) instanceof Service.Refusing(Epoch epoch, String reason)
-                ? new Doing(Standing.Condition.REFUSING, "writes are refused: " + reason)
-                : new Doing(Standing.Condition.WORKING, "read and write; " + inSync());
+                ? new Activity(RoleStatus.Condition.REFUSING, "writes are refused: " + reason)
+                : new Activity(RoleStatus.Condition.WORKING, "read and write; " + inSync());
     }
 
     Followers followers() {

@@ -21,7 +21,7 @@ final class Followers {
     /** Whether what is committed here is so in the latest epoch that this server knows of, and all that was committed before. */
     private boolean isSure;
     private final Map<ServerId, Follower> followers = new TreeMap<>();
-    private final Growth growth = new Growth();
+    private final LagClock lagClock = new LagClock();
 
     /** @param isActive whether this server is active, and so has backups */
     Followers(Self self, boolean isActive) {
@@ -215,15 +215,15 @@ final class Followers {
     void mark(long nowMs) {
         followers.entrySet().removeIf(one -> !one.getValue().isStreaming && nowMs - one.getValue().heardMs >= GONE_LIMIT_MS
                 && !self.register().inSync().contains(one.getKey()));
-        growth.mark(self.log.last().index(), nowMs);
+        lagClock.mark(self.log.last().index(), nowMs);
     }
 
-    List<FollowerStanding> standings(long nowMs) {
-        List<FollowerStanding> standings = new ArrayList<>();
+    List<FollowerStatus> standings(long nowMs) {
+        List<FollowerStatus> standings = new ArrayList<>();
         followers.forEach((id, follower) -> {
             long missing = Math.max(0, endFor(follower) - follower.held);
-            standings.add(new FollowerStanding(id, follower.isReplica, follower.isStreaming, follower.held, missing,
-                    missing == 0 ? 0 : growth.lackingMs(follower.held, nowMs)));
+            standings.add(new FollowerStatus(id, follower.isReplica, follower.isStreaming, follower.held, missing,
+                    missing == 0 ? 0 : lagClock.lackingMs(follower.held, nowMs)));
         });
         return standings;
     }

@@ -21,16 +21,16 @@ final class Following implements Role {
     /** Whether the source was named, and is followed whoever is active. */
     private boolean isLed;
     private Phase phase = Phase.ALONE;
-    private final Parting parting;
-    private final Patience patience;
-    private final Receipt receipt;
+    private final DivergenceSearch search;
+    private final RetryTimer retryTimer;
+    private final FollowerReports reports;
     private String trouble;
     private long heardMs;
     private long lookedMs;
     /** Whether a copy shall take the place of what there is here, whatever that is. */
     private boolean replacing;
     private long heartbeatMs;
-    private Doing doing = new Doing(Standing.Condition.WAITING, "");
+    private Activity activity = new Activity(RoleStatus.Condition.WAITING, "");
 
     /**
      * @param source whom to follow, or null
@@ -46,9 +46,9 @@ final class Following implements Role {
         this.connected = connected;
         this.handOver = handOver;
         this.followers = new Followers(self, false);
-        this.parting = new Parting(self);
-        this.patience = new Patience(self.timing.retryMs());
-        this.receipt = new Receipt(self);
+        this.search = new DivergenceSearch(self);
+        this.retryTimer = new RetryTimer(self.timing.retryMs());
+        this.reports = new FollowerReports(self);
         this.lookedMs = nowMs;
         follow(source, nowMs);
         if (handOver != null && phase == Phase.COMPARING) {
@@ -97,7 +97,7 @@ final class Following implements Role {
             }
             case Event.Arriving(ServerId from) when from.equals(source) && phase != Phase.COMPARING -> {
                 heardMs = nowMs;
-                patience.extend(nowMs);
+                retryTimer.extend(nowMs);
                 report(nowMs); // The source must not take this server for dead meanwhile.
             }
             case Event.Cut(Position end) -> {
@@ -164,9 +164,9 @@ final class Following implements Role {
     /** Whether this copy is not what it was when the register said that this server is active; if so, that is said once. */
     private boolean isSetBack() {
         String obstacle = "not active again: " + Self.LOSS + "; a person may promote this server by force";
-        if (self.hasLost() && !doing.text().endsWith(obstacle)) {
+        if (self.hasLost() && !activity.text().endsWith(obstacle)) {
             self.warn(obstacle);
-            show(Standing.Condition.BROKEN, "broken: " + obstacle);
+            show(RoleStatus.Condition.BROKEN, "broken: " + obstacle);
         }
         return self.hasLost();
     }
@@ -179,8 +179,8 @@ final class Following implements Role {
         }
         if (source == null || !connected.contains(source)) {
             phase = Phase.ALONE;
-            patience.end();
-            show(Standing.Condition.WAITING, source == null ? "nobody to follow" : "not connected to " + source);
+            retryTimer.end();
+            show(RoleStatus.Condition.WAITING, source == null ? "nobody to follow" : "not connected to " + source);
         } else {
             if (handOver != null && handOver.register().epoch().active().equals(source)) {
                 self.send(source, handOver);
@@ -194,7 +194,7 @@ final class Following implements Role {
     }
 
     private void copy(long nowMs) {
-        show(Standing.Condition.WAITING, "copying from " + source);
+        show(RoleStatus.Condition.WAITING, "copying from " + source);
         ask(Phase.COPYING, new Message.Copy(self.seen(), self.settings.isReplica()), nowMs);
     }
 
@@ -213,7 +213,7 @@ final class Following implements Role {
             followers.mark(nowMs);
             followers.advance();
         }
-        if (patience.isOver(nowMs) || phase == Phase.STREAMING && nowMs - heardMs >= self.timing.answerLimitMs()) {
+        if (retryTimer.isOver(nowMs) || phase == Phase.STREAMING && nowMs - heardMs >= self.timing.answerLimitMs()) {
             restart(nowMs);
         }
         if (nowMs - Math.max(lookedMs, heardMs) >= self.timing.lookMs()) { // Its source tells it what the register says.
@@ -224,13 +224,13 @@ final class Following implements Role {
 
     private void ask(Phase next, Message question, long nowMs) {
         phase = next;
-        patience.begin(nowMs);
+        retryTimer.begin(nowMs);
         self.send(source, question);
     }
 
     private void compare(long from, long to, long nowMs) {
-        show(Standing.Condition.WAITING, "comparing with " + source);
-        ask(Phase.COMPARING, parting.ask(from, to), nowMs);
+        show(RoleStatus.Condition.WAITING, "comparing with " + source);
+        ask(Phase.COMPARING, search.ask(from, to), nowMs);
     }
 
     private Role receive(ServerId from, Message message, long nowMs) {
@@ -281,9 +281,9 @@ final class Following implements Role {
         heardMs = nowMs;
         switch (message) {
             case Message.Common(Epoch epoch, long asked, Position position, boolean behind) -> {
-                if (phase == Phase.COMPARING && parting.isAsked(asked)) {
+                if (phase == Phase.COMPARING && search.isAsked(asked)) {
                     handOver = null;
-                    patience.answered();
+                    retryTimer.answered();
                     compared(position, behind, nowMs);
                 }
             }
@@ -291,11 +291,11 @@ final class Following implements Role {
             case Message.Records(Epoch epoch, Position before, List<? extends LogEntry> entries, long upTo) -> {
                 if (phase == Phase.STREAMING) {
                     handOver = null;
-                    if (doing.condition() != Standing.Condition.WORKING) {
-                        show(Standing.Condition.WORKING, "following " + source);
+                    if (activity.condition() != RoleStatus.Condition.WORKING) {
+                        show(RoleStatus.Condition.WORKING, "following " + source);
                     }
-                    patience.answered();
-                    receipt.learn(upTo, false);
+                    retryTimer.answered();
+                    reports.learn(upTo, false);
                     append(before, entries, nowMs);
                 }
             }
@@ -303,8 +303,8 @@ final class Following implements Role {
                 self.learn(register);
                 if (phase == Phase.STREAMING) {
                     followers.setSure(isSure);
-                    patience.answered();
-                    receipt.learn(index, isSure);
+                    retryTimer.answered();
+                    reports.learn(index, isSure);
                     report(nowMs);
                 }
             }
@@ -318,15 +318,15 @@ final class Following implements Role {
     private void compared(Position common, boolean behind, long nowMs) {
         if (behind && !self.log.last().equals(common)) {
             // Asked again after a while, as if it had not answered: what only this server has may be committed.
-            patience.begin(nowMs);
-            show(Standing.Condition.WAITING, "waiting for " + source + ", which is behind");
+            retryTimer.begin(nowMs);
+            show(RoleStatus.Condition.WAITING, "waiting for " + source + ", which is behind");
             return;
         }
-        switch (parting.read(common)) {
-            case Parting.Finding.Nothing nothing -> copy(nowMs);
-            case Parting.Finding.Outdated outdated -> restart(nowMs);
-            case Parting.Finding.Between(long from, long to) -> compare(from, to, nowMs);
-            case Parting.Finding.Found(Position found) -> {
+        switch (search.read(common)) {
+            case DivergenceSearch.Finding.Nothing nothing -> copy(nowMs);
+            case DivergenceSearch.Finding.Outdated outdated -> restart(nowMs);
+            case DivergenceSearch.Finding.Between(long from, long to) -> compare(from, to, nowMs);
+            case DivergenceSearch.Finding.Found(Position found) -> {
                 if (found.index() < self.log.last().index()) {
                     cut(found, nowMs);
                 } else {
@@ -342,8 +342,8 @@ final class Following implements Role {
             return;
         }
         phase = Phase.BUSY;
-        patience.end();
-        show(Standing.Condition.WAITING, "putting aside what " + source + " does not have");
+        retryTimer.end();
+        show(RoleStatus.Condition.WAITING, "putting aside what " + source + " does not have");
         self.warn("putting aside " + (self.log.last().index() - end.index()) + " records that " + source + " does not have");
         followers.askAgain(nowMs);
         self.giveUp(end.index());
@@ -352,18 +352,18 @@ final class Following implements Role {
 
     private void stream(Position from, long nowMs) {
         self.follow();
-        receipt.begin();
+        reports.begin();
         if (handOver == null) {
-            show(Standing.Condition.WORKING, "following " + source);
+            show(RoleStatus.Condition.WORKING, "following " + source);
         } else {
-            show(Standing.Condition.WAITING, "handed over to " + source);
+            show(RoleStatus.Condition.WAITING, "handed over to " + source);
         }
         heardMs = nowMs;
         ask(Phase.STREAMING, new Message.Start(self.seen(), self.settings.isReplica(), from), nowMs);
     }
 
     private void install(Position at, Object contents, long nowMs) {
-        patience.end();
+        retryTimer.end();
         Position own = self.log.last();
         if (!replacing && own.index() > 0 && !own.lineage().equals(at.lineage())) {
             breakDown("the database of " + source + " is of lineage " + at.lineage() + ", this one of " + own.lineage());
@@ -380,7 +380,7 @@ final class Following implements Role {
     }
 
     private void append(Position before, List<? extends LogEntry> entries, long nowMs) {
-        List<? extends LogEntry> news = receipt.news(before, entries);
+        List<? extends LogEntry> news = reports.news(before, entries);
         if (news == null) {
             restart(nowMs);
         } else if (news.isEmpty()) {
@@ -393,8 +393,8 @@ final class Following implements Role {
     /** Tells the source what is on disk, for which writers wait there, and then shows what is committed, which may take a moment. */
     private void report(long nowMs) {
         if (phase == Phase.STREAMING) {
-            receipt.report(source, nowMs);
-            if (receipt.release(source)) {
+            reports.report(source, nowMs);
+            if (reports.release(source)) {
                 followers.advance();
             }
         }
@@ -403,27 +403,27 @@ final class Following implements Role {
     /** Leaves everything as it is until there is another epoch, or a person decides. */
     private void keep() {
         phase = Phase.ALONE;
-        patience.end();
-        show(Standing.Condition.BROKEN, "broken: " + source + " lacks what it had committed in its own epoch " + self.seen()
+        retryTimer.end();
+        show(RoleStatus.Condition.BROKEN, "broken: " + source + " lacks what it had committed in its own epoch " + self.seen()
                 + ", as if an older copy was restored there; "
                 + "promote this server, or let it rejoin with a copy of that");
     }
 
     private void breakDown(String reason) {
         phase = Phase.BROKEN;
-        patience.end();
+        retryTimer.end();
         trouble = reason;
         self.warn("cannot go on: " + reason);
-        show(Standing.Condition.BROKEN, "broken: " + reason);
+        show(RoleStatus.Condition.BROKEN, "broken: " + reason);
     }
 
-    private void show(Standing.Condition condition, String text) {
-        doing = new Doing(condition, text);
+    private void show(RoleStatus.Condition condition, String text) {
+        activity = new Activity(condition, text);
         self.serve(new Service.Backup(text));
     }
 
-    Doing doing() {
-        return doing;
+    Activity activity() {
+        return activity;
     }
 
     ServerId source() {

@@ -205,30 +205,30 @@ public final class Participant {
     }
 
     /** How things stand. */
-    public Standing standing(long nowMs) {
+    public RoleStatus standing(long nowMs) {
         boolean hasRival = rival != null && role instanceof Active && nowMs - rivalMs < RIVAL_SHOWN_MS;
-        Doing doing = switch (role) {
-            case Following following -> following.doing();
-            case Promoting promoting -> new Doing(Standing.Condition.WAITING, promoting.state());
-            case Active active -> active.doing(nowMs);
+        Activity activity = switch (role) {
+            case Following following -> following.activity();
+            case Promoting promoting -> new Activity(RoleStatus.Condition.WAITING, promoting.state());
+            case Active active -> active.activity(nowMs);
         };
-        String text = doing.text() + (hasRival ? "; two active servers: " + rival.active() + " was too, in epoch " + rival : "");
-        List<FollowerStanding> followers = switch (role) {
+        String text = activity.text() + (hasRival ? "; two active servers: " + rival.active() + " was too, in epoch " + rival : "");
+        List<FollowerStatus> followers = switch (role) {
             case Following following -> following.followers().standings(nowMs);
             case Promoting promoting -> List.of();
             case Active active -> active.followers().standings(nowMs);
         };
-        return new Standing(role(), doing.condition(), text, self.seen(), self.register(), self.policy(),
+        return new RoleStatus(role(), activity.condition(), text, self.seen(), self.register(), self.policy(),
                 role instanceof Following following ? following.source() : null,
                 self.log.last(), self.durable(), self.released(), self.hasLost(), followers);
     }
 
     /** The role, for those who show it. */
-    public Standing.Role role() {
+    public RoleStatus.Role role() {
         return switch (role) {
-            case Following following -> self.settings.isReplica() ? Standing.Role.REPLICA : Standing.Role.BACKUP;
-            case Promoting promoting -> Standing.Role.PROMOTING;
-            case Active active -> Standing.Role.ACTIVE;
+            case Following following -> self.settings.isReplica() ? RoleStatus.Role.REPLICA : RoleStatus.Role.BACKUP;
+            case Promoting promoting -> RoleStatus.Role.PROMOTING;
+            case Active active -> RoleStatus.Role.ACTIVE;
         };
     }
 

@@ -258,7 +258,7 @@ final class Promoting implements Role {
 
     /** Asks as if to follow, which tells the other one in which epoch this server was active: it objects if it knows of a later one. */
     private void ask(ServerId peer) {
-        self.send(peer, new Parting(self).ask(self.log.last().index(), self.log.last().index()));
+        self.send(peer, new DivergenceSearch(self).ask(self.log.last().index(), self.log.last().index()));
     }
 
     /** Is active again as soon as nobody can object, or a promotion that was interrupted goes on. */

@@ -50,11 +50,11 @@ public final class Group implements GroupView, AutoCloseable {
     private final Secret secret;
     private final Supplier<Publication> source;
     private final Incarnation self;
-    private final Places places = new Places();
+    private final HostAddresses places = new HostAddresses();
     private final ScheduledThreadPoolExecutor worker;
     private final Roster roster;
     private final Links links;
-    private final Door door;
+    private final GroupPort door;
     private final Probe probe;
     private final InetSocketAddress own;
     private final Set<Incarnation> asked = ConcurrentHashMap.newKeySet();
@@ -118,9 +118,9 @@ public final class Group implements GroupView, AutoCloseable {
         }
     }
 
-    private Door door(Handshake handshake, Reception reception, Complaints complaints) throws GroupException {
+    private GroupPort door(Handshake handshake, Reception reception, Complaints complaints) throws GroupException {
         try {
-            return new Door(own, handshake, reception::answer, worker, complaints);
+            return new GroupPort(own, handshake, reception::answer, worker, complaints);
         } catch (IOException problem) {
             worker.shutdownNow();
             throw new GroupException("cannot listen on " + settings.own() + ": " + problem.getMessage());

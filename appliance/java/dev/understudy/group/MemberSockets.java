@@ -12,10 +12,10 @@ import org.jgroups.util.SocketFactory;
 
 /** The sockets that JGroups may have: those to and from members. It gets no others, of whatever kind. */
 final class MemberSockets implements SocketFactory {
-    private final Door door;
+    private final GroupPort door;
     private final Links links;
 
-    MemberSockets(Door door, Links links) {
+    MemberSockets(GroupPort door, Links links) {
         this.door = door;
         this.links = links;
     }

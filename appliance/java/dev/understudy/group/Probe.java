@@ -11,7 +11,7 @@ final class Probe {
     private static final String REFUSED = "Connection refused";
 
     private final Links links;
-    private final Places places;
+    private final HostAddresses places;
     private final InetAddress local;
     private final Greeting greeting;
 
@@ -19,7 +19,7 @@ final class Probe {
      * @param local the address that connections are made from
      * @param greeting what this member says of itself
      */
-    Probe(Links links, Places places, InetAddress local, Greeting greeting) {
+    Probe(Links links, HostAddresses places, InetAddress local, Greeting greeting) {
         this.links = links;
         this.places = places;
         this.local = local;

@@ -1,6 +1,6 @@
 package dev.understudy.health;
 
-import dev.understudy.cluster.ClusterStanding;
+import dev.understudy.cluster.ClusterState;
 import dev.understudy.configuration.FailoverMode;
 import dev.understudy.failover.ServerId;
 import dev.understudy.peering.DatabaseStatus;
@@ -36,7 +36,7 @@ public record HealthFacts(String database, Part part, List<DeafRemote> deaf, boo
      * @param failure why it cannot go on, or null
      * @param remotes where it looks for its cluster; empty once it has joined
      */
-    public record Member(DatabaseStatus status, ClusterStanding.Condition condition, boolean isAvailable, String failure, List<String> remotes)
+    public record Member(DatabaseStatus status, ClusterState.Condition condition, boolean isAvailable, String failure, List<String> remotes)
             implements Part {}
 
     /**

@@ -2,9 +2,8 @@ package dev.understudy.health;
 
 import dev.understudy.configuration.FailoverMode;
 import dev.understudy.failover.CommitPolicy;
-import dev.understudy.failover.FollowerStanding;
-import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
+import dev.understudy.failover.FollowerStatus;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.group.Health;
 import dev.understudy.health.HealthFacts.DeafRemote;
 import dev.understudy.peering.PeerStatus;
@@ -78,7 +77,7 @@ public record Judgement(boolean isServing, boolean isFit, long backups, List<Fin
 
         boolean copy(HealthFacts.Copy copy) {
             storage(copy.storage());
-            Standing standing = copy.status().standing();
+            RoleStatus standing = copy.status().standing();
             if (standing.isActive()) {
                 active(copy, standing);
             } else {
@@ -104,7 +103,7 @@ public record Judgement(boolean isServing, boolean isFit, long backups, List<Fin
             }
         }
 
-        private void active(HealthFacts.Copy copy, Standing standing) {
+        private void active(HealthFacts.Copy copy, RoleStatus standing) {
             List<PeerStatus> backups = copy.status().peers().stream().filter(peer -> !isOther(peer)).toList();
             boolean isPair = copy.partner() != null || standing.register().version() > 0 || !backups.isEmpty();
             long ready = backups.stream().filter(Judge::isReady).count();
@@ -130,7 +129,7 @@ public record Judgement(boolean isServing, boolean isFit, long backups, List<Fin
         }
 
         private static boolean isReady(PeerStatus peer) {
-            FollowerStanding following = peer.following();
+            FollowerStatus following = peer.following();
             return following != null && following.isStreaming() && (peer.inSync() || peer.role().equals(PeerStatus.PLAIN));
         }
 
@@ -172,9 +171,9 @@ public record Judgement(boolean isServing, boolean isFit, long backups, List<Fin
             };
         }
 
-        private void follower(HealthFacts.Copy copy, Standing standing) {
+        private void follower(HealthFacts.Copy copy, RoleStatus standing) {
             boolean isInSync = standing.isInSync(copy.self());
-            boolean isBackup = standing.role() == Standing.Role.BACKUP;
+            boolean isBackup = standing.role() == RoleStatus.Role.BACKUP;
             PeerStatus source = copy.status().peers().stream().filter(peer -> peer.id().equals(standing.source()) && peer.address() != null).findFirst()
                     .orElse(null);
             String from = standing.epoch().number() > 0 ? standing.epoch().active().name() : copy.partner() == null ? "the active server" : copy.partner();
@@ -196,7 +195,7 @@ public record Judgement(boolean isServing, boolean isFit, long backups, List<Fin
                         add("source", Health.DEGRADED, "no server is active: " + source.id() + " is a backup too", isInSync
                                 ? "make this server the active one: understudy promote " + database
                                 : "make the one active that has everything, there: understudy promote " + database);
-                    } else if (source != null || standing.role() == Standing.Role.PROMOTING) {
+                    } else if (source != null || standing.role() == RoleStatus.Role.PROMOTING) {
                         add("sync", Health.DEGRADED, standing.state(), "");
                     } else {
                         add("source", Health.DEGRADED, standing.state() + (copy.obstacle() == null ? "" : " (" + copy.obstacle() + ")")
@@ -222,7 +221,7 @@ public record Judgement(boolean isServing, boolean isFit, long backups, List<Fin
         // ---- a member of a cluster ----
 
         boolean member(HealthFacts.Member member) {
-            Standing standing = member.status().standing();
+            RoleStatus standing = member.status().standing();
             List<PeerStatus> peers = member.status().peers();
             List<String> silent = peers.stream().filter(peer -> peer.address() == null).map(peer -> peer.id().name()).toList();
             String look = "see who answers, and start the others: ovs-appctl cluster/status " + database;
@@ -239,7 +238,7 @@ public record Judgement(boolean isServing, boolean isFit, long backups, List<Fin
                     List<String> late = !standing.isActive() ? List.of() : peers.stream().filter(peer -> !peer.inSync()).map(peer -> peer.id().name()).toList();
                     if (!member.isAvailable()) {
                         add("role", Health.BROKEN, "clients are refused until a leader has said what is committed", look);
-                    } else if (standing.condition() != Standing.Condition.WORKING) {
+                    } else if (standing.condition() != RoleStatus.Condition.WORKING) {
                         add("role", Health.DEGRADED, standing.state(), "");
                     } else if (!late.isEmpty()) {
                         add("members", Health.DEGRADED, String.join(", ", late) + (late.size() == 1 ? " does" : " do") + " not keep up, or not answer", look);

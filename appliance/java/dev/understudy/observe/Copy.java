@@ -1,6 +1,6 @@
 package dev.understudy.observe;
 
-import dev.understudy.failover.Standing;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.GroupView;
 import dev.understudy.group.Health;
@@ -56,7 +56,7 @@ record Copy(String database, String role, boolean follows, boolean isInSync, lon
 
     /** A database that other Understudy servers have, too. */
     private static Copy among(DatabaseStatus status, Administration server, Judgement judgement) {
-        Standing standing = status.standing();
+        RoleStatus standing = status.standing();
         boolean isInSync = standing.isInSync(server.pairing().server());
         return new Copy(status.database(), standing.role().toString(), standing.isFollowing(), isInSync, isInSync ? 0 : lag(status, server.group()), judgement);
     }

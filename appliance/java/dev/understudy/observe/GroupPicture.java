@@ -1,8 +1,8 @@
 package dev.understudy.observe;
 
-import dev.understudy.failover.FollowerStanding;
+import dev.understudy.failover.FollowerStatus;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.GroupView;
 import dev.understudy.group.Member;
@@ -34,7 +34,7 @@ final class GroupPicture {
     /** Draws what this server, which has a copy itself, knows of a database. */
     static void draw(DatabaseStatus status, Copy copy, ServerId self, GroupView group, Html to) {
         GroupPicture picture = new GroupPicture();
-        Standing own = status.standing();
+        RoleStatus own = status.standing();
         picture.add(new Node(self.name(), own.role().toString(), own.state(), true, true, copy.follows() && own.source() != null ? own.source().name() : null,
                 copy.lagRecords() == Copy.UNKNOWN ? "" : copy.lagRecords() == 0 ? NO_LAG : Figure.number(copy.lagRecords()) + " records behind"));
         status.peers().forEach(peer -> picture.add(node(peer, own, self)));
@@ -55,10 +55,10 @@ final class GroupPicture {
         nodes.put(node.name(), node);
     }
 
-    private static Node node(PeerStatus peer, Standing own, ServerId self) {
+    private static Node node(PeerStatus peer, RoleStatus own, ServerId self) {
         boolean isActive = peer.id().equals(own.epoch().active());
         String role = isActive ? "active" : peer.role().equals("replica") ? "replica" : "backup";
-        FollowerStanding following = peer.following();
+        FollowerStatus following = peer.following();
         boolean follows = following != null && following.isStreaming();
         String lag = !follows ? "" : following.lagRecords() == 0 ? NO_LAG : Figure.number(following.lagRecords()) + " records, "
                 + Figure.seconds(following.lagMs() / 1e3) + " behind";

@@ -1,6 +1,6 @@
 package dev.understudy.observe;
 
-import dev.understudy.failover.FollowerStanding;
+import dev.understudy.failover.FollowerStatus;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.peering.DatabaseStatus;
 import dev.understudy.server.Administration;
@@ -56,7 +56,7 @@ public final class Overview {
         }
         out.endArray().name("monitors").value(database.monitors()).name("file_bytes").value(database.file() == null ? 0 : database.file().sizeBytes())
                 .name("followers").beginArray();
-        for (FollowerStanding follower : status == null ? List.<FollowerStanding>of() : status.standing().followers()) {
+        for (FollowerStatus follower : status == null ? List.<FollowerStatus>of() : status.standing().followers()) {
             out.beginObject().name("server").value(follower.id().name()).name("in_sync").value(status.standing().register().inSync().contains(follower.id()))
                     .name("streaming").value(follower.isStreaming()).name("lag_records").value(follower.lagRecords()).name("lag_ms").value(follower.lagMs())
                     .endObject();

@@ -1,7 +1,7 @@
 package dev.understudy.observe;
 
-import dev.understudy.cluster.ClusterStanding;
-import dev.understudy.failover.Standing;
+import dev.understudy.cluster.ClusterState;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.group.GroupView;
 import dev.understudy.peering.DatabaseStatus;
 import dev.understudy.peering.PeerStatus;
@@ -31,7 +31,7 @@ final class OvnClusterMetrics {
 
     void add(Scrape to) {
         Map<String, DatabaseStatus> statuses = server.shared().stream().collect(Collectors.toMap(DatabaseStatus::database, Function.identity()));
-        Map<String, ClusterStanding> clusters = server.clustering().states().stream().collect(Collectors.toMap(ClusterStanding::name, Function.identity()));
+        Map<String, ClusterState> clusters = server.clustering().states().stream().collect(Collectors.toMap(ClusterState::name, Function.identity()));
         for (ObservedDatabase database : server.observation().databases()) {
             DatabaseStatus status = statuses.get(database.name());
             to.add("ovn_cluster_enabled", status != null, "system_id", systemId, "component", OvnMetrics.component(database.name()));
@@ -46,7 +46,7 @@ final class OvnClusterMetrics {
         }
     }
 
-    private static String shortId(Standing standing) {
+    private static String shortId(RoleStatus standing) {
         return shortened(standing.last().lineage().toString());
     }
 
@@ -57,7 +57,7 @@ final class OvnClusterMetrics {
     /** What this server is among those with one database. */
     private final class Member {
         private final DatabaseStatus status;
-        private final Standing standing;
+        private final RoleStatus standing;
         private final String self;
         /** The same in full where it is longer. */
         private final String selfId;
@@ -67,7 +67,7 @@ final class OvnClusterMetrics {
         private final long firstIndex;
 
         /** @param cluster null when the servers are no cluster */
-        Member(DatabaseStatus status, ClusterStanding cluster, long firstIndex) {
+        Member(DatabaseStatus status, ClusterState cluster, long firstIndex) {
             this.status = status;
             this.standing = status.standing();
             this.self = status.self(server.pairing().server()).name();
@@ -82,7 +82,7 @@ final class OvnClusterMetrics {
         void add(Scrape to) {
             boolean isActive = standing.isActive();
             boolean isBroken = standing.isBroken();
-            String role = isActive ? "leader" : standing.role() == Standing.Role.PROMOTING ? "candidate" : "follower";
+            String role = isActive ? "leader" : standing.role() == RoleStatus.Role.PROMOTING ? "candidate" : "follower";
             long next = standing.last().index() + 1;
             long uncommitted = standing.last().index() - standing.released();
             long connected = status.peers().stream().filter(peer -> peer.address() != null).count();

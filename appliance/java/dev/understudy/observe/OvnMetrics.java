@@ -1,6 +1,6 @@
 package dev.understudy.observe;
 
-import dev.understudy.cluster.ClusterStanding;
+import dev.understudy.cluster.ClusterState;
 import dev.understudy.server.Administration;
 import dev.understudy.server.ObservedDatabase;
 import dev.understudy.vlog.Coverage;
@@ -66,7 +66,7 @@ final class OvnMetrics {
             components.add(component(database.name()));
             add(database, to);
         }
-        for (ClusterStanding cluster : server.clustering().states()) {
+        for (ClusterState cluster : server.clustering().states()) {
             to.add("ovn_db_db_size_bytes", cluster.sizeBytes(), NAME, cluster.name());
             to.add("ovn_db_file_size", cluster.sizeBytes(), SYSTEM, host.systemId(), COMPONENT, component(cluster.name()), "filename",
                     cluster.path().toString());

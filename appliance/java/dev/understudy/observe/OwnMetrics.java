@@ -1,7 +1,7 @@
 package dev.understudy.observe;
 
-import dev.understudy.failover.FollowerStanding;
-import dev.understudy.failover.Standing;
+import dev.understudy.failover.FollowerStatus;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.health.Finding;
 import dev.understudy.health.Judgement;
 import dev.understudy.peering.DatabaseStatus;
@@ -96,7 +96,7 @@ final class OwnMetrics {
     }
 
     private static void add(DatabaseStatus status, Scrape to) {
-        Standing standing = status.standing();
+        RoleStatus standing = status.standing();
         to.add("understudy_epoch", standing.epoch().number(), DATABASE, status.database());
         if (standing.epoch().number() > 0) {
             // A counter that began with 0 before the epoch is known would tell of promotions that were long ago.
@@ -105,7 +105,7 @@ final class OwnMetrics {
         if (status.knowsOthers() && !standing.isActive()) {
             to.add("understudy_backups_in_sync", Math.max(0, standing.register().inSync().size() - 1), DATABASE, status.database());
         }
-        for (FollowerStanding follower : standing.followers()) {
+        for (FollowerStatus follower : standing.followers()) {
             if (follower.lagRecords() >= 0) {
                 to.add("understudy_follower_lag_records", follower.lagRecords(), DATABASE, status.database(), "server", follower.id().name());
             }

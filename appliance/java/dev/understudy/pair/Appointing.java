@@ -6,8 +6,8 @@ import dev.understudy.failover.Candidate;
 import dev.understudy.failover.CommitPolicy;
 import dev.understudy.failover.Register;
 import dev.understudy.failover.RegisterStore;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.failover.Timing;
 import dev.understudy.group.GroupView;
 import dev.understudy.peering.Outcome;
@@ -68,7 +68,7 @@ final class Appointing implements SharedRegisters {
 
     @Override
     public CompletableFuture<Outcome> promote(Participation participation, boolean force, String reason) {
-        Standing standing = participation.standing();
+        RoleStatus standing = participation.standing();
         if (force || standing == null || standing.isActive()) {
             return participation.promote(force, reason);
         }
@@ -89,7 +89,7 @@ final class Appointing implements SharedRegisters {
         CompletableFuture<Register> answer = new CompletableFuture<>();
         store(participation.database()).read(answer::complete);
         return answer.completeOnTimeout(null, ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS).thenCompose(current -> {
-            Standing standing = participation.standing();
+            RoleStatus standing = participation.standing();
             return current == null || current.version() > 0 || standing == null ? CompletableFuture.completedFuture(refusal)
                     : begin(participation, standing, Ranking.obstacleToNewRegister(participation.self(), standing, told), reason);
         });
@@ -100,7 +100,7 @@ final class Appointing implements SharedRegisters {
     }
 
     /** A server that may be promoted as well and has something that this one lacks, or null. Only with {@code async} something acknowledged can be among it. */
-    private static Candidate better(ServerId self, Standing standing, ToldCopies told) {
+    private static Candidate better(ServerId self, RoleStatus standing, ToldCopies told) {
         List<Candidate> others = told.backupsWithout(self);
         return others.stream().filter(other -> standing.register().inSync().contains(other.id()) && other.lineage().equals(standing.last().lineage())
                 && other.durable() > standing.durable()).min(Candidate.order(standing.last().lineage())).orElse(null);
@@ -111,7 +111,7 @@ final class Appointing implements SharedRegisters {
      *
      * @param obstacle why this server cannot begin, or null
      */
-    private CompletableFuture<Outcome> begin(Participation participation, Standing standing, String obstacle, String reason) {
+    private CompletableFuture<Outcome> begin(Participation participation, RoleStatus standing, String obstacle, String reason) {
         if (obstacle != null) {
             return refused(obstacle);
         }

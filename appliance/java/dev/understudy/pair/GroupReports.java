@@ -3,8 +3,8 @@ package dev.understudy.pair;
 import dev.understudy.configuration.CommitPolicies;
 import dev.understudy.configuration.FailoverSettings;
 import dev.understudy.failover.CommitPolicy;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.Health;
 import dev.understudy.group.MemberAddress;
@@ -36,7 +36,7 @@ final class GroupReports {
     }
 
     static DatabaseReport report(ServerId self, DatabaseStatus status, Judgement judgement) {
-        Standing standing = status.standing();
+        RoleStatus standing = status.standing();
         boolean isInSync = standing.isInSync(self);
         String source = standing.isFollowing() && standing.source() != null ? standing.source().name() : "";
         return new DatabaseReport(status.database(), role(standing.role()), standing.last().lineage().toString(), standing.epoch().number(),
@@ -48,7 +48,7 @@ final class GroupReports {
         return judgement.health() == Health.GOOD ? whenWell : judgement.findings().getFirst().reason();
     }
 
-    private static DatabaseReport.Role role(Standing.Role role) {
+    private static DatabaseReport.Role role(RoleStatus.Role role) {
         return switch (role) {
             case ACTIVE -> DatabaseReport.Role.ACTIVE;
             case PROMOTING -> DatabaseReport.Role.PROMOTING;

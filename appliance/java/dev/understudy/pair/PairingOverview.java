@@ -2,10 +2,10 @@ package dev.understudy.pair;
 
 import dev.understudy.configuration.PairSettings;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.FollowerStanding;
+import dev.understudy.failover.FollowerStatus;
 import dev.understudy.failover.Register;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.GroupView;
 import dev.understudy.group.Member;
@@ -81,22 +81,22 @@ final class PairingOverview {
     }
 
     /** How a database stands whose records are this server's own. */
-    private Standing apart(DatabaseHost host, SyncState state) {
+    private RoleStatus apart(DatabaseHost host, SyncState state) {
         Position last = host.position();
         return switch (state) {
-            case SyncState.Active active -> apart(host, last, Standing.Role.ACTIVE, Standing.Condition.WORKING, "read and write");
+            case SyncState.Active active -> apart(host, last, RoleStatus.Role.ACTIVE, RoleStatus.Condition.WORKING, "read and write");
             case SyncState.Replicating(String source, var excluded) ->
-                    apart(host, last, Standing.Role.BACKUP, Standing.Condition.WORKING, "following " + source + " row by row");
-            case SyncState.Connecting(String source) -> apart(host, last, Standing.Role.BACKUP, Standing.Condition.WAITING, "connecting to " + source);
+                    apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.WORKING, "following " + source + " row by row");
+            case SyncState.Connecting(String source) -> apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.WAITING, "connecting to " + source);
             case SyncState.Failed(String source, String reason) ->
-                    apart(host, last, Standing.Role.BACKUP, Standing.Condition.BROKEN, "broken: " + source + " cannot be followed: " + reason);
+                    apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.BROKEN, "broken: " + source + " cannot be followed: " + reason);
             case SyncState.NotConnected(String source) ->
-                    apart(host, last, Standing.Role.BACKUP, Standing.Condition.WAITING, "not connected to " + (source == null ? "anybody" : source));
+                    apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.WAITING, "not connected to " + (source == null ? "anybody" : source));
         };
     }
 
-    private Standing apart(DatabaseHost host, Position last, Standing.Role role, Standing.Condition condition, String text) {
-        return new Standing(role, condition, text, Epoch.NONE, Register.NONE,
+    private RoleStatus apart(DatabaseHost host, Position last, RoleStatus.Role role, RoleStatus.Condition condition, String text) {
+        return new RoleStatus(role, condition, text, Epoch.NONE, Register.NONE,
                 settings.apply(host.served().name()).policy(), null, last, last.index(), last.index(), false, List.of());
     }
 
@@ -118,9 +118,9 @@ final class PairingOverview {
     private static PeerStatus member(Member member, ServerId id, PeerStatus known, DatabaseStatus status, long end) {
         DatabaseReport report = member.publication().report(status.database());
         MemberReport told = new MemberReport(member.presence().word(), member.sinceMs(), report == null ? "" : report.state(), null);
-        FollowerStanding following = known != null ? known.following() : null;
+        FollowerStatus following = known != null ? known.following() : null;
         if (following == null && report != null) {
-            following = new FollowerStanding(id, report.role() == DatabaseReport.Role.REPLICA, false, report.durable(),
+            following = new FollowerStatus(id, report.role() == DatabaseReport.Role.REPLICA, false, report.durable(),
                     Math.max(0, end - report.durable()), UNKNOWN);
         }
         String role = report != null ? report.role().word() : member.publication().failover().equals(PeerStatus.WITNESS) ? PeerStatus.WITNESS
@@ -146,7 +146,7 @@ final class PairingOverview {
         unsent.forEach((session, answer) -> {
             long lag = answer.join();
             ServerId id = session.serverId() == null ? new ServerId(session.name()) : session.serverId();
-            FollowerStanding following = new FollowerStanding(id, true, true, lag < 0 ? UNKNOWN : Math.max(0, end - lag), lag, lag == 0 ? 0 : UNKNOWN);
+            FollowerStatus following = new FollowerStatus(id, true, true, lag < 0 ? UNKNOWN : Math.max(0, end - lag), lag, lag == 0 ? 0 : UNKNOWN);
             followers.add(new PeerStatus(id, session.name(), PeerStatus.PLAIN, null, false, following, null, null));
         });
         return followers;

@@ -12,18 +12,18 @@ import dev.understudy.failover.Event;
 import dev.understudy.failover.Facts;
 import dev.understudy.failover.OwnRegister;
 import dev.understudy.failover.RoleChange;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
 import dev.understudy.failover.Service;
 import dev.understudy.failover.Settings;
-import dev.understudy.failover.Standing;
 import dev.understudy.failover.Timing;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.GroupView;
 import dev.understudy.group.MemberAddress;
 import dev.understudy.health.Judgement;
 import dev.understudy.peering.DatabaseStatus;
-import dev.understudy.peering.Home;
 import dev.understudy.peering.Identity;
+import dev.understudy.peering.LocalServer;
 import dev.understudy.peering.Membership;
 import dev.understudy.peering.Outcome;
 import dev.understudy.peering.PairingOfPeers;
@@ -60,7 +60,7 @@ import org.slf4j.LoggerFactory;
  * The parts that this server has in the replication of its databases with other Understudy servers. A database in a file has one as soon as another server
  * follows it or it follows another, and from the start if it ever had one. Any thread may call.
  */
-public final class Participations implements Home, Participants, AutoCloseable {
+public final class Participations implements LocalServer, Participants, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("failover");
 
     /** How often it is looked whether other servers have fallen silent. */
@@ -243,7 +243,7 @@ public final class Participations implements Home, Participants, AutoCloseable {
     private static Facts remembered(FactsFile file) {
         List<RoleChange> history = file.history();
         RoleChange last = history.isEmpty() ? null : history.getLast();
-        boolean isDemoted = last != null && last.role().equals(Standing.Role.BACKUP.toString()) && last.reason().equals(Participation.DEMOTED)
+        boolean isDemoted = last != null && last.role().equals(RoleStatus.Role.BACKUP.toString()) && last.reason().equals(Participation.DEMOTED)
                 && file.facts() != null && last.epoch().equals(file.facts().seen());
         return isDemoted ? file.facts().withDemotion(true) : file.facts();
     }
@@ -300,7 +300,7 @@ public final class Participations implements Home, Participants, AutoCloseable {
         return host == null ? List.of() : host.facts().history();
     }
 
-    private void remember(DatabaseHost host, Standing standing, String why) {
+    private void remember(DatabaseHost host, RoleStatus standing, String why) {
         peers.announce();
         group.changed();
         RoleEvents.changed(host.served().name(), host.facts().history(), standing, why);
@@ -460,7 +460,7 @@ public final class Participations implements Home, Participants, AutoCloseable {
     }
 
     private void change(Participation participation, PairSettings wanted) {
-        Standing standing = participation.standing();
+        RoleStatus standing = participation.standing();
         if (standing != null && standing.isActive() == !wanted.backup()) {
             return;
         }
@@ -482,7 +482,7 @@ public final class Participations implements Home, Participants, AutoCloseable {
         List<Ranking> rankings = new ArrayList<>();
         SortedMap<String, Judgement> judgements = health.get();
         new TreeMap<>(all).forEach((database, participation) -> {
-            Standing standing = participation.standing();
+            RoleStatus standing = participation.standing();
             if (standing != null) {
                 rankings.add(Ranking.of(database, self(), standing, judgements.getOrDefault(database, Judgement.NOTHING_KNOWN).isFit(),
                         group.view() == null ? null : new ToldCopies(group.view(), database)));
@@ -494,7 +494,7 @@ public final class Participations implements Home, Participants, AutoCloseable {
     @Override
     public SyncState state(String database) {
         Participation participation = all.get(database);
-        Standing standing = participation == null ? null : participation.standing();
+        RoleStatus standing = participation == null ? null : participation.standing();
         return standing == null ? null : SyncState.of(standing, pair(database).source(), pairing.isAmongFollowers(database));
     }
 

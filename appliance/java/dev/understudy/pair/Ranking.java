@@ -1,10 +1,10 @@
 package dev.understudy.pair;
 
 import dev.understudy.failover.Candidate;
-import dev.understudy.failover.FollowerStanding;
+import dev.understudy.failover.FollowerStatus;
 import dev.understudy.failover.Register;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.health.Judgement;
 import dev.understudy.vlog.Level;
@@ -42,7 +42,7 @@ public record Ranking(String database, String role, ServerId active, List<Server
      * @param isFit whether this server is able to do what an active one does
      * @param told what members of the group say, or null when there is no group
      */
-    static Ranking of(String database, ServerId self, Standing standing, boolean isFit, ToldCopies told) {
+    static Ranking of(String database, ServerId self, RoleStatus standing, boolean isFit, ToldCopies told) {
         String role = standing.isBroken() ? "broken" : standing.role().toString();
         ServerId active = standing.isActive() && !standing.isBroken() ? self : told == null ? null : told.active();
         List<ServerId> candidates = self.equals(active) ? followers(self, standing)
@@ -59,9 +59,9 @@ public record Ranking(String database, String role, ServerId active, List<Server
         return all;
     }
 
-    private static List<ServerId> followers(ServerId self, Standing standing) {
+    private static List<ServerId> followers(ServerId self, RoleStatus standing) {
         List<Candidate> followers = new ArrayList<>();
-        for (FollowerStanding follower : standing.followers()) {
+        for (FollowerStatus follower : standing.followers()) {
             if (follower.isStreaming() && !follower.isReplica() && standing.register().inSync().contains(follower.id())) {
                 followers.add(new Candidate(follower.id(), standing.last().lineage(), follower.held(), 0));
             }
@@ -72,7 +72,7 @@ public record Ranking(String database, String role, ServerId active, List<Server
         return all;
     }
 
-    private static List<ServerId> successors(String role, ServerId self, Standing standing, ToldCopies told) {
+    private static List<ServerId> successors(String role, ServerId self, RoleStatus standing, ToldCopies told) {
         Candidate own = ToldCopies.own(self, standing);
         if (standing.register().version() == 0) {
             String obstacle = obstacleToFirst(own, told);
@@ -113,7 +113,7 @@ public record Ranking(String database, String role, ServerId active, List<Server
      * Why a server cannot begin anew where the register remembers nothing, as in a cluster that was set up again around the same databases, or null when it
      * can. The last active server has everything that was acknowledged: once all are there and remember its epoch, whoever has no less can take its place.
      */
-    static String obstacleToNewRegister(ServerId self, Standing standing, ToldCopies told) {
+    static String obstacleToNewRegister(ServerId self, RoleStatus standing, ToldCopies told) {
         Register known = standing.register();
         String obstacle = told.active() != null ? told.active() + " is active"
                 : !told.isComplete() ? "not all are there to be compared"

@@ -1,8 +1,8 @@
 package dev.understudy.pair;
 
 import dev.understudy.failover.RoleChange;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.vlog.EventLog;
 import java.util.List;
 
@@ -19,7 +19,7 @@ final class RoleEvents {
      *
      * @param history what was known before, oldest first
      */
-    static void changed(String database, List<RoleChange> history, Standing now, String reason) {
+    static void changed(String database, List<RoleChange> history, RoleStatus now, String reason) {
         RoleChange before = history.isEmpty() ? null : history.getLast();
         String was = before == null ? "none" : before.role();
         String epoch = Long.toString(now.epoch().number());

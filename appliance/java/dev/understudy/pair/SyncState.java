@@ -1,7 +1,7 @@
 package dev.understudy.pair;
 
 import dev.understudy.configuration.SourceSettings;
-import dev.understudy.failover.Standing;
+import dev.understudy.failover.RoleStatus;
 import java.util.Collections;
 import java.util.SortedSet;
 
@@ -13,7 +13,7 @@ public sealed interface SyncState {
      * @param configured the source as it was configured, or null
      * @param isAmongFollowers whether there are others, none of which is active
      */
-    static SyncState of(Standing standing, SourceSettings configured, boolean isAmongFollowers) {
+    static SyncState of(RoleStatus standing, SourceSettings configured, boolean isAmongFollowers) {
         String source = configured == null ? String.valueOf(standing.source()) : configured.target();
         if (standing.isActive()) {
             return new Active();

@@ -1,8 +1,8 @@
 package dev.understudy.pair;
 
 import dev.understudy.failover.Candidate;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.GroupView;
 import dev.understudy.group.Member;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  */
 record ToldCopies(GroupView group, String database) {
     /** This server's own copy. */
-    static Candidate own(ServerId self, Standing standing) {
+    static Candidate own(ServerId self, RoleStatus standing) {
         return new Candidate(self, standing.last().lineage(), standing.durable(), 0);
     }
 

@@ -6,8 +6,8 @@ import dev.understudy.configuration.FailoverSettings;
 import dev.understudy.failover.Beginning;
 import dev.understudy.failover.Event;
 import dev.understudy.failover.RegisterStore;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.failover.Timing;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.GroupListener;
@@ -19,8 +19,8 @@ import dev.understudy.group.Suspicion;
 import dev.understudy.peering.Outcome;
 import dev.understudy.peering.Participation;
 import dev.understudy.vote.Electorate;
-import dev.understudy.vote.Sight;
 import dev.understudy.vote.Succession;
+import dev.understudy.vote.SuccessionView;
 import dev.understudy.vote.SuccessionWatch;
 import dev.understudy.vote.Surroundings;
 import dev.understudy.vote.VoteSettings;
@@ -148,35 +148,36 @@ final class Voting implements SharedRegisters {
         }
 
         @Override
-        public Sight look() {
-            Standing standing = participation.standing();
+        public SuccessionView look() {
+            RoleStatus standing = participation.standing();
             if (standing == null) {
                 return null;
             }
             ServerId active = standing.register().epoch().active();
-            return new Sight(ToldCopies.own(participation.self(), standing), state(standing), standing.register(),
+            return new SuccessionView(ToldCopies.own(participation.self(), standing), state(standing), standing.register(),
                     sightOf(active.name(), standing.register().epoch().number()), copies.backupsWithout(active), copies.isComplete());
         }
 
-        private static Sight.State state(Standing standing) {
+        private static SuccessionView.State state(RoleStatus standing) {
             return switch (standing.role()) {
-                case ACTIVE -> Sight.State.ACTIVE;
-                case PROMOTING -> Sight.State.PROMOTING;
-                case BACKUP -> standing.isBroken() ? Sight.State.UNFIT : Sight.State.READY;
-                case REPLICA -> Sight.State.UNFIT;
+                case ACTIVE -> SuccessionView.State.ACTIVE;
+                case PROMOTING -> SuccessionView.State.PROMOTING;
+                case BACKUP -> standing.isBroken() ? SuccessionView.State.UNFIT : SuccessionView.State.READY;
+                case REPLICA -> SuccessionView.State.UNFIT;
             };
         }
 
-        private Sight.Active sightOf(String name, long epoch) {
+        private SuccessionView.Active sightOf(String name, long epoch) {
             Member member = group.member(name);
             if (member == null || member.isSelf()) {
-                return Sight.Active.PRESENT;
+                return SuccessionView.Active.PRESENT;
             }
             return switch (member.presence()) {
-                case PRESENT -> hasResigned(member.publication().report(participation.database()), epoch) ? Sight.Active.RESIGNED : Sight.Active.PRESENT;
-                case UNSEEN -> Sight.Active.SILENT;
-                case SUSPECTED -> causes.get(name) == Suspicion.Cause.SILENT ? Sight.Active.SILENT : Sight.Active.GONE;
-                case LEFT -> Sight.Active.GONE;
+                case PRESENT -> hasResigned(member.publication().report(participation.database()), epoch)
+                        ? SuccessionView.Active.RESIGNED : SuccessionView.Active.PRESENT;
+                case UNSEEN -> SuccessionView.Active.SILENT;
+                case SUSPECTED -> causes.get(name) == Suspicion.Cause.SILENT ? SuccessionView.Active.SILENT : SuccessionView.Active.GONE;
+                case LEFT -> SuccessionView.Active.GONE;
             };
         }
 

@@ -1,7 +1,7 @@
 package dev.understudy.peering;
 
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import java.util.List;
 
 /**
@@ -13,9 +13,9 @@ import java.util.List;
  * @param reason why the role changed last; empty when it did not
  * @param member how this server is called in the cluster of the database; null when it has none, and this server its usual name
  */
-public record DatabaseStatus(String database, Standing standing, List<PeerStatus> peers, long changedMs, String reason, ServerId member) {
+public record DatabaseStatus(String database, RoleStatus standing, List<PeerStatus> peers, long changedMs, String reason, ServerId member) {
     /** A database that has no cluster. */
-    public DatabaseStatus(String database, Standing standing, List<PeerStatus> peers, long changedMs, String reason) {
+    public DatabaseStatus(String database, RoleStatus standing, List<PeerStatus> peers, long changedMs, String reason) {
         this(database, standing, peers, changedMs, reason, null);
     }
 

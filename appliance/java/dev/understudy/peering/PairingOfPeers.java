@@ -1,8 +1,8 @@
 package dev.understudy.peering;
 
-import dev.understudy.failover.FollowerStanding;
+import dev.understudy.failover.FollowerStatus;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -77,17 +77,17 @@ public final class PairingOfPeers implements Pairing {
     public boolean isAmongFollowers(String database) {
         List<String> roles = peers.routes().links().stream().map(link -> link.hello().databases().get(database)).filter(Objects::nonNull)
                 .map(Hello.Described::role).toList();
-        return !roles.isEmpty() && Set.of(Standing.Role.BACKUP.toString(), Standing.Role.REPLICA.toString(), Hello.Described.REPLACING).containsAll(roles);
+        return !roles.isEmpty() && Set.of(RoleStatus.Role.BACKUP.toString(), RoleStatus.Role.REPLICA.toString(), Hello.Described.REPLACING).containsAll(roles);
     }
 
     private DatabaseStatus status(Participation participation) {
         String database = participation.database();
-        Standing standing = participation.standing();
+        RoleStatus standing = participation.standing();
         return new DatabaseStatus(database, standing, peersOf(database, standing), participation.watch().changedMs(), participation.watch().reason());
     }
 
-    private List<PeerStatus> peersOf(String database, Standing standing) {
-        Map<ServerId, FollowerStanding> followers = standing.followers().stream().collect(Collectors.toMap(FollowerStanding::id, one -> one));
+    private List<PeerStatus> peersOf(String database, RoleStatus standing) {
+        Map<ServerId, FollowerStatus> followers = standing.followers().stream().collect(Collectors.toMap(FollowerStatus::id, one -> one));
         Map<ServerId, String> troubles = peers.routes().troubles(database);
         Map<ServerId, PeerLink> links = new TreeMap<>();
         TreeSet<ServerId> ids = new TreeSet<>(followers.keySet());
@@ -104,14 +104,14 @@ public final class PairingOfPeers implements Pairing {
         return ids.stream().map(id -> peer(id, database, links.get(id), standing, followers.get(id), troubles.get(id))).toList();
     }
 
-    private static PeerStatus peer(ServerId id, String database, PeerLink link, Standing standing, FollowerStanding following, String trouble) {
+    private static PeerStatus peer(ServerId id, String database, PeerLink link, RoleStatus standing, FollowerStatus following, String trouble) {
         Hello.Described described = link == null ? null : link.hello().databases().get(database);
         return new PeerStatus(id, link == null ? null : link.connection().name(), described == null ? "" : described.role(),
                 described == null ? null : described.refusal(), standing.register().inSync().contains(id), following, trouble, null);
     }
 
     private Participation participation(String database) {
-        Home.Kept kept = peers.home().find(database);
+        LocalServer.Kept kept = peers.home().find(database);
         return kept == null ? null : kept.participation();
     }
 
@@ -203,10 +203,10 @@ public final class PairingOfPeers implements Pairing {
     }
 
     /** What only this server has, as far as it knows: what is not committed, or, of an active server, what no backup has said to have. */
-    private String surplus(String database, Standing standing) {
+    private String surplus(String database, RoleStatus standing) {
         boolean isActive = standing.isActive();
         long known = !isActive ? standing.released()
-                : standing.followers().stream().filter(follower -> !follower.isReplica()).mapToLong(FollowerStanding::held).max().orElse(0);
+                : standing.followers().stream().filter(follower -> !follower.isReplica()).mapToLong(FollowerStatus::held).max().orElse(0);
         long unsure = standing.last().index() - known;
         if (unsure <= 0) {
             return standing.state() + "; nothing here would be put aside, as far as this server knows";

@@ -11,10 +11,10 @@ import dev.understudy.failover.Message;
 import dev.understudy.failover.Participant;
 import dev.understudy.failover.Register;
 import dev.understudy.failover.RegisterStore;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
 import dev.understudy.failover.Service;
 import dev.understudy.failover.Settings;
-import dev.understudy.failover.Standing;
 import dev.understudy.record.Position;
 import java.util.Collections;
 import java.util.List;
@@ -73,7 +73,7 @@ public final class Participation implements CopyEvents {
      * @param dateMs milliseconds since 1970
      * @param roles is told, by the own thread, when the role or the epoch has changed: what it is now, and why; may wait for a disk
      */
-    public record Means(ScheduledExecutorService timer, Executor own, LongSupplier clockMs, LongSupplier dateMs, BiConsumer<Standing, String> roles) {}
+    public record Means(ScheduledExecutorService timer, Executor own, LongSupplier clockMs, LongSupplier dateMs, BiConsumer<RoleStatus, String> roles) {}
 
     private final String database;
     private final Settings settings;
@@ -149,7 +149,7 @@ public final class Participation implements CopyEvents {
     }
 
     /** How things stand; not older than a few tick times. */
-    public Standing standing() {
+    public RoleStatus standing() {
         return watch.standing();
     }
 
@@ -236,28 +236,28 @@ public final class Participation implements CopyEvents {
     }
 
     public CompletableFuture<Outcome> promote(boolean force, String reason) {
-        return ask(new Event.Promote(force, reason), new Asked.Promotion(), reason);
+        return ask(new Event.Promote(force, reason), new OperatorRequest.Promotion(), reason);
     }
 
     /** Takes the place of the active server, as {@link Event.Succeed}. */
     public CompletableFuture<Outcome> succeed(String reason) {
-        return ask(new Event.Succeed(reason), new Asked.Promotion(), reason);
+        return ask(new Event.Succeed(reason), new OperatorRequest.Promotion(), reason);
     }
 
     public CompletableFuture<Outcome> demote() {
-        return ask(new Event.Demote(), new Asked.Demotion(), DEMOTED);
+        return ask(new Event.Demote(), new OperatorRequest.Demotion(), DEMOTED);
     }
 
     public CompletableFuture<Outcome> switchOver(ServerId target) {
-        return ask(new Event.SwitchOver(target), new Asked.Switchover(target), "switchover to " + target);
+        return ask(new Event.SwitchOver(target), new OperatorRequest.Switchover(target), "switchover to " + target);
     }
 
     /** Follows again, whatever was wrong; with a copy of all in the place of what there is here if {@code replace}. */
     CompletableFuture<Outcome> rejoin(boolean replace) {
-        return ask(new Event.Rejoin(replace), new Asked.Return(), "told to rejoin");
+        return ask(new Event.Rejoin(replace), new OperatorRequest.Return(), "told to rejoin");
     }
 
-    private CompletableFuture<Outcome> ask(Event event, Asked asked, String why) {
+    private CompletableFuture<Outcome> ask(Event event, OperatorRequest asked, String why) {
         CompletableFuture<Outcome> answer = watch.newAnswer();
         post(() -> {
             watch.begin(asked, why, answer);

@@ -28,10 +28,10 @@ public final class PeerLink implements ConnectionHandler {
     private final Peers peers;
     private final Connection connection;
     /** Why this server made the connection; null when the other side made it. */
-    private final Errand errand;
+    private final LinkPurpose purpose;
     /** Whether the other side may only be a replica. */
     private final boolean restricted;
-    private final CopyTraffic copies;
+    private final SnapshotTransfers copies;
     /** The databases of which the other side was no backup in sync since it is connected. */
     private final Set<String> joining = ConcurrentHashMap.newKeySet();
     /** Who is there; null before the hello. */
@@ -53,12 +53,12 @@ public final class PeerLink implements ConnectionHandler {
     private long sentBytes;
     private long movedMs;
 
-    PeerLink(Peers peers, Connection connection, Errand errand, boolean restricted) {
+    PeerLink(Peers peers, Connection connection, LinkPurpose purpose, boolean restricted) {
         this.peers = peers;
         this.connection = connection;
-        this.errand = errand;
+        this.purpose = purpose;
         this.restricted = restricted;
-        this.copies = new CopyTraffic(peers, this);
+        this.copies = new SnapshotTransfers(peers, this);
     }
 
     /** Any thread may call. */
@@ -93,23 +93,23 @@ public final class PeerLink implements ConnectionHandler {
 
     /** Who made the connection. Any thread may call. */
     ServerId dialler() {
-        return errand != null ? peers.self() : hello.server();
+        return purpose != null ? peers.self() : hello.server();
     }
 
     /** The databases that it is about: what this side wants to follow, or the other. Any thread may call. */
     Set<String> databases() {
-        return errand != null ? Set.of(errand.database()) : hello.databases().keySet();
+        return purpose != null ? Set.of(purpose.database()) : hello.databases().keySet();
     }
 
     /** Whether this side made the connection. Any thread may call. */
     boolean isDialled() {
-        return errand != null;
+        return purpose != null;
     }
 
     /** Says why the two do not share a database, or null when they do. */
     void trouble(String database, String why) {
-        if (errand != null) {
-            errand.trouble().accept(why);
+        if (purpose != null) {
+            purpose.trouble().accept(why);
         }
     }
 
@@ -126,7 +126,7 @@ public final class PeerLink implements ConnectionHandler {
         return isInSync && joining.contains(database);
     }
 
-    CopyTraffic copies() {
+    SnapshotTransfers copies() {
         return copies;
     }
 
@@ -290,7 +290,7 @@ public final class PeerLink implements ConnectionHandler {
                 String objection = peers.objection(theirs, this);
                 if (objection != null) {
                     fail(objection);
-                } else if (peers.isRowByRow(theirs, errand.database())) {
+                } else if (peers.isRowByRow(theirs, purpose.database())) {
                     followPlain();
                 } else {
                     identity = theirs.fingerprint() == null ? Identity.ofInstance(theirs.instance()) : Identity.ofFingerprint(theirs.fingerprint());
@@ -305,7 +305,7 @@ public final class PeerLink implements ConnectionHandler {
     private void refused(JsonRpcMessage message) {
         var error = message.error();
         String text = error.peek() == JsonToken.STRING ? error.readString() : new String(message.text(), StandardCharsets.UTF_8);
-        if (peers.isRowByRow(text, errand.database())) {
+        if (peers.isRowByRow(text, purpose.database())) {
             followPlain();
         } else {
             fail("refused: " + text);
@@ -313,20 +313,20 @@ public final class PeerLink implements ConnectionHandler {
     }
 
     private void followPlain() {
-        plain = errand.plain().apply(connection);
+        plain = purpose.plain().apply(connection);
         if (plain == null) {
             connection.close(CloseReason.local("the other side does not replicate as this server does"));
         }
     }
 
     private void fail(String why) {
-        peers.cannotFollow(connection, errand, why);
+        peers.cannotFollow(connection, purpose, why);
         connection.close(CloseReason.local(why));
     }
 
     /** Takes a notification of the other side. */
     public void heard(JsonRpcMessage message) {
-        if (errand != null && message.method().equals(Method.CHALLENGE)) {
+        if (purpose != null && message.method().equals(Method.CHALLENGE)) {
             prove(message);
             return;
         } else if (unanswered != null && message.method().equals(Method.PROOF)) {
@@ -353,7 +353,7 @@ public final class PeerLink implements ConnectionHandler {
             return;
         }
         Hello now = Hello.read(params);
-        if (errand != null && peers.isRowByRow(now, errand.database()) != (plain != null)) {
+        if (purpose != null && peers.isRowByRow(now, purpose.database()) != (plain != null)) {
             connection.close(CloseReason.local(plain != null ? "can share records now" : "shares no records any more"));
         } else if (plain == null) {
             hello = now.from(hello.server());

@@ -1,6 +1,6 @@
 package dev.understudy.peering;
 
-import dev.understudy.failover.FollowerStanding;
+import dev.understudy.failover.FollowerStatus;
 import dev.understudy.failover.ServerId;
 
 /**
@@ -16,7 +16,7 @@ import dev.understudy.failover.ServerId;
  * @param trouble why the two do not share the database, or null
  * @param member what the group tells of it; null when it is no member
  */
-public record PeerStatus(ServerId id, String address, String role, String refusal, boolean inSync, FollowerStanding following, String trouble,
+public record PeerStatus(ServerId id, String address, String role, String refusal, boolean inSync, FollowerStatus following, String trouble,
         MemberReport member) {
     /** The role of one that follows, and may be promoted. */
     public static final String BACKUP = "backup";

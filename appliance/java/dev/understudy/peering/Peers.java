@@ -4,8 +4,8 @@ import dev.understudy.failover.Claim;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.Event;
 import dev.understudy.failover.Message;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.wire.CloseReason;
 import dev.understudy.wire.Connection;
 import dev.understudy.wire.ConnectionHandler;
@@ -39,9 +39,9 @@ public final class Peers implements Participation.Post, AutoCloseable {
     private final Supplier<ServerId> self;
     private final String instance;
     private final Executor workers;
-    private final Home home;
+    private final LocalServer home;
     private final LongSupplier clockMs;
-    private final CopyProgress copies;
+    private final SnapshotProgress copies;
     /** Why databases take no writes although they are active here, as others were told. */
     private Map<String, String> toldRefusals = Map.of();
     /** The databases that take a copy of another in their place, whatever they are. */
@@ -57,12 +57,12 @@ public final class Peers implements Participation.Post, AutoCloseable {
      * @param workers where copies are encoded and built
      * @param clockMs a time that never goes back
      */
-    public Peers(Supplier<ServerId> self, String instance, Executor workers, LongSupplier clockMs, Home home) {
+    public Peers(Supplier<ServerId> self, String instance, Executor workers, LongSupplier clockMs, LocalServer home) {
         this.self = self;
         this.instance = instance;
         this.workers = workers;
         this.clockMs = clockMs;
-        this.copies = new CopyProgress(clockMs);
+        this.copies = new SnapshotProgress(clockMs);
         this.home = home;
         this.trust = new Trust(home::membership);
     }
@@ -71,7 +71,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         return self.get();
     }
 
-    Home home() {
+    LocalServer home() {
         return home;
     }
 
@@ -79,7 +79,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         return trust;
     }
 
-    CopyProgress copies() {
+    SnapshotProgress copies() {
         return copies;
     }
 
@@ -97,7 +97,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
      * @param trouble is told, by any thread, why the server cannot be followed, and null once it can
      */
     public ConnectionHandler greet(String database, Connection made, Function<Connection, ConnectionHandler> plain, Consumer<String> trouble) {
-        PeerLink link = new PeerLink(this, made, new Errand(database, plain, trouble), false);
+        PeerLink link = new PeerLink(this, made, new LinkPurpose(database, plain, trouble), false);
         link.greet();
         return link;
     }
@@ -124,9 +124,9 @@ public final class Peers implements Participation.Post, AutoCloseable {
     Hello describe(Collection<String> names, boolean follows) {
         Map<String, Hello.Described> described = new TreeMap<>();
         for (String name : names) {
-            Home.Kept kept = home.find(name);
+            LocalServer.Kept kept = home.find(name);
             if (kept != null) {
-                Standing standing = kept.participation() == null ? null : kept.participation().standing();
+                RoleStatus standing = kept.participation() == null ? null : kept.participation().standing();
                 String role = replacing.contains(name) || follows && (kept.isMirror() || home.isNewcomer(name)) ? Hello.Described.REPLACING
                         : standing != null ? standing.role().toString()
                         : kept.isMirror() ? Hello.Described.MIRROR
@@ -165,17 +165,17 @@ public final class Peers implements Participation.Post, AutoCloseable {
      * records on this connection. In the latter case what is here must have no part in replication, which may be more than that server has.
      */
     boolean isRowByRow(String refusal, String database) {
-        Home.Kept kept = home.find(database);
+        LocalServer.Kept kept = home.find(database);
         return refusal.equals("unknown method")
                 || refusal.equals(ONLY_REPLICA) && kept != null && kept.participation() == null && !kept.role().equals(Hello.Described.STANDALONE);
     }
 
     /** A server that this one has connected to cannot be followed. */
-    void cannotFollow(Connection connection, Errand errand, String why) {
-        if (!why.equals(refusals.put(errand.database(), why))) {
-            LOG.error("{}: {} cannot be followed: {}", connection.name(), errand.database(), why);
+    void cannotFollow(Connection connection, LinkPurpose purpose, String why) {
+        if (!why.equals(refusals.put(purpose.database(), why))) {
+            LOG.error("{}: {} cannot be followed: {}", connection.name(), purpose.database(), why);
         }
-        errand.trouble().accept(why);
+        purpose.trouble().accept(why);
     }
 
     /** A server has said hello. */
@@ -214,7 +214,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
     /** Puts a database that both servers have into those shared, or says why it is not. */
     private String share(String name, Hello theirs, PeerLink link, Map<String, Participation> shared) {
         Hello.Described other = theirs.databases().get(name);
-        Home.Kept kept = home.find(name);
+        LocalServer.Kept kept = home.find(name);
         if (kept == null || (kept.isApart() || home.isAsking(name)) && !link.isDialled()) {
             return null;
         } else if (other == null) {
@@ -245,7 +245,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         return null;
     }
 
-    private static boolean isOfAnotherHistory(Home.Kept kept, Hello.Described other) {
+    private static boolean isOfAnotherHistory(LocalServer.Kept kept, Hello.Described other) {
         return kept.last().index() > 0 && other.position().index() > 0 && !kept.last().lineage().equals(other.position().lineage());
     }
 
@@ -304,7 +304,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         Map<String, String> now = new TreeMap<>();
         for (PeerLink link : routes.links()) {
             for (String name : link.hello().databases().keySet()) {
-                Home.Kept kept = home.find(name);
+                LocalServer.Kept kept = home.find(name);
                 if (kept != null && kept.refusal() != null) {
                     now.put(name, kept.refusal());
                 }

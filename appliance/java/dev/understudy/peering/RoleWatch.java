@@ -1,8 +1,8 @@
 package dev.understudy.peering;
 
 import dev.understudy.failover.Epoch;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.Service;
-import dev.understudy.failover.Standing;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -17,7 +17,7 @@ final class RoleWatch {
     /** After what time an answer is given even if it is open what became of something. */
     private static final int OUTCOME_LIMIT_SECONDS = 10;
 
-    private record Question(Asked asked, CompletableFuture<Outcome> answer) {}
+    private record Question(OperatorRequest asked, CompletableFuture<Outcome> answer) {}
 
     private final List<Question> questions = new ArrayList<>();
     private Service service;
@@ -28,9 +28,9 @@ final class RoleWatch {
     /** Why somebody asked for the change that is under way; empty when nobody did. */
     private String cause = "";
     private final Participation.Means means;
-    private volatile Standing standing;
+    private volatile RoleStatus standing;
     /** Null before the beginning. */
-    private Standing.Role role;
+    private RoleStatus.Role role;
     private Epoch epoch = Epoch.NONE;
     private volatile long changedMs;
     private volatile String reason = "";
@@ -40,7 +40,7 @@ final class RoleWatch {
     }
 
     /** As {@link Participation#standing}; null before the beginning. Any thread. */
-    Standing standing() {
+    RoleStatus standing() {
         return standing;
     }
 
@@ -87,19 +87,19 @@ final class RoleWatch {
      *
      * @param why why it is
      */
-    void begin(Asked asked, String why, CompletableFuture<Outcome> answer) {
+    void begin(OperatorRequest asked, String why, CompletableFuture<Outcome> answer) {
         said = "";
         cause = why;
         questions.add(new Question(asked, answer));
     }
 
     /** Whether somebody wants to know how things stand after each step, or they have changed in a way that everybody should know. */
-    boolean wantsToLook(Standing.Role newRole, Epoch newEpoch) {
+    boolean wantsToLook(RoleStatus.Role newRole, Epoch newEpoch) {
         return !questions.isEmpty() || newRole != role || !newEpoch.equals(epoch);
     }
 
     /** Takes how things stand now. */
-    void look(Standing now) {
+    void look(RoleStatus now) {
         standing = now;
         if (now.role() != role || !now.epoch().equals(epoch)) {
             changedMs = means.dateMs().getAsLong();

@@ -2,8 +2,8 @@ package dev.understudy.peering;
 
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.Message;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -91,7 +91,7 @@ final class Trust {
     }
 
     private boolean hasJoined(PeerLink link, Participation participation) {
-        Standing standing = participation.standing();
+        RoleStatus standing = participation.standing();
         boolean isInSync = standing != null && standing.isActive() && standing.register().inSync().contains(link.server());
         return mayBeBackup(link, link.server()) && link.hasJoined(participation.database(), isInSync);
     }
@@ -108,7 +108,7 @@ final class Trust {
     }
 
     /** Why a message of a server that is not believed is not handed on, or null when it is. */
-    static String objection(PeerLink link, Standing standing, Message message) {
+    static String objection(PeerLink link, RoleStatus standing, Message message) {
         boolean isFollowers = switch (message) {
             case Message.Follow follow -> true;
             case Message.Start start -> true;

@@ -52,7 +52,7 @@ public final class Member implements AutoCloseable {
     private final Transport transport;
     private final Vitals vitals = new Vitals();
     private final RaftServer server;
-    private final Post post;
+    private final MemberMessages messages;
     /** Null until it has started. */
     private volatile RaftServer.Division division;
 
@@ -87,7 +87,7 @@ public final class Member implements AutoCloseable {
                 .setProperties(RatisSettings.properties(settings))
                 .setParameters(transport.parameters())
                 .build();
-        this.post = new Post(group, transport);
+        this.messages = new MemberMessages(group, transport);
         try {
             server.start();
             RatisInternals.shortenPaths(server.getDivision(group));
@@ -222,7 +222,7 @@ public final class Member implements AutoCloseable {
         try {
             RaftConfiguration members = division().getRaftConf();
             RaftPeer peer = members.getPeer(RaftPeerId.valueOf(member.toString()), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
-            return peer == null ? CompletableFuture.failedFuture(new IOException(member + " is not a member")) : post.ask(peer.getAddress(), message);
+            return peer == null ? CompletableFuture.failedFuture(new IOException(member + " is not a member")) : messages.ask(peer.getAddress(), message);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -230,7 +230,7 @@ public final class Member implements AutoCloseable {
 
     /** The same for whoever is at an address, which may be no member yet. */
     public CompletableFuture<byte[]> ask(String address, byte[] message) {
-        return post.ask(new Address(address).target(), message);
+        return messages.ask(new Address(address).target(), message);
     }
 
     /** Clients of another member wait for what is committed next, so it is to hear of that at once. */
@@ -239,7 +239,7 @@ public final class Member implements AutoCloseable {
     }
 
     public void setBacklogThreshold(BacklogThreshold threshold) {
-        post.setThreshold(threshold);
+        messages.setThreshold(threshold);
     }
 
     /**

@@ -1,6 +1,6 @@
 package dev.understudy.server;
 
-import dev.understudy.cluster.ClusterStanding;
+import dev.understudy.cluster.ClusterState;
 import dev.understudy.cluster.Clustering;
 import dev.understudy.configuration.AdministrationException;
 import dev.understudy.configuration.DatabaseSettings;
@@ -178,7 +178,7 @@ public interface Administration extends AutoCloseable {
 
     /** How all databases stand that other servers have, too, clusters among them, in the order of their names. */
     default List<DatabaseStatus> shared() {
-        return Stream.concat(pairing().status().stream(), clustering().states().stream().map(ClusterStanding::overview))
+        return Stream.concat(pairing().status().stream(), clustering().states().stream().map(ClusterState::overview))
                 .sorted(Comparator.comparing(DatabaseStatus::database)).toList();
     }
 

@@ -1,6 +1,6 @@
 package dev.understudy.server;
 
-import dev.understudy.cluster.ClusterStanding;
+import dev.understudy.cluster.ClusterState;
 import dev.understudy.cluster.Clusters;
 import dev.understudy.configuration.FailoverMode;
 import dev.understudy.configuration.PairSettings;
@@ -114,7 +114,7 @@ final class HealthWatch implements AutoCloseable {
             String partner = pair.source() == null || pair.followsGroup() ? null : pair.source().target();
             return new HealthFacts.Copy(status, sources.self().get(), sources.mode(), partner, sources.obstacle().apply(name), host.storage());
         } else if (sources.clusters().has(name)) {
-            ClusterStanding state = sources.clusters().state(name);
+            ClusterState state = sources.clusters().state(name);
             return new HealthFacts.Member(state.overview(), state.standing(), model.isAvailable(), model.trouble(), state.remotes());
         }
         String source = sources.relays().source(name);

@@ -30,7 +30,7 @@ public final class DatabaseFile implements AutoCloseable {
     private final OpenFile open;
     private final CutTail cutTail;
     private final LogWriter log;
-    private final Memory memory;
+    private final AppliedDatabase memory;
     private final FileHealth health;
     private final FileRewriting rewriting;
     private boolean columnDiffs;
@@ -39,7 +39,7 @@ public final class DatabaseFile implements AutoCloseable {
         this.open = open;
         this.columnDiffs = options.columnDiffs();
         Replay replay = open.replay(options);
-        this.memory = new Memory(replay);
+        this.memory = new AppliedDatabase(replay);
         this.health = new FileHealth(open.name());
         this.cutTail = open.tailOf(replay);
         LogFile file = new LogFile(open.disk(), open.path(), open.channel(), replay.end(), cutTail);

@@ -25,7 +25,7 @@ final class FileRewriting {
 
     private final OpenFile open;
     private final LogWriter log;
-    private final Memory memory;
+    private final AppliedDatabase memory;
     private final FileHealth health;
     private final AtomicBoolean busy = new AtomicBoolean();
     /** How many records the file had after the last compaction, or is taken to have had. */
@@ -35,7 +35,7 @@ final class FileRewriting {
     private long snapshotBytes;
 
     /** @param baseBytes how long the schema and the first transaction are */
-    FileRewriting(OpenFile open, LogWriter log, Memory memory, FileHealth health, long baseBytes) {
+    FileRewriting(OpenFile open, LogWriter log, AppliedDatabase memory, FileHealth health, long baseBytes) {
         this.open = open;
         this.log = log;
         this.memory = memory;

@@ -61,7 +61,7 @@ public final class Succession {
     private final Set<String> voters;
     private final int majority;
     private final long pauseMs;
-    private Sight sight;
+    private SuccessionView sight;
     private Epoch epoch = Epoch.NONE;
     /** When the active server changed last, and when the time before, as far as this server has seen; or never. */
     private long changedMs = NEVER;
@@ -100,7 +100,7 @@ public final class Succession {
      *
      * @param nowMs a time that never goes back
      */
-    public List<Step> look(Sight now, long nowMs) {
+    public List<Step> look(SuccessionView now, long nowMs) {
         if (lookedMs != NEVER && nowMs - lookedMs > PAUSE_LIMIT_MS) {
             doubtUntilMs = nowMs + SETTLE_MS;
             forget();
@@ -175,7 +175,7 @@ public final class Succession {
     private void succeed(List<Step> steps, long nowMs) {
         sinceMs = Math.min(sinceMs, nowMs);
         boolean isAgreed = agreedMs != NEVER && nowMs - agreedMs < OPINION_LIMIT_MS;
-        boolean isGone = sight.active() == Sight.Active.GONE;
+        boolean isGone = sight.active() == SuccessionView.Active.GONE;
         boolean isEarly = !isGone && changedBeforeMs != NEVER && nowMs - changedBeforeMs < pauseMs;
         if (isAgreed && !isEarly && nowMs - agreedSinceMs >= rank() * TURN_MS) {
             promote(steps, epoch.active() + (isGone ? " has ended" : " is not heard any more") + ", as a majority of " + voters.size() + " voters confirms",
@@ -202,7 +202,7 @@ public final class Succession {
 
     /** A promotion that cannot ask the register keeps this server from following; when there is somebody to follow again, it shall. */
     private void reconsider(List<Step> steps, long nowMs) {
-        if (promotedMs != NEVER && sight.active() == Sight.Active.PRESENT && nowMs - promotedMs >= PROMOTION_LIMIT_MS) {
+        if (promotedMs != NEVER && sight.active() == SuccessionView.Active.PRESENT && nowMs - promotedMs >= PROMOTION_LIMIT_MS) {
             promotedMs = nowMs;
             steps.add(new Step.GiveUp());
         }

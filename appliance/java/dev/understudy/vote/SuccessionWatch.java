@@ -47,7 +47,7 @@ public final class SuccessionWatch implements AutoCloseable {
 
     private void turn() {
         try {
-            Sight sight = turns != null && turns.isCancelled() ? null : surroundings.look();
+            SuccessionView sight = turns != null && turns.isCancelled() ? null : surroundings.look();
             if (sight != null) {
                 run(succession.look(sight, nowMs()));
             }

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /** What a {@link Succession} looks at and acts on. The methods are called by one thread and must not wait. */
 public interface Surroundings {
     /** What is to be seen now; null when there is nothing yet. */
-    Sight look();
+    SuccessionView look();
 
     /**
      * Asks all members whether they can reach a server.

@@ -82,8 +82,8 @@ public final class VotedRegisters implements AutoCloseable {
         }
         QuietGrpc.settle();
         try {
-            properties = RatisSettings.properties(settings);
-            parameters = RatisSettings.parameters(settings);
+            properties = VoterProperties.properties(settings);
+            parameters = VoterProperties.parameters(settings);
             questions = new RegisterQuestions(settings, properties, parameters, thread, () -> voter);
             vote();
         } catch (IOException e) {

@@ -8,7 +8,7 @@ import dev.understudy.cli.Monitor;
 import dev.understudy.cli.Readiness;
 import dev.understudy.cli.ServiceManager;
 import dev.understudy.cli.Teardown;
-import dev.understudy.cluster.ClusterStanding;
+import dev.understudy.cluster.ClusterState;
 import dev.understudy.configuration.AdministrationException;
 import dev.understudy.configuration.Configuration;
 import dev.understudy.configuration.ConfigurationFile;
@@ -168,7 +168,7 @@ final class ServerProgram {
     }
 
     private static void tellWhereNoCertificatesAreShown(Administration server, String source) {
-        for (ClusterStanding cluster : server.clustering().states()) {
+        for (ClusterState cluster : server.clustering().states()) {
             if (!cluster.address().startsWith("ssl:")) {
                 LOG.warn("--ssl-server-certificates has no effect on the cluster of {}: its servers reach this one at {}", cluster.name(), cluster.address());
             }

@@ -1,6 +1,6 @@
 package dev.understudy.cli.server;
 
-import dev.understudy.failover.Standing;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.group.Health;
 import dev.understudy.peering.DatabaseStatus;
 import dev.understudy.server.Administration;
@@ -20,7 +20,7 @@ final class ServiceStatus {
             }
         });
         for (DatabaseStatus status : server.shared()) {
-            Standing standing = status.standing();
+            RoleStatus standing = status.standing();
             text.add(status.database() + ": " + standing.role() + " at " + standing.last().index()
                     + (standing.state().isEmpty() ? "" : ", " + standing.state()));
         }

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 final class SetupCommand {
     private static final int FIRST_PORT = 6641;
     private static final int VOTERS_MIN = 3;
-    private static final List<String> VALUES = List.of("schema", "listen", "partner", "server-name", "address", "join", "group", "group-secret", "cluster-secret");
+    private static final List<String> VALUES = List.of("schema", "listen", "partner", "server-name", "address", "join", "group", "group-secret",
+            "cluster-secret");
     private static final List<String> FLAGS = List.of("active", "cluster", "witness");
 
     private final Directories directories;

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.failover.CommitPolicy;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.FollowerStanding;
+import dev.understudy.failover.FollowerStatus;
 import dev.understudy.failover.Register;
 import dev.understudy.failover.RoleChange;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.group.Health;
 import dev.understudy.health.Finding;
 import dev.understudy.health.Judgement;
@@ -94,8 +94,8 @@ class PairingCommandsTest {
     private static DatabaseStatus status(String database, int wanted, ServerId... inSync) {
         Position last = new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8));
         Register register = new Register(3, new Epoch(2, A), new TreeSet<>(List.of(inSync)), null);
-        FollowerStanding follower = new FollowerStanding(B, false, true, 5, 2, 1_340);
-        Standing standing = new Standing(Standing.Role.ACTIVE, Standing.Condition.WORKING,
+        FollowerStatus follower = new FollowerStatus(B, false, true, 5, 2, 1_340);
+        RoleStatus standing = new RoleStatus(RoleStatus.Role.ACTIVE, RoleStatus.Condition.WORKING,
                 "read and write; " + (inSync.length - 1) + " of " + wanted + " backups in sync", new Epoch(2, A), register,
                 new CommitPolicy.Sync(wanted), null, last, 7, 6, false, List.of(follower));
         PeerStatus peer = new PeerStatus(B, "unix#3", "backup", null, inSync.length > 1, follower, null, null);
@@ -132,8 +132,8 @@ class PairingCommandsTest {
     @Test
     void whoLacksWhatItOnceHadIsNotInSync() {
         DatabaseStatus whole = status("nb", 1, A, B);
-        Standing one = whole.standing();
-        Standing lost = new Standing(one.role(), one.condition(), one.state(), one.epoch(), one.register(), one.policy(), one.source(), one.last(),
+        RoleStatus one = whole.standing();
+        RoleStatus lost = new RoleStatus(one.role(), one.condition(), one.state(), one.epoch(), one.register(), one.policy(), one.source(), one.last(),
                 one.durable(), one.released(), true, one.followers());
         databases.add(new DatabaseStatus("nb", lost, whole.peers(), 0, ""));
         assertTrue(run("understudy/status").contains("*a      active  no "), () -> run("understudy/status"));

@@ -64,7 +64,7 @@ class AppointedTest extends ParticipantStage {
         take(new Event.Promote(false, "test"));
         assertTrue(has(Effect.ReadRegister.class, take(new Event.Answered(Register.NONE, nowMs))));
         take(new Event.Answered(Register.NONE, nowMs));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test
@@ -82,7 +82,7 @@ class AppointedTest extends ParticipantStage {
         take(new Event.Promote(false, "test"));
         take(new Event.Answered(register(4, 1, B, B), nowMs));
         assertTrue(only(Effect.Say.class, take(new Event.Answered(register(4, 1, B, B), nowMs))).text().contains("in sync are [b]"));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test
@@ -90,7 +90,7 @@ class AppointedTest extends ParticipantStage {
         knowingToBeInSync();
         take(new Event.Promote(false, "test"));
         hear(B, new Message.Start(new Epoch(2, A), false, log.last()));
-        assertEquals(Standing.Role.PROMOTING, server.role());
+        assertEquals(RoleStatus.Role.PROMOTING, server.role());
         take(new Event.Answered(promoted(4, 2), nowMs));
         take(new Event.Durable(log.last()));
         assertEquals(new Service.Active(new Epoch(2, A)), service);
@@ -101,7 +101,7 @@ class AppointedTest extends ParticipantStage {
         start(SYNC);
         take(new Event.Promote(false, "test"));
         hear(B, new Message.Start(new Epoch(1, A), false, log.last()));
-        assertEquals(Standing.Role.PROMOTING, server.role());
+        assertEquals(RoleStatus.Role.PROMOTING, server.role());
         assertEquals(promoted(2, 2), only(Effect.Propose.class, take(new Event.Answered(promoted(1, 1), nowMs))).next());
     }
 
@@ -111,7 +111,7 @@ class AppointedTest extends ParticipantStage {
         nowMs = 1_000;
         lead(SYNC);
         take(new Event.Answered(Register.NONE, nowMs - 1));
-        assertEquals(Standing.Role.ACTIVE, server.role(), "that was before");
+        assertEquals(RoleStatus.Role.ACTIVE, server.role(), "that was before");
         nowMs += 1_000;
         assertTrue(has(Effect.ReadRegister.class, take(new Event.Answered(Register.NONE, nowMs))));
         assertEquals(new Service.Draining(new Epoch(3, A)), service);
@@ -132,7 +132,7 @@ class AppointedTest extends ParticipantStage {
         take(new Event.Demote());
         assertInstanceOf(Service.Draining.class, service);
         take(new Event.Drained(log.last()));
-        assertEquals(Standing.Role.ACTIVE, server.role());
+        assertEquals(RoleStatus.Role.ACTIVE, server.role());
         assertTrue(has(Effect.Release.class, hear(B, new Message.Held(server.epoch(), log.last()))));
         assertInstanceOf(Service.Backup.class, service);
         assertTrue(server.register().inSync().contains(B));
@@ -145,9 +145,9 @@ class AppointedTest extends ParticipantStage {
         write();
         take(new Event.Demote());
         take(new Event.Drained(log.last()));
-        assertEquals(Standing.Role.ACTIVE, server.role());
+        assertEquals(RoleStatus.Role.ACTIVE, server.role());
         hear(B, new Message.Held(server.epoch(), log.last()));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test
@@ -160,7 +160,7 @@ class AppointedTest extends ParticipantStage {
         nowMs += Timing.DEFAULT.switchoverLimitMs();
         List<Effect> effects = take(new Event.Tick());
         assertFalse(has(Effect.Release.class, effects));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test
@@ -168,9 +168,9 @@ class AppointedTest extends ParticipantStage {
         knowingToBeInSync();
         take(new Event.Promote(false, "test"));
         take(new Event.Demote());
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
         take(new Event.Answered(promoted(4, 2), nowMs));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
         assertEquals(promoted(5, 3), only(Effect.Propose.class, take(new Event.Promote(false, "test"))).next());
     }
 
@@ -182,7 +182,7 @@ class AppointedTest extends ParticipantStage {
         take(new Event.Demote());
         take(new Event.Durable(log.last()));
         take(new Event.Drained(log.last()));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test

@@ -52,7 +52,7 @@ class BeginningTest extends ParticipantStage {
         facts = new Facts(new Epoch(5, B), register(8, 5, B, A, B), new Epoch(4, A), new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         startAs(Beginning.ACTIVE);
         assertTrue(take(new Event.Tick()).toString().contains("b was promoted in epoch 5/b"));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     /** Whatever the options say: a script may repeat at each start what was right at the first. */
@@ -64,7 +64,7 @@ class BeginningTest extends ParticipantStage {
         take(new Event.Tick());
         nowMs += 2 * Promoting.ASKING_LIMIT_MS;
         take(new Event.Tick());
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
         assertInstanceOf(Service.Backup.class, service);
     }
 
@@ -113,10 +113,10 @@ class BeginningTest extends ParticipantStage {
         restart(Beginning.ACTIVE);
         take(new Event.Connected(B));
         hear(B, new Message.Superseded(new Epoch(3, B)));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
         nowMs += Promoting.ASKING_LIMIT_MS;
         take(new Event.Tick());
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     /** The server and all that it remembers were put back to an earlier state. */
@@ -128,7 +128,7 @@ class BeginningTest extends ParticipantStage {
         assertTrue(effects.toString().contains("promote that one"), effects::toString);
         nowMs += Promoting.ASKING_LIMIT_MS;
         take(new Event.Tick());
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     /** The power failed, and a record is gone that nobody had acknowledged. */
@@ -153,7 +153,7 @@ class BeginningTest extends ParticipantStage {
         startAs(beginning);
         nowMs += Promoting.ASKING_LIMIT_MS;
         ask(B, new Epoch(2, A));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
         take(new Event.Promote(false, "operator"));
         assertEquals(new Service.Active(new Epoch(2, A)), service);
         assertFalse(facts.demoted());
@@ -213,10 +213,10 @@ class BeginningTest extends ParticipantStage {
     void whoWasActiveGoesOnWhenAllOthersKnowOfNoLaterReign() {
         returnTo(register(3, 2, A, A, B));
         ask(B, new Epoch(2, A));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
         take(new Event.Disconnected(B));
         ask(C, new Epoch(2, A));
-        assertEquals(Standing.Role.BACKUP, server.role(), "b may have been promoted meanwhile");
+        assertEquals(RoleStatus.Role.BACKUP, server.role(), "b may have been promoted meanwhile");
         take(new Event.Connected(B));
         ask(B, new Epoch(2, A));
         assertEquals(new Service.Active(new Epoch(2, A)), service);
@@ -228,14 +228,14 @@ class BeginningTest extends ParticipantStage {
         ask(B, new Epoch(2, A));
         ask(C, new Epoch(3, C));
         ask(B, new Epoch(3, C));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test
     void whoWasActiveIsPromotedWhenNobodyInSyncCanHaveBeen() {
         returnTo(register(3, 2, A, A, B));
         take(new Event.Promote(false, "operator"));
-        assertEquals(Standing.Role.PROMOTING, server.role(), "it waits for what b says");
+        assertEquals(RoleStatus.Role.PROMOTING, server.role(), "it waits for what b says");
         ask(B, new Epoch(2, A));
         assertEquals(new Service.Active(new Epoch(2, A)), service);
 

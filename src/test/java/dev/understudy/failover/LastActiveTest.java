@@ -28,7 +28,7 @@ class LastActiveTest extends ParticipantStage {
     private void answer(long end, Register register) {
         hear(B, new Message.Held(register.epoch(), position(1, end)));
         hear(B, new Message.Committed(register.epoch(), 1, false, register));
-        if (server.role() == Standing.Role.PROMOTING) {
+        if (server.role() == RoleStatus.Role.PROMOTING) {
             take(new Event.Answered(server.register(), nowMs));
         }
     }
@@ -69,7 +69,7 @@ class LastActiveTest extends ParticipantStage {
         take(new Event.Promote(false, "operator"));
         List<Effect> effects = hear(B, new Message.Committed(EPOCH, 5, false, register(4, 2, B, B)));
         assertTrue(effects.toString().contains("promote b instead"), effects::toString);
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     /** Its disk was replaced, and it was promoted by force. */
@@ -79,7 +79,7 @@ class LastActiveTest extends ParticipantStage {
         take(new Event.Promote(false, "operator"));
         List<Effect> effects = hear(B, new Message.Committed(EPOCH, 1, false, register(2, 2, B, A, B)));
         assertTrue(effects.toString().contains("b has forgotten"), effects::toString);
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     /** It has acknowledged what was on its way here when all stopped, or this server's disk is an older one. */
@@ -92,7 +92,7 @@ class LastActiveTest extends ParticipantStage {
         assertEquals(log.last(), said(Message.Start.class, hear(B, new Message.Committed(EPOCH, 5, false, register))).from());
         hear(B, new Message.Records(EPOCH, position(1, 5), List.of(new Record(position(1, 6)), new Record(position(1, 7))), 5));
         answer(8, register);
-        assertEquals(Standing.Role.PROMOTING, server.role());
+        assertEquals(RoleStatus.Role.PROMOTING, server.role());
         hear(B, new Message.Records(EPOCH, position(1, 7), List.of(new Record(position(1, 8))), 5));
         take(new Event.Durable(log.last()));
         answer(8, register);
@@ -108,7 +108,7 @@ class LastActiveTest extends ParticipantStage {
         answer(8, register(3, 2, B, A, B));
         List<Effect> effects = giveUp();
         assertTrue(effects.toString().contains("promote b instead"), effects::toString);
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     /** It is active again, and does not know yet what it had acknowledged. */
@@ -118,7 +118,7 @@ class LastActiveTest extends ParticipantStage {
         take(new Event.Promote(false, "operator"));
         hear(B, new Message.Committed(EPOCH, 5, false, register(3, 2, B, A, B)));
         giveUp();
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test
@@ -126,7 +126,7 @@ class LastActiveTest extends ParticipantStage {
         take(new Event.Connected(B));
         take(new Event.Promote(false, "operator"));
         hear(B, new Message.Superseded(new Epoch(3, C)));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test
@@ -134,7 +134,7 @@ class LastActiveTest extends ParticipantStage {
         take(new Event.Promote(false, "operator"));
         List<Effect> effects = giveUp();
         assertTrue(effects.toString().contains("b, which was active last, does not answer"), effects::toString);
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
         assertFalse(has(Effect.Propose.class, giveUp()));
     }
 
@@ -153,7 +153,7 @@ class LastActiveTest extends ParticipantStage {
         said(Message.Start.class, hear(B, new Message.Common(EPOCH, question.question(), log.last(), false)));
         take(new Event.Promote(false, "operator"));
         answer(5, register(3, 2, B, A, B));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     /** The other side of it. */

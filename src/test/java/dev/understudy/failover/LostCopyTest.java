@@ -129,7 +129,7 @@ class LostCopyTest extends ParticipantStage {
         server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timing.DEFAULT, false, Beginning.REGISTERED), log, facts, nowMs);
         assertTrue(only(Effect.Say.class, take(new Event.Answered(present, nowMs))).text().contains("its copy lacks what it once had"));
         assertTrue(service.toString().contains("broken: not active again"), service::toString);
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
         assertEquals(List.of(), take(new Event.Answered(present, nowMs)));
         take(new Event.Promote(true, "operator"));
         assertTrue(has(Effect.Propose.class, take(new Event.Answered(present, nowMs))), "force is of no use");
@@ -217,7 +217,7 @@ class LostCopyTest extends ParticipantStage {
     void anActiveServerWithAnOlderFileStaysABackup() {
         startWithAnOlderFile(Beginning.ACTIVE, A);
         assertTrue(take(new Event.Tick()).toString().contains("stays a backup although it is to be active"));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test

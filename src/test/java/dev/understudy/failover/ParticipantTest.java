@@ -23,7 +23,7 @@ class ParticipantTest extends ParticipantStage {
         nowMs += 60_000;
         take(new Event.Tick());
         take(new Event.Promote(false, "test"));
-        assertEquals(Standing.Role.BACKUP, server.role(), "it would fail again");
+        assertEquals(RoleStatus.Role.BACKUP, server.role(), "it would fail again");
         said(Message.Follow.class, take(new Event.Recovered()));
         assertFalse(server.standing(nowMs).isBroken());
     }
@@ -33,7 +33,7 @@ class ParticipantTest extends ParticipantStage {
         facts = new Facts(new Epoch(4, A), register(7, 4, A, A, B), new Epoch(4, A), new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         take(new Event.Tick());
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test
@@ -43,9 +43,9 @@ class ParticipantTest extends ParticipantStage {
         Register next = only(Effect.Propose.class, take(new Event.Answered(register(1, 1, B, A, B), nowMs))).next();
         assertEquals(register(2, 2, A, A).holding(log.last()), next);
         assertTrue(has(Effect.AppendFork.class, take(new Event.Answered(next, nowMs))));
-        assertEquals(Standing.Role.PROMOTING, server.role());
+        assertEquals(RoleStatus.Role.PROMOTING, server.role());
         take(new Event.Durable(log.at(0)));
-        assertEquals(Standing.Role.PROMOTING, server.role());
+        assertEquals(RoleStatus.Role.PROMOTING, server.role());
         take(new Event.Durable(log.last()));
         assertEquals(new Service.Active(new Epoch(2, A)), service);
     }
@@ -66,9 +66,9 @@ class ParticipantTest extends ParticipantStage {
         facts = new Facts(new Epoch(1, B), register(3, 1, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         assertEquals(register(4, 2, A, A).holding(log.last()), only(Effect.Propose.class, take(new Event.Succeed("test"))).next());
-        assertEquals(Standing.Role.PROMOTING, server.role());
+        assertEquals(RoleStatus.Role.PROMOTING, server.role());
         assertFalse(has(Effect.Propose.class, take(new Event.Answered(register(4, 1, B, A, B, C), nowMs))), "still in sync, but not asked for now");
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
         Register next = only(Effect.Propose.class, take(new Event.Succeed("again"))).next();
         assertEquals(register(5, 2, A, A).holding(log.last()), next);
         assertTrue(has(Effect.AppendFork.class, take(new Event.Answered(next, nowMs))));
@@ -79,7 +79,7 @@ class ParticipantTest extends ParticipantStage {
         facts = new Facts(new Epoch(1, B), register(3, 1, B, B, C), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         assertFalse(has(Effect.Propose.class, take(new Event.Succeed("test"))));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test
@@ -183,7 +183,7 @@ class ParticipantTest extends ParticipantStage {
         take(new Event.Connected(B));
         hear(B, new Message.HandOver(new Epoch(2, A), register(2, 2, A, A, B), log.last()));
         take(new Event.Durable(log.last()));
-        assertEquals(Standing.Role.ACTIVE, server.role());
+        assertEquals(RoleStatus.Role.ACTIVE, server.role());
         take(new Event.Connected(C));
         hear(C, new Message.Start(server.epoch(), false, log.at(3)));
         hear(C, new Message.Held(server.epoch(), log.at(3)));
@@ -213,7 +213,7 @@ class ParticipantTest extends ParticipantStage {
         assertEquals(2, server.standing(nowMs).followers().size());
         nowMs += 3_600_000;
         take(new Event.Tick());
-        assertEquals(List.of(B), server.standing(nowMs).followers().stream().map(FollowerStanding::id).toList());
+        assertEquals(List.of(B), server.standing(nowMs).followers().stream().map(FollowerStatus::id).toList());
     }
 
     @Test
@@ -221,7 +221,7 @@ class ParticipantTest extends ParticipantStage {
         facts = new Facts(new Epoch(2, A), register(3, 2, A, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         assertFalse(has(Effect.AppendFork.class, hear(B, new Message.HandOver(new Epoch(2, A), register(2, 2, A, A), log.last()))));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     /** As on a machine that is busy with something else. */
@@ -269,7 +269,7 @@ class ParticipantTest extends ParticipantStage {
     void rule6ALaterReignDeposesAndIsRemembered() {
         lead(new CommitPolicy.Sync(1));
         hear(B, new Message.Superseded(new Epoch(3, B)));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
         assertEquals(new Epoch(3, B), facts.seen());
         assertTrue(service instanceof Service.Backup, service.toString());
     }
@@ -356,7 +356,7 @@ class ParticipantTest extends ParticipantStage {
         take(new Event.Failed("no space left on device"));
         assertEquals(new Service.Backup("broken: no space left on device"), service);
         assertFalse(has(Effect.ReadRegister.class, take(new Event.Promote(false, "test"))));
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test
@@ -373,7 +373,7 @@ class ParticipantTest extends ParticipantStage {
         List<Effect> effects = take(new Event.Answered(next, nowMs));
         assertEquals(next, said(Message.HandOver.class, effects).register());
         assertEquals(log.last(), said(Message.Start.class, effects).from(), "follows at once");
-        assertEquals(Standing.Role.BACKUP, server.role());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
         nowMs += Timing.DEFAULT.retryMs();
         List<Effect> again = take(new Event.Tick());
         assertEquals(next, said(Message.HandOver.class, again).register());

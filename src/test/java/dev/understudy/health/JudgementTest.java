@@ -4,16 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.understudy.cluster.ClusterStanding;
+import dev.understudy.cluster.ClusterState;
 import dev.understudy.configuration.FailoverMode;
 import dev.understudy.failover.CommitPolicy;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.FollowerStanding;
+import dev.understudy.failover.FollowerStatus;
 import dev.understudy.failover.Register;
+import dev.understudy.failover.RoleStatus;
+import dev.understudy.failover.RoleStatus.Condition;
+import dev.understudy.failover.RoleStatus.Role;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing.Condition;
-import dev.understudy.failover.Standing.Role;
-import dev.understudy.failover.Standing;
 import dev.understudy.group.Health;
 import dev.understudy.health.HealthFacts.DeafRemote;
 import dev.understudy.peering.DatabaseStatus;
@@ -45,7 +45,7 @@ class JudgementTest {
     private Judgement judge(ServerId self, Role role, Condition condition, String state, ServerId... inSync) {
         Epoch epoch = inSync.length == 0 ? Epoch.NONE : new Epoch(1, A);
         Register register = inSync.length == 0 ? Register.NONE : new Register(1, epoch, new TreeSet<>(List.of(inSync)), null);
-        Standing standing = new Standing(role, condition, state, epoch, register, policy, role == Role.ACTIVE ? null : A,
+        RoleStatus standing = new RoleStatus(role, condition, state, epoch, register, policy, role == Role.ACTIVE ? null : A,
                 new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
         DatabaseStatus status = new DatabaseStatus("T", standing, peers, 0, "");
         return Judgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, mode, partner, obstacle, storage), deaf, isReachable));
@@ -57,7 +57,7 @@ class JudgementTest {
 
     private static PeerStatus peer(ServerId id, String role, boolean isConnected, boolean inSync) {
         return new PeerStatus(id, isConnected ? "tcp:192.0.2.2:1" : null, role, null, inSync,
-                new FollowerStanding(id, role.equals("replica"), isConnected, 7, 0, 0), null, null);
+                new FollowerStatus(id, role.equals("replica"), isConnected, 7, 0, 0), null, null);
     }
 
     private static void assertIs(Health health, boolean isServing, String words, Judgement judgement) {
@@ -216,10 +216,10 @@ class JudgementTest {
         assertEquals(List.of(Health.BROKEN, Health.DEGRADED, Health.GOOD), active().findings().stream().map(Finding::health).toList());
     }
 
-    private static Judgement member(ClusterStanding.Condition condition, Condition doing, Role role, boolean isAvailable, ServerId silent) {
+    private static Judgement member(ClusterState.Condition condition, Condition doing, Role role, boolean isAvailable, ServerId silent) {
         Epoch epoch = new Epoch(3, A);
-        Standing standing = new Standing(role, doing, "what it does", epoch, new Register(3, epoch, new TreeSet<>(List.of(A)), null), new CommitPolicy.Sync(1),
-                null, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
+        RoleStatus standing = new RoleStatus(role, doing, "what it does", epoch, new Register(3, epoch, new TreeSet<>(List.of(A)), null),
+                new CommitPolicy.Sync(1), null, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
         List<PeerStatus> peers = List.of(peer(B, "backup", !B.equals(silent), !B.equals(silent)));
         return Judgement.of(new HealthFacts("T", new HealthFacts.Member(new DatabaseStatus("T", standing, peers, 0, "", A), condition, isAvailable, "why",
                 List.of("tcp:192.0.2.9:6643")), List.of(), true));
@@ -227,12 +227,12 @@ class JudgementTest {
 
     @Test
     void aClusterIsWellWhileAllItsMembersKeepUp() {
-        assertIs(Health.GOOD, true, "", member(ClusterStanding.Condition.MEMBER, Condition.WORKING, Role.ACTIVE, true, null));
-        assertIs(Health.DEGRADED, true, "b does not keep up", member(ClusterStanding.Condition.MEMBER, Condition.WORKING, Role.ACTIVE, true, B));
+        assertIs(Health.GOOD, true, "", member(ClusterState.Condition.MEMBER, Condition.WORKING, Role.ACTIVE, true, null));
+        assertIs(Health.DEGRADED, true, "b does not keep up", member(ClusterState.Condition.MEMBER, Condition.WORKING, Role.ACTIVE, true, B));
         assertIs(Health.BROKEN, false, "no leader, so nothing can be written: no word from b",
-                member(ClusterStanding.Condition.DISCONNECTED, Condition.BROKEN, Role.BACKUP, true, B));
-        assertIs(Health.BROKEN, false, "tcp:192.0.2.9:6643", member(ClusterStanding.Condition.JOINING, Condition.WAITING, Role.BACKUP, false, null));
-        assertIs(Health.BROKEN, false, "cannot go on as a member: why", member(ClusterStanding.Condition.FAILED, Condition.BROKEN, Role.BACKUP, true, null));
+                member(ClusterState.Condition.DISCONNECTED, Condition.BROKEN, Role.BACKUP, true, B));
+        assertIs(Health.BROKEN, false, "tcp:192.0.2.9:6643", member(ClusterState.Condition.JOINING, Condition.WAITING, Role.BACKUP, false, null));
+        assertIs(Health.BROKEN, false, "cannot go on as a member: why", member(ClusterState.Condition.FAILED, Condition.BROKEN, Role.BACKUP, true, null));
     }
 
     @Test

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.failover.CommitPolicy;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.Register;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.Health;
 import dev.understudy.group.Presence;
@@ -32,7 +32,7 @@ class GroupPictureTest {
     /** The page of server b, which follows a, as another member c reports. */
     private static String picture(DatabaseReport ofC) {
         Epoch epoch = new Epoch(1, A);
-        Standing own = new Standing(Standing.Role.BACKUP, Standing.Condition.WORKING, "following a", epoch,
+        RoleStatus own = new RoleStatus(RoleStatus.Role.BACKUP, RoleStatus.Condition.WORKING, "following a", epoch,
                 new Register(1, epoch, new TreeSet<>(List.of(A, B)), null), new CommitPolicy.Sync(1), A, new Position(LINEAGE, 7, UuidAtom.of(0, 8)), 7, 7,
                 false, List.of());
         ToldMembers group = new ToldMembers("b", List.of(

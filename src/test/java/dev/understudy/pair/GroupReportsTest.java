@@ -6,8 +6,8 @@ import dev.understudy.configuration.FailoverMode;
 import dev.understudy.failover.CommitPolicy;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.Register;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.Health;
 import dev.understudy.health.HealthFacts;
@@ -25,10 +25,10 @@ class GroupReportsTest {
     private static final ServerId A = new ServerId("a");
     private static final ServerId B = new ServerId("b");
 
-    private static DatabaseReport report(ServerId self, Standing.Role role, String state, String fileFailure) {
+    private static DatabaseReport report(ServerId self, RoleStatus.Role role, String state, String fileFailure) {
         Epoch epoch = new Epoch(1, A);
-        Standing standing = new Standing(role, Standing.Condition.WORKING, state, epoch, new Register(1, epoch, new TreeSet<>(List.of(A, B)), null),
-                new CommitPolicy.Async(100), role == Standing.Role.ACTIVE ? null : A, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false,
+        RoleStatus standing = new RoleStatus(role, RoleStatus.Condition.WORKING, state, epoch, new Register(1, epoch, new TreeSet<>(List.of(A, B)), null),
+                new CommitPolicy.Async(100), role == RoleStatus.Role.ACTIVE ? null : A, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false,
                 List.of());
         DatabaseStatus status = new DatabaseStatus("T", standing, List.of(), 0, "");
         HealthFacts.Storage storage = new HealthFacts.Storage(Path.of("/data/T.db"), fileFailure, false, false, true, List.of());
@@ -42,9 +42,9 @@ class GroupReportsTest {
 
     @Test
     void theGroupIsToldOfTroubles() {
-        assertSays(Health.GOOD, "following a", "a", true, report(B, Standing.Role.BACKUP, "following a", null));
-        assertSays(Health.DEGRADED, "0 of 1 backups in sync: no backup is connected", "", true, report(A, Standing.Role.ACTIVE, "read and write", null));
+        assertSays(Health.GOOD, "following a", "a", true, report(B, RoleStatus.Role.BACKUP, "following a", null));
+        assertSays(Health.DEGRADED, "0 of 1 backups in sync: no backup is connected", "", true, report(A, RoleStatus.Role.ACTIVE, "read and write", null));
         assertSays(Health.BROKEN, "T.db: write failed (No space left on device)", "", false,
-                report(A, Standing.Role.ACTIVE, "read and write", "T.db: write failed (No space left on device)"));
+                report(A, RoleStatus.Role.ACTIVE, "read and write", "T.db: write failed (No space left on device)"));
     }
 }

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.failover.Candidate;
 import dev.understudy.failover.CommitPolicy;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.FollowerStanding;
+import dev.understudy.failover.FollowerStatus;
 import dev.understudy.failover.Register;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.Health;
 import dev.understudy.group.Member;
@@ -47,12 +47,12 @@ class RankingTest {
         members.add(ToldMembers.member(id.name(), id.equals(A), presence, report));
     }
 
-    private static Standing standing(Standing.Role role, Register register, FollowerStanding... followers) {
+    private static RoleStatus standing(RoleStatus.Role role, Register register, FollowerStatus... followers) {
         return standing(role, register, false, followers);
     }
 
-    private static Standing standing(Standing.Role role, Register register, boolean hasLost, FollowerStanding... followers) {
-        return new Standing(role, Standing.Condition.WORKING, "following b", register.epoch(), register,
+    private static RoleStatus standing(RoleStatus.Role role, Register register, boolean hasLost, FollowerStatus... followers) {
+        return new RoleStatus(role, RoleStatus.Condition.WORKING, "following b", register.epoch(), register,
                 new CommitPolicy.Sync(1), null, new Position(LINEAGE, 7, UuidAtom.of(0, 8)), 7, 7,
                 hasLost, List.of(followers));
     }
@@ -61,11 +61,11 @@ class RankingTest {
         return new Register(3, new Epoch(2, active), new TreeSet<>(List.of(inSync)), null);
     }
 
-    private Ranking ranking(Standing standing) {
+    private Ranking ranking(RoleStatus standing) {
         return ranking(standing, true);
     }
 
-    private Ranking ranking(Standing standing, boolean isFit) {
+    private Ranking ranking(RoleStatus standing, boolean isFit) {
         return Ranking.of("nb", A, standing, isFit, told());
     }
 
@@ -76,9 +76,9 @@ class RankingTest {
 
     @Test
     void theActiveServerNamesWhoFollowsInSyncBestFirst() {
-        Ranking ranking = ranking(standing(Standing.Role.ACTIVE, register(A, A, B, C, new ServerId("d")), new FollowerStanding(B, false, true, 5, 2, 0),
-                new FollowerStanding(C, false, true, 7, 0, 0), new FollowerStanding(new ServerId("d"), false, false, 7, 0, 0),
-                new FollowerStanding(new ServerId("e"), false, true, 7, 0, 0), new FollowerStanding(new ServerId("r"), true, true, 7, 0, 0)));
+        Ranking ranking = ranking(standing(RoleStatus.Role.ACTIVE, register(A, A, B, C, new ServerId("d")), new FollowerStatus(B, false, true, 5, 2, 0),
+                new FollowerStatus(C, false, true, 7, 0, 0), new FollowerStatus(new ServerId("d"), false, false, 7, 0, 0),
+                new FollowerStatus(new ServerId("e"), false, true, 7, 0, 0), new FollowerStatus(new ServerId("r"), true, true, 7, 0, 0)));
         assertEquals(new Ranking("nb", "active", A, List.of(A, C, B), Set.of(A)), ranking);
     }
 
@@ -86,7 +86,7 @@ class RankingTest {
     void aBackupLeavesThatToTheActiveServer() {
         member(A, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 7);
         member(B, Presence.PRESENT, DatabaseReport.Role.ACTIVE, LINEAGE, 7);
-        assertEquals(new Ranking("nb", "backup", B, List.of(), Set.of()), ranking(standing(Standing.Role.BACKUP, register(B, A, B))));
+        assertEquals(new Ranking("nb", "backup", B, List.of(), Set.of()), ranking(standing(RoleStatus.Role.BACKUP, register(B, A, B))));
     }
 
     @Test
@@ -94,16 +94,16 @@ class RankingTest {
         member(A, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 7);
         member(B, Presence.SUSPECTED, DatabaseReport.Role.ACTIVE, LINEAGE, 9);
         member(C, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 8);
-        assertEquals(List.of(C, A), ranking(standing(Standing.Role.BACKUP, register(B, A, B, C))).candidates());
-        assertEquals(List.of(A), ranking(standing(Standing.Role.BACKUP, register(B, A, B))).candidates());
-        assertEquals(List.of(), ranking(standing(Standing.Role.BACKUP, register(B, B))).candidates());
+        assertEquals(List.of(C, A), ranking(standing(RoleStatus.Role.BACKUP, register(B, A, B, C))).candidates());
+        assertEquals(List.of(A), ranking(standing(RoleStatus.Role.BACKUP, register(B, A, B))).candidates());
+        assertEquals(List.of(), ranking(standing(RoleStatus.Role.BACKUP, register(B, B))).candidates());
     }
 
-    private static Standing activeWith(ServerId... followers) {
+    private static RoleStatus activeWith(ServerId... followers) {
         List<ServerId> inSync = new ArrayList<>(List.of(followers));
         inSync.add(A);
-        return standing(Standing.Role.ACTIVE, register(A, inSync.toArray(ServerId[]::new)),
-                inSync.stream().filter(one -> one != A).map(one -> new FollowerStanding(one, false, true, 7, 0, 0)).toArray(FollowerStanding[]::new));
+        return standing(RoleStatus.Role.ACTIVE, register(A, inSync.toArray(ServerId[]::new)),
+                inSync.stream().filter(one -> one != A).map(one -> new FollowerStatus(one, false, true, 7, 0, 0)).toArray(FollowerStatus[]::new));
     }
 
     @Test
@@ -140,7 +140,7 @@ class RankingTest {
     @Test
     void withoutAnActiveServerWhoCannotWriteIsTheLast() {
         member(C, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 6, true);
-        Standing standing = standing(Standing.Role.BACKUP, register(B, A, B, C));
+        RoleStatus standing = standing(RoleStatus.Role.BACKUP, register(B, A, B, C));
         assertEquals(List.of(A, C), order(ranking(standing, true)));
         assertEquals(List.of(C, A), order(ranking(standing, false)));
     }
@@ -148,12 +148,12 @@ class RankingTest {
     @Test
     void whoHasLostSomethingIsNotNamed() {
         member(A, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 7);
-        assertEquals(List.of(), ranking(standing(Standing.Role.BACKUP, register(A, A, B), true)).candidates());
+        assertEquals(List.of(), ranking(standing(RoleStatus.Role.BACKUP, register(A, A, B), true)).candidates());
     }
 
     @Test
     void theFirstIsChosenWhenAllAreThere() {
-        Standing standing = standing(Standing.Role.BACKUP, Register.NONE);
+        RoleStatus standing = standing(RoleStatus.Role.BACKUP, Register.NONE);
         member(A, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 7);
         member(B, Presence.UNSEEN, DatabaseReport.Role.BACKUP, LINEAGE, 1);
         assertEquals(List.of(), ranking(standing).candidates());
@@ -174,7 +174,7 @@ class RankingTest {
 
     @Test
     void ofThoseThatHaveAsMuchEachCanBeTheFirst() {
-        Standing standing = standing(Standing.Role.BACKUP, Register.NONE);
+        RoleStatus standing = standing(RoleStatus.Role.BACKUP, Register.NONE);
         Candidate own = ToldCopies.own(B, standing);
         member(A, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 7);
         member(C, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 7);
@@ -188,7 +188,7 @@ class RankingTest {
     }
 
     private void checkObstacleToNewRegister(String expected, Register known) {
-        String obstacle = Ranking.obstacleToNewRegister(A, standing(Standing.Role.BACKUP, known), told());
+        String obstacle = Ranking.obstacleToNewRegister(A, standing(RoleStatus.Role.BACKUP, known), told());
         assertEquals(expected == null ? null : "the register remembers nothing, and " + expected, obstacle);
         members.clear();
     }

@@ -31,7 +31,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.SortedSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -40,7 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** One server of a test, with one database, whose copy is in memory; it listens on a UNIX socket unless it is told to use TLS. */
-final class Site implements Home, AutoCloseable {
+final class Site implements LocalServer, AutoCloseable {
     private static final int PATIENCE_SECONDS = 20;
     static final String DATABASE = "D";
     private static final Timing TIMING = new Timing(100, 2_000, 500, 300, 300, 0, 2_000, 10_000);

@@ -140,7 +140,7 @@ class FirstVersionTest {
         try (Member member = new Member(ours, here, 0); RaftServer first = start(theirs, port, parameters, there);
                 RaftClient client = RaftClient.newBuilder().setProperties(first.getProperties()).setParameters(parameters).setLeaderId(first.getId())
                         .setRaftGroup(RaftGroup.valueOf(ours.group(), peer, Member.peer(theirs.self(), theirs.address()))).build()) {
-            assertEquals(CLUSTER, Search.cluster(ours, List.of(theirs.address()), null));
+            assertEquals(CLUSTER, ClusterSearch.cluster(ours, List.of(theirs.address()), null));
             assertEquals(List.of(ours.group()), client.getGroupManagementApi(peer.getId()).list().getGroupIds());
             here.await("leads");
             member.add(theirs.self(), theirs.address(), true);

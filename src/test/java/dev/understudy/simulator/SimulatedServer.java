@@ -9,10 +9,10 @@ import dev.understudy.failover.Message;
 import dev.understudy.failover.OwnRegister;
 import dev.understudy.failover.Participant;
 import dev.understudy.failover.Register;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
 import dev.understudy.failover.Service;
 import dev.understudy.failover.Settings;
-import dev.understudy.failover.Standing;
 import dev.understudy.record.LogEntry;
 import dev.understudy.record.Position;
 import java.util.ArrayDeque;
@@ -109,7 +109,7 @@ final class SimulatedServer {
     }
 
     boolean isActive() {
-        return isUp && participant.role() == Standing.Role.ACTIVE;
+        return isUp && participant.role() == RoleStatus.Role.ACTIVE;
     }
 
     boolean isReplica() {
@@ -222,7 +222,7 @@ final class SimulatedServer {
 
     /** Whether this server connects to another one. */
     boolean seeks(ServerId other) {
-        return isUp && (other.equals(options.source()) || participant.role() == Standing.Role.PROMOTING && sought.contains(other.name()));
+        return isUp && (other.equals(options.source()) || participant.role() == RoleStatus.Role.PROMOTING && sought.contains(other.name()));
     }
 
     /** There is a connection to another server. */
@@ -315,18 +315,18 @@ final class SimulatedServer {
         if (event instanceof Event.Received(ServerId from, Message message)) {
             reports.hear(from, message);
         }
-        if ((event instanceof Event.Promote || event instanceof Event.Succeed) && (participant.role() == Standing.Role.BACKUP || isAsking())) {
+        if ((event instanceof Event.Promote || event instanceof Event.Succeed) && (participant.role() == RoleStatus.Role.BACKUP || isAsking())) {
             if (!isUnfinished()) {
                 known = participant.register();
                 knownMs = bornMs;
             }
             order = new Order(event instanceof Event.Promote(boolean force, String reason) && force, known, knownMs);
         }
-        isResigning |= event instanceof Event.Demote && participant.role() == Standing.Role.ACTIVE;
+        isResigning |= event instanceof Event.Demote && participant.role() == RoleStatus.Role.ACTIVE;
         if (event instanceof Event.Promote || event instanceof Event.Succeed) {
             ended = null;
         }
-        if (event instanceof Event.Promote(boolean force, String reason) && force && order != null && participant.role() == Standing.Role.PROMOTING) {
+        if (event instanceof Event.Promote(boolean force, String reason) && force && order != null && participant.role() == RoleStatus.Role.PROMOTING) {
             order = new Order(true, order.known(), order.bornMs());
         }
         for (Effect effect : participant.step(event, localMs())) {
@@ -344,7 +344,7 @@ final class SimulatedServer {
 
     /** Whether it was active before it was started, and is about to be so again. */
     private boolean isAsking() {
-        return order == null && participant.role() == Standing.Role.PROMOTING;
+        return order == null && participant.role() == RoleStatus.Role.PROMOTING;
     }
 
     /** A client writes; returns whether the server took it, to answer it when it is committed. */
@@ -444,7 +444,7 @@ final class SimulatedServer {
                     ended = participant.epoch();
                     isResigning = false;
                 }
-                if (participant.role() == Standing.Role.BACKUP) {
+                if (participant.role() == RoleStatus.Role.BACKUP) {
                     order = null;
                 }
             }

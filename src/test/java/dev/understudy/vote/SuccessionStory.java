@@ -50,13 +50,13 @@ final class SuccessionStory {
         final String name;
         final boolean hasData;
         final TreeSet<String> cutOff = new TreeSet<>();
-        final Map<String, Sight.Active> seen = new HashMap<>();
+        final Map<String, SuccessionView.Active> seen = new HashMap<>();
         private final Map<String, Long> noticing = new HashMap<>();
         Succession succession;
         boolean isUp = true;
         boolean isStopped;
         int life;
-        Sight.State state = Sight.State.READY;
+        SuccessionView.State state = SuccessionView.State.READY;
         Register known = Register.NONE;
         /** Whom it has seen since it started; the others it asks when it is asked about them. */
         final TreeSet<String> met = new TreeSet<>();
@@ -82,7 +82,7 @@ final class SuccessionStory {
             members.put(name, new Member(name, i < servers));
         }
         for (Member member : all()) {
-            voters.forEach(other -> member.seen.put(other.name(), Sight.Active.PRESENT));
+            voters.forEach(other -> member.seen.put(other.name(), SuccessionView.Active.PRESENT));
             voters.forEach(other -> member.met.add(other.name()));
             begin(member, pauseMs);
             after(random.nextInt(LOOK_EVERY_MS), () -> look(member, pauseMs));
@@ -142,18 +142,18 @@ final class SuccessionStory {
 
     private boolean isWell(String name) {
         Member active = members.get(name);
-        return active != null && active.state == Sight.State.ACTIVE && reachesMajority(active);
+        return active != null && active.state == SuccessionView.State.ACTIVE && reachesMajority(active);
     }
 
-    private Sight.Active truth(Member from, Member to) {
-        return reaches(from, to) ? Sight.Active.PRESENT : !to.isUp && hasLink(from, to) ? Sight.Active.GONE : Sight.Active.SILENT;
+    private SuccessionView.Active truth(Member from, Member to) {
+        return reaches(from, to) ? SuccessionView.Active.PRESENT : !to.isUp && hasLink(from, to) ? SuccessionView.Active.GONE : SuccessionView.Active.SILENT;
     }
 
     /** Everybody finds out about a change in time, unless there is another before. */
     void changed() {
         for (Member from : all()) {
             for (Member to : all()) {
-                Sight.Active truth = truth(from, to);
+                SuccessionView.Active truth = truth(from, to);
                 if (from != to && from.runs() && truth != from.seen.get(to.name)) {
                     long number = numbers;
                     from.noticing.put(to.name, number);
@@ -191,7 +191,7 @@ final class SuccessionStory {
         say(member.name + " starts");
         member.isUp = true;
         member.isStopped = false;
-        member.state = Sight.State.READY;
+        member.state = SuccessionView.State.READY;
         member.promotion++;
         member.met.clear();
         begin(member, pauseMs);
@@ -202,7 +202,7 @@ final class SuccessionStory {
 
     /** It was active when it ended, and still is by the register: it takes up its part again. */
     private void resume(Member member, int life) {
-        if (life == member.life && member.state == Sight.State.READY && register.epoch().active().name().equals(member.name)) {
+        if (life == member.life && member.state == SuccessionView.State.READY && register.epoch().active().name().equals(member.name)) {
             if (reachesMajority(member)) {
                 take(member);
             } else {
@@ -224,7 +224,7 @@ final class SuccessionStory {
         member.isStopped = false;
         if (nowMs - member.stoppedMs > Succession.PAUSE_LIMIT_MS + LOOK_EVERY_MS) {
             all().stream().filter(other -> other != member).forEach(other -> {
-                member.seen.put(other.name, Sight.Active.SILENT);
+                member.seen.put(other.name, SuccessionView.Active.SILENT);
                 after(between(50, 400), () -> notice(member, other));
             });
         }
@@ -251,7 +251,7 @@ final class SuccessionStory {
         ServerId active = new ServerId(member.name);
         register = new Register(register.version() + 1, register.epoch().next(active), new TreeSet<>(List.of(active)), null);
         member.known = register;
-        member.state = Sight.State.ACTIVE;
+        member.state = SuccessionView.State.ACTIVE;
         say(member.name + " is active in epoch " + register.epoch() + "; before it " + before + ", last unwell " + (nowMs - unwellMs) + " ms ago");
         changes.add(new Change(nowMs, before, member.name, unwellMs));
     }
@@ -259,24 +259,24 @@ final class SuccessionStory {
     /** Who is active tells those it reaches, counts on them, and goes on without those it does not reach. */
     private void lead(Member member) {
         after(HEAR_EVERY_MS, () -> lead(member));
-        if (!member.runs() || member.state != Sight.State.ACTIVE) {
+        if (!member.runs() || member.state != SuccessionView.State.ACTIVE) {
             return;
         }
         Predicate<Member> isLater = other -> reaches(member, other) && other.known.epoch().number() > member.known.epoch().number();
         if (reachesMajority(member) && !register.epoch().equals(member.known.epoch()) || all().stream().anyMatch(isLater)) {
-            member.state = Sight.State.READY;
+            member.state = SuccessionView.State.READY;
             return;
         }
         if (reachesMajority(member) && random.nextInt(4) == 0) {
             TreeSet<ServerId> inSync = new TreeSet<>(List.of(new ServerId(member.name)));
-            all().stream().filter(other -> other.hasData && other.state == Sight.State.READY && reaches(member, other))
+            all().stream().filter(other -> other.hasData && other.state == SuccessionView.State.READY && reaches(member, other))
                     .forEach(other -> inSync.add(new ServerId(other.name)));
             if (!inSync.equals(register.inSync())) {
                 register = new Register(register.version() + 1, register.epoch(), inSync, null);
                 member.known = register;
             }
         }
-        all().stream().filter(other -> other.state == Sight.State.READY && reaches(member, other)
+        all().stream().filter(other -> other.state == SuccessionView.State.READY && reaches(member, other)
                 && other.known.epoch().number() <= member.known.epoch().number()).forEach(other -> other.known = member.known);
     }
 
@@ -291,7 +291,7 @@ final class SuccessionStory {
             take(member);
         } else {
             member.known = register;
-            member.state = Sight.State.READY;
+            member.state = SuccessionView.State.READY;
         }
     }
 
@@ -304,24 +304,25 @@ final class SuccessionStory {
         }
     }
 
-    private Sight sight(Member member) {
+    private SuccessionView sight(Member member) {
         String active = member.known.epoch().active().name();
         List<Candidate> others = all().stream().filter(other -> other != member && other.hasData && !other.name.equals(active)
-                && member.seen.get(other.name) == Sight.Active.PRESENT && other.state != Sight.State.ACTIVE).map(this::candidate).toList();
-        boolean isComplete = member.seen.values().stream().allMatch(Sight.Active.PRESENT::equals);
-        return new Sight(candidate(member), member.state, member.known, sightOf(member, members.get(active)), others, isComplete);
+                && member.seen.get(other.name) == SuccessionView.Active.PRESENT && other.state != SuccessionView.State.ACTIVE).map(this::candidate).toList();
+        boolean isComplete = member.seen.values().stream().allMatch(SuccessionView.Active.PRESENT::equals);
+        return new SuccessionView(candidate(member), member.state, member.known, sightOf(member, members.get(active)), others, isComplete);
     }
 
     private Candidate candidate(Member member) {
         return new Candidate(new ServerId(member.name), LINEAGE, 100, 0);
     }
 
-    private Sight.Active sightOf(Member member, Member active) {
+    private SuccessionView.Active sightOf(Member member, Member active) {
         if (active == null || active == member) {
-            return Sight.Active.PRESENT;
+            return SuccessionView.Active.PRESENT;
         }
-        Sight.Active seen = member.seen.get(active.name);
-        return seen == Sight.Active.PRESENT && active.state == Sight.State.READY && reaches(member, active) ? Sight.Active.RESIGNED : seen;
+        SuccessionView.Active seen = member.seen.get(active.name);
+        return seen == SuccessionView.Active.PRESENT && active.state == SuccessionView.State.READY && reaches(member, active)
+                ? SuccessionView.Active.RESIGNED : seen;
     }
 
     private void carryOut(Member member, List<Step> steps) {
@@ -330,7 +331,7 @@ final class SuccessionStory {
                 case Step.Ask(long question, ServerId active) -> ask(member, question, members.get(active.name()));
                 case Step.Promote(String reason) -> {
                     say(member.name + " asks to be active: " + reason);
-                    member.state = Sight.State.PROMOTING;
+                    member.state = SuccessionView.State.PROMOTING;
                     int promotion = ++member.promotion;
                     Register known = member.known;
                     after(between(10, 60), () -> promote(member, known, promotion, member.life));
@@ -342,7 +343,7 @@ final class SuccessionStory {
                 });
                 case Step.GiveUp giveUp -> {
                     member.promotion++;
-                    member.state = Sight.State.READY;
+                    member.state = SuccessionView.State.READY;
                 }
                 case Step.Say(String text) -> say(member.name + ": " + text);
             }
@@ -354,13 +355,13 @@ final class SuccessionStory {
         int longest = 0;
         for (Member other : all()) {
             if (other != subject) {
-                Sight.Active truth = truth(other, subject);
-                boolean knows = other == member || other.met.contains(subject.name) && other.seen.get(subject.name) != Sight.Active.PRESENT;
-                int takes = reaches(member, other) ? between(5, 80) + (!knows && truth == Sight.Active.SILENT ? PROBE_LIMIT_MS : 0)
+                SuccessionView.Active truth = truth(other, subject);
+                boolean knows = other == member || other.met.contains(subject.name) && other.seen.get(subject.name) != SuccessionView.Active.PRESENT;
+                int takes = reaches(member, other) ? between(5, 80) + (!knows && truth == SuccessionView.Active.SILENT ? PROBE_LIMIT_MS : 0)
                         : (int) Succession.ANSWER_LIMIT_MS;
                 longest = Math.max(longest, takes);
                 if (takes < Succession.ANSWER_LIMIT_MS) {
-                    answers.put(other.name, knows ? other.seen.get(subject.name) != Sight.Active.PRESENT : truth != Sight.Active.PRESENT);
+                    answers.put(other.name, knows ? other.seen.get(subject.name) != SuccessionView.Active.PRESENT : truth != SuccessionView.Active.PRESENT);
                 }
             }
         }

@@ -95,7 +95,7 @@ class SuccessionStoryTest {
             int changes = story.changes.size();
             story.play(60_000);
             assertEquals(changes, story.changes.size(), "there is no peace");
-            assertEquals(1, story.all().stream().filter(member -> member.state == Sight.State.ACTIVE).count(), "so many are active");
+            assertEquals(1, story.all().stream().filter(member -> member.state == SuccessionView.State.ACTIVE).count(), "so many are active");
             assertTrue(story.register.inSync().size() > 1, "no backup is in sync");
             for (Change change : story.changes.subList(1, changes)) {
                 assertTrue(change.atMs() - change.unwellMs() <= REASON_LIMIT_MS, "replaced although it was well: " + change);

@@ -9,9 +9,9 @@ import dev.understudy.failover.Epoch;
 import dev.understudy.failover.Register;
 import dev.understudy.failover.ServerId;
 import dev.understudy.value.UuidAtom;
-import dev.understudy.vote.Sight.Active;
-import dev.understudy.vote.Sight.State;
 import dev.understudy.vote.Succession.Step;
+import dev.understudy.vote.SuccessionView.Active;
+import dev.understudy.vote.SuccessionView.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,12 +42,12 @@ class SuccessionTest {
         return new Candidate(new ServerId(name), LINEAGE, durable, 0);
     }
 
-    private Sight sight(State state, Active active, Candidate... others) {
-        return new Sight(candidate("b", 100), state, register, active, List.of(others), false);
+    private SuccessionView sight(State state, Active active, Candidate... others) {
+        return new SuccessionView(candidate("b", 100), state, register, active, List.of(others), false);
     }
 
     /** Time passes with nothing else to be seen; the questions are answered alike. */
-    private List<Step> pass(long ms, Sight sight, Map<String, Boolean> answers) {
+    private List<Step> pass(long ms, SuccessionView sight, Map<String, Boolean> answers) {
         List<Step> steps = new ArrayList<>();
         for (long endMs = nowMs + ms; nowMs < endMs; nowMs += 50) {
             steps.addAll(succession.look(sight, nowMs));
@@ -79,7 +79,7 @@ class SuccessionTest {
     @Test
     void theOthersMayTakeTheirTimeToFindOut() {
         settle();
-        Sight silent = sight(State.READY, Active.SILENT);
+        SuccessionView silent = sight(State.READY, Active.SILENT);
         List<Step> asked = succession.look(silent, nowMs);
         long question = assertInstanceOf(Step.Ask.class, asked.getFirst()).question();
         for (long end = nowMs + Succession.ANSWER_LIMIT_MS - 100; nowMs < end; nowMs += 50) {
@@ -223,7 +223,7 @@ class SuccessionTest {
         assertInstanceOf(Step.Say.class, steps.getFirst());
     }
 
-    private Sight complete(Candidate... others) {
-        return new Sight(candidate("b", 100), State.READY, register, Active.PRESENT, List.of(others), true);
+    private SuccessionView complete(Candidate... others) {
+        return new SuccessionView(candidate("b", 100), State.READY, register, Active.PRESENT, List.of(others), true);
     }
 }

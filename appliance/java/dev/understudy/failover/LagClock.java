@@ -3,7 +3,7 @@ package dev.understudy.failover;
 import java.util.ArrayDeque;
 
 /** When a log grew, in order to tell for how long somebody has been behind. Any thread may call. */
-public final class Growth {
+public final class LagClock {
     private static final int MARKS_LIMIT = 1_024;
 
     /** The log ended there then. */

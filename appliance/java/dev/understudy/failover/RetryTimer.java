@@ -4,7 +4,7 @@ package dev.understudy.failover;
  * When a question is asked again that was not answered. An answer to an earlier question does not count, so whoever is asked gets more time after each that was
  * left unanswered: one that is always slower than the first limit would never be heard.
  */
-final class Patience {
+final class RetryTimer {
     private static final long LIMIT_MS = 10_000;
 
     private final long leastMs;
@@ -12,7 +12,7 @@ final class Patience {
     private long askedMs = Long.MAX_VALUE;
 
     /** @param leastMs how long the first answer may take */
-    Patience(long leastMs) {
+    RetryTimer(long leastMs) {
         this.leastMs = leastMs;
         this.limitMs = leastMs;
     }

@@ -5,7 +5,7 @@ import dev.understudy.record.Position;
 import java.util.List;
 
 /** What a follower knows of the records that its source sends: how far they are committed, and what it has told the source to be on disk here. */
-final class Receipt {
+final class FollowerReports {
     private final Self self;
     /** What the source has committed, as far as known. */
     private long committed;
@@ -15,7 +15,7 @@ final class Receipt {
     private Position reported;
     private long reportedMs;
 
-    Receipt(Self self) {
+    FollowerReports(Self self) {
         this.self = self;
     }
 

@@ -1,23 +1,23 @@
 package dev.understudy.peering;
 
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
 import dev.understudy.failover.Service;
-import dev.understudy.failover.Standing;
 
 /** Something that an operator asked for, and how to see what became of it. */
-sealed interface Asked {
+sealed interface OperatorRequest {
     /**
      * What became of it, or null while that is open.
      *
      * @param service how clients are served now
      * @param said what the participant said last since it was asked; empty when nothing
      */
-    Outcome outcome(Standing standing, Service service, String said);
+    Outcome outcome(RoleStatus standing, Service service, String said);
 
     /** That this server become active. */
-    record Promotion() implements Asked {
+    record Promotion() implements OperatorRequest {
         @Override
-        public Outcome outcome(Standing standing, Service service, String said) {
+        public Outcome outcome(RoleStatus standing, Service service, String said) {
             return switch (standing.role()) {
                 case ACTIVE -> new Outcome(true, "active in epoch " + standing.epoch());
                 case PROMOTING -> null;
@@ -27,17 +27,17 @@ sealed interface Asked {
     }
 
     /** That it stop being active. */
-    record Demotion() implements Asked {
+    record Demotion() implements OperatorRequest {
         @Override
-        public Outcome outcome(Standing standing, Service service, String said) {
-            return standing.isActive() || standing.role() == Standing.Role.PROMOTING ? null : new Outcome(true, "not active");
+        public Outcome outcome(RoleStatus standing, Service service, String said) {
+            return standing.isActive() || standing.role() == RoleStatus.Role.PROMOTING ? null : new Outcome(true, "not active");
         }
     }
 
     /** That it follow again. */
-    record Return() implements Asked {
+    record Return() implements OperatorRequest {
         @Override
-        public Outcome outcome(Standing standing, Service service, String said) {
+        public Outcome outcome(RoleStatus standing, Service service, String said) {
             if (standing.isActive()) {
                 return new Outcome(false, "active: there is nothing to rejoin");
             } else if (standing.isBroken()) {
@@ -48,9 +48,9 @@ sealed interface Asked {
     }
 
     /** That it hand over to another. */
-    record Switchover(ServerId target) implements Asked {
+    record Switchover(ServerId target) implements OperatorRequest {
         @Override
-        public Outcome outcome(Standing standing, Service service, String said) {
+        public Outcome outcome(RoleStatus standing, Service service, String said) {
             if (standing.isActive()) {
                 return service instanceof Service.Draining ? null : new Outcome(false, said.isEmpty() ? "no switchover" : said);
             }

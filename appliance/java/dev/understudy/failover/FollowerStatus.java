@@ -9,4 +9,4 @@ package dev.understudy.failover;
  * @param lagRecords how many records it does not have on disk, of those that it shall have; -1 when that is not known
  * @param lagMs for about how long it has not had the oldest of them; 0 when it lacks none, -1 when that is not known
  */
-public record FollowerStanding(ServerId id, boolean isReplica, boolean isStreaming, long held, long lagRecords, long lagMs) {}
+public record FollowerStatus(ServerId id, boolean isReplica, boolean isStreaming, long held, long lagRecords, long lagMs) {}

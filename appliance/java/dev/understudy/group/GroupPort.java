@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * member and wants to exchange messages. Strangers cost at most {@link #HANDSHAKES_LIMIT} handshakes at a time and never hold up members'
  * connections that are open.
  */
-final class Door extends ServerSocket {
+final class GroupPort extends ServerSocket {
     private static final Logger LOG = LoggerFactory.getLogger("group");
     /** So many may be proving themselves at a time; more are closed at once. */
     static final int HANDSHAKES_LIMIT = 64;
@@ -48,7 +48,7 @@ final class Door extends ServerSocket {
      *
      * @param reception answers a member, on a thread that may wait
      */
-    Door(InetSocketAddress own, Handshake handshake, BiFunction<Greeting, InetSocketAddress, Answer> reception, ScheduledExecutorService timer,
+    GroupPort(InetSocketAddress own, Handshake handshake, BiFunction<Greeting, InetSocketAddress, Answer> reception, ScheduledExecutorService timer,
             Complaints complaints) throws IOException {
         this.handshake = handshake;
         this.reception = reception;

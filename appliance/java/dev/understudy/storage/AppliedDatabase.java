@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The database that the records of a file make, as far as they are applied, and what the last of them changed. Used by the database's writer. */
-final class Memory {
+final class AppliedDatabase {
     private final RecentRecords recent;
     private final List<Fork> forks;
     private Database database;
@@ -30,7 +30,7 @@ final class Memory {
     /** Applies records to {@link #database}; made when there is one to apply. */
     private TransactionReader reader;
 
-    Memory(Replay replay) {
+    AppliedDatabase(Replay replay) {
         this.recent = replay.recent();
         this.forks = new ArrayList<>(replay.forks());
         this.database = replay.database();

@@ -1,4 +1,4 @@
 package dev.understudy.failover;
 
 /** What a server does at the moment, or what is wrong, in words, and what that means for its role. */
-record Doing(Standing.Condition condition, String text) {}
+record Activity(RoleStatus.Condition condition, String text) {}

@@ -20,7 +20,7 @@ import java.util.List;
  * @param path of the file that names this server
  * @param sizeBytes what its log and its snapshots take on the disk
  */
-public record ClusterStanding(String name, UuidAtom clusterId, UuidAtom serverId, String address, Condition standing, List<String> remotes,
+public record ClusterState(String name, UuidAtom clusterId, UuidAtom serverId, String address, Condition standing, List<String> remotes,
         long electionTimerMs, long nextElectionTimerMs, int disconnections, MemberStatus member, Path path, long sizeBytes) {
     /** What a server is to its cluster. */
     public enum Condition {

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /** Which databases are being copied here, and whether that is getting on. Any thread may call. */
-final class CopyProgress {
+final class SnapshotProgress {
     /** After what time without another part a copy is not waited for any longer. */
     private static final int SILENCE_LIMIT_MS = 5_000;
 
@@ -15,7 +15,7 @@ final class CopyProgress {
     private final Map<String, Moved> moved = new ConcurrentHashMap<>();
     private final LongSupplier clockMs;
 
-    CopyProgress(LongSupplier clockMs) {
+    SnapshotProgress(LongSupplier clockMs) {
         this.clockMs = clockMs;
     }
 

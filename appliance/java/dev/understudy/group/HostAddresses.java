@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * The addresses behind the hosts of the list. Once a host's name was resolved nobody waits for a name server any more: a failure detector that does
  * suspects everybody when the name server is down. Any thread may call.
  */
-final class Places {
+final class HostAddresses {
     private final Map<String, InetAddress> known = new ConcurrentHashMap<>();
 
     /** Where a member listens. Waits for a name server only when its host was never resolved. */

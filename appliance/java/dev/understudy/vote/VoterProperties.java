@@ -15,7 +15,7 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /** How Ratis is set for a few small registers that must answer soon, and for years. */
-final class RatisSettings {
+final class VoterProperties {
     /**
      * A voter that hears nothing from the leader asks for an election after a time between these; {@link VotedRegisters#lost} makes it come at once. On a
      * busy machine an election must be over before the next begins. Half of the lesser is the interval of heartbeats.
@@ -39,7 +39,7 @@ final class RatisSettings {
      */
     private static final String TRY_AGAIN = "100ms," + Integer.MAX_VALUE;
 
-    private RatisSettings() {}
+    private VoterProperties() {}
 
     static RaftProperties properties(VoteSettings settings) {
         RaftProperties properties = RatisDefaults.properties();

@@ -12,4 +12,4 @@ import java.util.function.Function;
  * @param plain takes the connection over when the other side only knows the requests of every OVSDB server; null from it closes the connection
  * @param trouble is told why the server cannot be followed, or null when it can
  */
-record Errand(String database, Function<Connection, ConnectionHandler> plain, Consumer<String> trouble) {}
+record LinkPurpose(String database, Function<Connection, ConnectionHandler> plain, Consumer<String> trouble) {}

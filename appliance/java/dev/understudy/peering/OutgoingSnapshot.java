@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * A copy of a database on its way to another server: its schema, its rows in parts, as &lt;table-updates2&gt; objects without what is ephemeral, and the
  * end. No more than some parts are under way, and what is held in memory beside them is a snapshot. Any thread may call.
  */
-final class CopyOut {
+final class OutgoingSnapshot {
     private static final Logger LOG = LoggerFactory.getLogger("failover");
     private static final byte[] INITIAL = JsonWriter.encodeName("initial");
 
@@ -42,7 +42,7 @@ final class CopyOut {
     private boolean over;
 
     /** @param number distinguishes it from other copies on the same connection */
-    CopyOut(String database, long number, Epoch epoch, Position position, DatabaseSnapshot snapshot, Consumer<byte[]> send, Executor workers) {
+    OutgoingSnapshot(String database, long number, Epoch epoch, Position position, DatabaseSnapshot snapshot, Consumer<byte[]> send, Executor workers) {
         this.database = database;
         this.number = number;
         this.epoch = epoch;

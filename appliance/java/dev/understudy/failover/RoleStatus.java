@@ -19,8 +19,8 @@ import java.util.Locale;
  * @param hasLost whether it lacks something that it once had, so that it is promoted only by force until it has caught up
  * @param followers who follows it, or is expected to
  */
-public record Standing(Role role, Condition condition, String state, Epoch epoch, Register register, CommitPolicy policy, ServerId source, Position last,
-        long durable, long released, boolean hasLost, List<FollowerStanding> followers) {
+public record RoleStatus(Role role, Condition condition, String state, Epoch epoch, Register register, CommitPolicy policy, ServerId source, Position last,
+        long durable, long released, boolean hasLost, List<FollowerStatus> followers) {
     /** What a server is for a database. */
     public enum Role {
         /** It takes writes. */

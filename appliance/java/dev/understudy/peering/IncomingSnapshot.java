@@ -14,17 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A copy of a database that comes in parts, built beside what is served. Any thread may call; what is long is done by workers, one part after the other. */
-final class CopyIn {
+final class IncomingSnapshot {
     /** Who is told how it goes, by workers. */
     interface Owner {
         /** So many parts are in. */
-        void taken(CopyIn copy, long parts);
+        void taken(IncomingSnapshot copy, long parts);
 
         /** All of it is there. */
-        void complete(CopyIn copy, Database contents);
+        void complete(IncomingSnapshot copy, Database contents);
 
         /** It cannot be used. */
-        void unusable(CopyIn copy, String why);
+        void unusable(IncomingSnapshot copy, String why);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("failover");
@@ -43,7 +43,7 @@ final class CopyIn {
     private long parts;
 
     /** @param progress counts rows; closed by this */
-    CopyIn(long number, Position position, PartwiseStaging staging, Owner owner, LongWork progress, Executor workers) {
+    IncomingSnapshot(long number, Position position, PartwiseStaging staging, Owner owner, LongWork progress, Executor workers) {
         this.progress = progress;
         this.number = number;
         this.position = position;

@@ -14,8 +14,8 @@ import java.util.List;
  * @param others the other servers that are there and may become active, without the one that the register names as active
  * @param isComplete whether every member of the group is there and has said what it holds
  */
-public record Sight(Candidate own, State state, Register register, Active active, List<Candidate> others, boolean isComplete) {
-    public Sight {
+public record SuccessionView(Candidate own, State state, Register register, Active active, List<Candidate> others, boolean isComplete) {
+    public SuccessionView {
         others = List.copyOf(others);
     }
 

@@ -4,7 +4,7 @@ import dev.understudy.record.Position;
 import java.util.List;
 
 /** Finds the last position that a follower's log has in common with its source's: a search by equal ids, some positions at a time. */
-final class Parting {
+final class DivergenceSearch {
     private final Self self;
     private List<Position> probes = List.of();
     /** The number of the last question. */
@@ -25,7 +25,7 @@ final class Parting {
         record Outdated() implements Finding {}
     }
 
-    Parting(Self self) {
+    DivergenceSearch(Self self) {
         this.self = self;
     }
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>After a start this server has an older state than clients may have seen, until it has heard from a leader what was committed since. So clients are refused
  * until then; but if there is none for a time, they may see what there is.
  */
-final class ClusterPresence implements AutoCloseable {
+final class ClusterAvailability implements AutoCloseable {
     /** How long a start waits for a leader before it goes on without the database. */
     private static final int START_LIMIT_MS = 3_000;
     /** How often a server that has just started asks a leader how far it has come. */
@@ -50,7 +50,7 @@ final class ClusterPresence implements AutoCloseable {
     private volatile Epoch epoch = Epoch.NONE;
     private ScheduledFuture<?> looking;
 
-    ClusterPresence(ClusterHost host, DatabaseOwner owner, ScheduledExecutorService timer) {
+    ClusterAvailability(ClusterHost host, DatabaseOwner owner, ScheduledExecutorService timer) {
         this.host = host;
         this.owner = owner;
         this.timer = timer;

@@ -23,20 +23,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The copies of whole databases that come and go over one connection. Any thread may call. */
-final class CopyTraffic {
+final class SnapshotTransfers {
     private static final Logger LOG = LoggerFactory.getLogger("failover");
     private static final Logger REPLICATION = LoggerFactory.getLogger("replication");
 
     private final Peers peers;
     private final PeerLink link;
-    private final Map<String, CopyOut> going = new ConcurrentHashMap<>();
-    private final Map<String, CopyIn> coming = new ConcurrentHashMap<>();
+    private final Map<String, OutgoingSnapshot> going = new ConcurrentHashMap<>();
+    private final Map<String, IncomingSnapshot> coming = new ConcurrentHashMap<>();
     /** The databases of which a copy was asked for that has not begun. */
     private final Set<String> expected = ConcurrentHashMap.newKeySet();
     private long numbers;
     private volatile boolean closed;
 
-    CopyTraffic(Peers peers, PeerLink link) {
+    SnapshotTransfers(Peers peers, PeerLink link) {
         this.peers = peers;
         this.link = link;
     }
@@ -44,8 +44,8 @@ final class CopyTraffic {
     /** Sends a copy of what is released now; one that is on its way already is given up. */
     void send(Participation participation, Epoch epoch) {
         participation.copy().withReleased((position, moment) -> {
-            CopyOut copy = new CopyOut(participation.database(), number(), epoch, position, moment.snapshot(), link::send, peers.workers());
-            CopyOut before = going.put(participation.database(), copy);
+            OutgoingSnapshot copy = new OutgoingSnapshot(participation.database(), number(), epoch, position, moment.snapshot(), link::send, peers.workers());
+            OutgoingSnapshot before = going.put(participation.database(), copy);
             if (before != null) {
                 before.cancel();
             }
@@ -64,7 +64,7 @@ final class CopyTraffic {
     void expect(String database) {
         expected.add(database);
         moves(database);
-        CopyIn before = coming.remove(database);
+        IncomingSnapshot before = coming.remove(database);
         if (before != null) {
             before.cancel();
         }
@@ -76,11 +76,11 @@ final class CopyTraffic {
         if (wasExpected || coming.containsKey(database)) {
             peers.copies().ended(database);
         }
-        CopyIn in = coming.remove(database);
+        IncomingSnapshot in = coming.remove(database);
         if (in != null) {
             in.cancel();
         }
-        CopyOut out = going.remove(database);
+        OutgoingSnapshot out = going.remove(database);
         if (out != null) {
             out.cancel();
         }
@@ -101,20 +101,20 @@ final class CopyTraffic {
         switch (message.method()) {
             case Method.CONTENTS -> begin(database, number, reader);
             case Method.ROWS -> {
-                CopyIn copy = coming(database, number);
+                IncomingSnapshot copy = coming(database, number);
                 if (copy != null) {
                     JsonReader rows = reader.value();
                     copy.add(new TableUpdates(true, rows.text(), rows.position()));
                 }
             }
             case Method.CONTENTS_END -> {
-                CopyIn copy = coming(database, number);
+                IncomingSnapshot copy = coming(database, number);
                 if (copy != null) {
                     copy.end(reader.number());
                 }
             }
             case Method.TAKEN -> {
-                CopyOut copy = going.get(database);
+                OutgoingSnapshot copy = going.get(database);
                 if (copy != null && copy.number() == number) {
                     copy.taken(reader.number());
                 }
@@ -127,8 +127,8 @@ final class CopyTraffic {
         peers.copies().moves(database, link.hello().server());
     }
 
-    private CopyIn coming(String database, long number) {
-        CopyIn copy = coming.get(database);
+    private IncomingSnapshot coming(String database, long number) {
+        IncomingSnapshot copy = coming.get(database);
         return copy != null && copy.number() == number ? copy : null;
     }
 
@@ -142,7 +142,8 @@ final class CopyTraffic {
         Position position = reader.position();
         PartwiseStaging staging = new PartwiseStaging(schema(database, SchemaReader.read(reader.value())), peers.home().newUuids());
         LongWork progress = LongWork.begin("receiving " + database + " from " + link.hello().server(), reader.number());
-        CopyIn before = coming.put(database, new CopyIn(number, position, staging, new Intake(participation, epoch), progress, peers.workers()));
+        IncomingSnapshot before = coming.put(database,
+                new IncomingSnapshot(number, position, staging, new Intake(participation, epoch), progress, peers.workers()));
         if (before != null) {
             before.cancel();
         }
@@ -153,7 +154,7 @@ final class CopyTraffic {
      * look for.
      */
     private DatabaseSchema schema(String database, DatabaseSchema ofCopy) {
-        Home.Kept kept = peers.home().find(database);
+        LocalServer.Kept kept = peers.home().find(database);
         if (kept == null || kept.schema().equals(ofCopy)) {
             return kept == null ? ofCopy : kept.schema();
         }
@@ -163,7 +164,7 @@ final class CopyTraffic {
     }
 
     /** What becomes of a copy that comes in. */
-    private final class Intake implements CopyIn.Owner {
+    private final class Intake implements IncomingSnapshot.Owner {
         private final Participation participation;
         private final Epoch epoch;
         private final ServerId source = link.hello().server();
@@ -174,7 +175,7 @@ final class CopyTraffic {
         }
 
         @Override
-        public void taken(CopyIn copy, long parts) {
+        public void taken(IncomingSnapshot copy, long parts) {
             moves(participation.database());
             JsonWriter out = new JsonWriter();
             JsonRpcWriter.beginNotification(out, Method.TAKEN);
@@ -184,7 +185,7 @@ final class CopyTraffic {
         }
 
         @Override
-        public void complete(CopyIn copy, Database contents) {
+        public void complete(IncomingSnapshot copy, Database contents) {
             if (coming.remove(participation.database(), copy)) {
                 peers.copies().ended(participation.database());
                 participation.tell(new Event.Received(source, new Message.Contents(epoch, copy.position(), contents)));
@@ -192,7 +193,7 @@ final class CopyTraffic {
         }
 
         @Override
-        public void unusable(CopyIn copy, String why) {
+        public void unusable(IncomingSnapshot copy, String why) {
             if (coming.remove(participation.database(), copy)) {
                 peers.copies().ended(participation.database());
                 participation.quarantine(source, "its copy cannot be used: " + why);

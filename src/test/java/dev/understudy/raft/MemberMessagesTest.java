@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What becomes of messages to a member that does not answer. */
 @Timeout(60)
-class PostTest {
+class MemberMessagesTest {
     @Test
     void whenTooMuchWaitsForAMemberThatIsGivenUp() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
@@ -28,15 +28,15 @@ class PostTest {
             MemberSettings settings = new MemberSettings(UuidAtom.ZERO, UuidAtom.of(1, 1), "tcp:" + target, Path.of("."), Path.of("."), false, false, 1_000,
                     null);
             try (Transport transport = new Transport(settings, null)) {
-                Post post = new Post(RaftGroupId.randomId(), transport);
-                post.setThreshold(new BacklogThreshold(BacklogThreshold.MIN_MESSAGES, 0));
+                MemberMessages messages = new MemberMessages(RaftGroupId.randomId(), transport);
+                messages.setThreshold(new BacklogThreshold(BacklogThreshold.MIN_MESSAGES, 0));
                 List<CompletableFuture<byte[]>> answers = new ArrayList<>();
                 while (answers.size() < BacklogThreshold.MIN_MESSAGES) {
-                    answers.add(post.ask(target, new byte[1]));
+                    answers.add(messages.ask(target, new byte[1]));
                 }
-                post.ask(target, new byte[1]);
+                messages.ask(target, new byte[1]);
                 assertEquals("too much waits for " + target, failureOf(answers.getLast()).getMessage());
-                assertInstanceOf(SocketTimeoutException.class, failureOf(post.ask(target, new byte[1])), "was given up for what came before it");
+                assertInstanceOf(SocketTimeoutException.class, failureOf(messages.ask(target, new byte[1])), "was given up for what came before it");
                 assertInstanceOf(SocketTimeoutException.class, failureOf(answers.getFirst()));
             }
         }

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Brings messages to other members, in any order. They have the form that Ratis has for questions to one member alone. Any thread may call. */
-final class Post {
+final class MemberMessages {
     /** How many messages are on their way to one member; the others wait. */
     private static final int UNDERWAY_LIMIT_MESSAGES = 4;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
@@ -37,7 +37,7 @@ final class Post {
 
     private record Question(byte[] message, CompletableFuture<byte[]> answer) {}
 
-    Post(RaftGroupId group, Transport transport) {
+    MemberMessages(RaftGroupId group, Transport transport) {
         this.group = group;
         this.transport = transport;
     }

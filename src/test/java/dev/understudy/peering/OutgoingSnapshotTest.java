@@ -20,7 +20,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** How far the copy of a database for another server is can be seen while it is on its way. */
-class CopyOutTest {
+class OutgoingSnapshotTest {
     private static final String SENDING = "sending D to b";
     private static final int ROWS = 20_000;
 
@@ -28,7 +28,7 @@ class CopyOutTest {
 
     @Test
     void itsProgressIsToldUntilItIsDone() {
-        CopyOut copy = copy();
+        OutgoingSnapshot copy = copy();
         copy.start("b");
         long percent = percent();
         assertTrue(percent > 0 && percent < 100, percent + "%");
@@ -40,7 +40,7 @@ class CopyOutTest {
 
     @Test
     void oneThatIsGivenUpIsNotToldAnyMore() {
-        CopyOut copy = copy();
+        OutgoingSnapshot copy = copy();
         copy.start("b");
         copy.cancel();
         assertEquals(-1, percent());
@@ -51,7 +51,7 @@ class CopyOutTest {
     }
 
     /** Of a database of twice as many parts as may be under way. */
-    private CopyOut copy() {
+    private OutgoingSnapshot copy() {
         DatabaseSchema schema = SchemaReader.read(("{\"name\":\"D\",\"version\":\"1.0.0\",\"tables\":"
                 + "{\"T\":{\"isRoot\":true,\"columns\":{\"s\":{\"type\":\"string\"}}}}}")
                 .getBytes(StandardCharsets.UTF_8));
@@ -62,6 +62,6 @@ class CopyOutTest {
             load.add(schema.table("T"), UuidAtom.of(1, i), new Datum[] {StringAtom.of(text)});
         }
         load.finish();
-        return new CopyOut("D", 1, Epoch.NONE, new Position(UuidAtom.ZERO, 1, UuidAtom.ZERO), database.snapshot(), sent::add, Runnable::run);
+        return new OutgoingSnapshot("D", 1, Epoch.NONE, new Position(UuidAtom.ZERO, 1, UuidAtom.ZERO), database.snapshot(), sent::add, Runnable::run);
     }
 }

@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds out which cluster is at an address, for a server that is to join it. */
-public final class Search {
+public final class ClusterSearch {
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
-    private Search() {}
+    private ClusterSearch() {}
 
     /**
      * Asks one address after the other. Waits for answers.
@@ -30,8 +30,8 @@ public final class Search {
      */
     public static UuidAtom cluster(MemberSettings self, List<String> addresses, UuidAtom wanted) {
         for (String address : addresses) {
-            byte[] request = GroupListRequestProto.newBuilder().setRpcRequest(Post.header(ClientId.randomId(), RaftGroupId.randomId(), address)).build()
-                    .toByteArray();
+            byte[] request = GroupListRequestProto.newBuilder().setRpcRequest(MemberMessages.header(ClientId.randomId(), RaftGroupId.randomId(), address))
+                    .build().toByteArray();
             try (Caller caller = self.caller(address)) {
                 for (RaftGroupIdProto group : GroupListReplyProto.parseFrom(caller.call(Call.CLUSTER, request)).getGroupIdList()) {
                     UUID uuid = ProtoUtils.toRaftGroupId(group).getUuid();

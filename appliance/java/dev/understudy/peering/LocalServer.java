@@ -1,15 +1,15 @@
 package dev.understudy.peering;
 
 import dev.understudy.engine.UuidSource;
+import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Standing;
 import dev.understudy.record.Position;
 import dev.understudy.schema.DatabaseSchema;
 import java.util.List;
 import java.util.SortedSet;
 
 /** The server whose databases others may follow. Any thread calls, I/O loops among them; nothing here may wait. */
-public interface Home {
+public interface LocalServer {
     /**
      * A database that is kept in a file.
      *
@@ -22,11 +22,11 @@ public interface Home {
     record Kept(Position last, DatabaseSchema schema, String role, boolean isMirror, String failure, Participation participation) {
         /** Why it takes no writes although it is active here, or null. */
         String refusal() {
-            Standing standing = participation == null ? null : participation.standing();
+            RoleStatus standing = participation == null ? null : participation.standing();
             if (standing == null || !standing.isActive()) {
                 return null;
             }
-            return failure != null ? failure : standing.condition() == Standing.Condition.REFUSING || standing.isBroken() ? standing.state() : null;
+            return failure != null ? failure : standing.condition() == RoleStatus.Condition.REFUSING || standing.isBroken() ? standing.state() : null;
         }
 
         /** Whether nobody can share its records now. */

@@ -28,16 +28,23 @@ def connect(api, schema):
 
 def publish(api):
     with api.ovsdb_connection.lock:
-        tables = {name: {str(uuid): {column: datum.to_json() for column, datum in row._data.items()} for uuid, row in table.rows.items()}
+        tables = {name: {str(uuid): {column: row._data[column].to_json() for column in table.columns} for uuid, row in table.rows.items()}
                   for name, table in api.tables.items()}
     Path("ovsdbapp.new").write_text(json.dumps(tables))
     Path("ovsdbapp.new").replace(f"ovsdbapp-{api.schema}.json")
 
 
+def is_connected(api):
+    """While a transaction waits, ovsdbapp takes only one step towards a new connection every 8 seconds."""
+    time.sleep(0.5)
+    with api.ovsdb_connection.lock:
+        return api.idl._session.is_connected() and api.idl.state == api.idl.IDL_S_MONITORING
+
+
 def write(north, south, turn):
     """Rows that come, change and go, and refer to each other."""
     with north.transaction(check_error=True) as transaction:
-        transaction.add(north.ls_add(f"net{turn}"))
+        transaction.add(north.ls_add(f"net{turn}", acls=[]))
         transaction.add(north.lsp_add(f"net{turn}", f"port{turn}"))
         transaction.add(north.acl_add(f"net{turn}", "to-lport", turn, "ip4", "drop"))
         transaction.add(north.db_set("Logical_Switch", "ls1", ("external_ids", {"turn": str(turn)})))
@@ -50,7 +57,7 @@ def write(north, south, turn):
 def main():
     north, south = connect(OvnNbApiIdlImpl, sys.argv[2]), connect(OvnSbApiIdlImpl, sys.argv[3])
     for turn in itertools.count(1):
-        while not Path(f"write-{turn}").exists():
+        while not (Path(f"write-{turn}").exists() and is_connected(north) and is_connected(south)):
             publish(north)
             publish(south)
             time.sleep(0.2)

@@ -186,7 +186,12 @@ class FailoverClientsTest {
                 switch (turn) {
                     case 1 -> { }
                     case 4 -> restart();
-                    case 5 -> convert();
+                    case 5 -> {
+                        convert();
+                        if (!ServerKind.PEER_IS_NEWEST) {
+                            restart(); // The Python library of 3.1 overlooks "monitor_canceled".
+                        }
+                    }
                     default -> failOver(turn);
                 }
                 awaitActive();
@@ -200,7 +205,9 @@ class FailoverClientsTest {
     }
 
     private void restart() {
-        members.forEach(Member::stop);
+        awaitInSync();
+        backup().stop();
+        active().stop();
         for (int member : List.of(active, 1 - active)) {
             members.get(member).start(with(member, MODEL, "--sync-from=" + members.get(1 - member).remote()));
         }

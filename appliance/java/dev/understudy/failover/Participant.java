@@ -153,11 +153,12 @@ public final class Participant {
             default -> self.seen();
         };
         if (epoch.isAfter(self.seen()) && !isOwnPromotion(event)) {
-            self.see(epoch);
             if (event instanceof Event.Received(ServerId from, Message message)
                     && !(message instanceof Message.HandOver(Epoch next, Register register, Position end) && self.log.holds(end))) {
                 self.hearOf(epoch);
             }
+            // Saved after the loss: after a crash in between, an epoch of its own would pass for a promotion that was interrupted.
+            self.see(epoch);
             giveWay(epoch, nowMs);
             return event instanceof Event.Received(ServerId from, Message message) && message instanceof Message.Superseded;
         }

@@ -352,7 +352,8 @@ final class Judge {
             // With async nobody can tell an active server that was put back from one that lost its newest records with its power.
             boolean isUnknown = policy instanceof CommitPolicy.Async && moment != null && isTwofold(moment.epoch());
             boolean isWaived = moment != null && isTwofold(moment.epoch()) && waived.getOrDefault(server.id(), Set.of()).contains(entry);
-            boolean isExcused = isUnknown || isWaived || moment != null && forks.stream().anyMatch(fork -> fork.excuses(moment) || decides(fork, moment));
+            boolean isExcused = isUnknown || isWaived || isForgottenFork(entry)
+                    || moment != null && forks.stream().anyMatch(fork -> fork.excuses(moment) || decides(fork, moment));
             if (isExcused) {
                 givenUp.add(entry);
             } else if (!(policy instanceof CommitPolicy.Async) && moment != null && !isKept(server, entry, moment)) {
@@ -361,6 +362,12 @@ final class Judge {
         }
         shown.keySet().removeAll(givenUp);
         acknowledged.removeIf(one -> givenUp.contains(one.position()));
+    }
+
+    /** Whether a record is no write, but the fork of an epoch that its server has begun again after it lost its disk. */
+    private boolean isForgottenFork(Position entry) {
+        return forks.stream().anyMatch(first -> first.position().equals(entry)
+                && forks.stream().anyMatch(again -> again.hadLost() && again.epoch().equals(first.epoch()) && again.atMs() > first.atMs()));
     }
 
     /** Whether another server still has what was shown in an epoch with two histories, and will tell people that there is a choice. */

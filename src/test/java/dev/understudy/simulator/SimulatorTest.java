@@ -36,6 +36,12 @@ class SimulatorTest {
         assertEquals(0, Simulation.play(647_308, 1).lost());
     }
 
+    /** A server that was restored whole hears of its own later epoch, and dies at that moment. */
+    @Test
+    void aRestoredServerNeverRemembersItsLaterEpochWithoutItsLoss() {
+        assertEquals(0, Simulation.play(834_125, 1).lost());
+    }
+
     @Test
     void aSeedAlwaysTellsTheSameStory() {
         for (long seed = 1; seed <= 50; seed++) {

@@ -9,6 +9,7 @@ import dev.understudy.real.Json;
 import dev.understudy.real.JsonRpcClient;
 import dev.understudy.real.ServerKind;
 import dev.understudy.real.ServerProcess;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -135,6 +136,15 @@ class DifferentialTest {
                     story.close();
                 } catch (AssertionError e) {
                     disagreed.put(story, e);
+                } catch (UncheckedIOException e) {
+                    // The peer 4.0 crashes on a few transactions, and then there is nothing to compare.
+                    if (!peer.logText().contains("SIGSEGV detected") || !other.isAlive()) {
+                        throw e;
+                    }
+                    System.out.println("the peer has crashed in the story of " + story.schema().name() + " in " + peer.socket().getParent());
+                    story.abandon();
+                    peer.kill();
+                    peer.start();
                 } finally {
                     story.disconnect();
                 }

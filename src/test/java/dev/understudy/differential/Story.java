@@ -132,6 +132,10 @@ final class Story {
         return abandoned;
     }
 
+    void abandon() {
+        abandoned = true;
+    }
+
     int transacted() {
         return transacted;
     }

@@ -62,7 +62,7 @@ public final class Member implements AutoCloseable {
     }
 
     /**
-     * Begins to take part, or goes on with it. The others can connect as soon as {@link Port} has the address.
+     * Begins to take part, or goes on with it. The others can connect as soon as the address is there.
      *
      * @param told the last entry of the log of which the listener knows already; 0 when it knows nothing
      * @throws IOException when the directory cannot be used, or the log that is there

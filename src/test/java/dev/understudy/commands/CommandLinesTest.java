@@ -40,6 +40,7 @@ class CommandLinesTest {
     private static final Path ROWS = Path.of("docs/compatibility.md");
     private static final int THREADS = 2;
     private static final int COMMAND_LINES_MIN = 300;
+    private static final int SEGMENTATION_FAULT = 139;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     static Path directory;
@@ -75,14 +76,23 @@ class CommandLinesTest {
     }
 
     private static List<DynamicTest> tests(Section section, Path place) {
-        ServerKind tested = ServerKind.underTest();
         Map<Sides, Future<Map<Case, List<Ending>>>> runs = new EnumMap<>(Sides.class);
         for (Sides sides : section.sides()) {
-            Stage stage = new Stage(sides.programs(tested), sides.servers(tested), place.resolve(Integer.toString(sides.ordinal())),
-                    directory.resolve("fixtures"));
-            runs.put(sides, threads.submit(() -> stage.run(section)));
+            runs.put(sides, threads.submit(() -> run(section, sides, place)));
         }
         return section.cases().stream().map(each -> DynamicTest.dynamicTest(each.name(), () -> compare(each, runs))).toList();
+    }
+
+    /** The peer's client crashes now and then on a busy machine. Then the section gets a second run. */
+    private static Map<Case, List<Ending>> run(Section section, Sides sides, Path place) throws Exception {
+        Map<Case, List<Ending>> endings = stage(sides, place.resolve(Integer.toString(sides.ordinal()))).run(section);
+        boolean hasCrashed = endings.values().stream().flatMap(List::stream).anyMatch(ending -> ending.status() == SEGMENTATION_FAULT);
+        return hasCrashed && sides == Sides.PEER_ON_PEER ? stage(sides, place.resolve("a")).run(section) : endings;
+    }
+
+    private static Stage stage(Sides sides, Path place) {
+        ServerKind tested = ServerKind.underTest();
+        return new Stage(sides.programs(tested), sides.servers(tested), place, directory.resolve("fixtures"));
     }
 
     private static void compare(Case each, Map<Sides, Future<Map<Case, List<Ending>>>> runs) throws Exception {

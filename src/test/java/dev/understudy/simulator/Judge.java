@@ -49,7 +49,9 @@ final class Judge {
             // Who has lost its memory may use the name of an epoch again, or help an earlier one to go on.
             boolean isAgain = moment.hadLost() && (moment.atMs() > atMs || !wasInSync);
             boolean couldNotKnow = known != null && (isAgain || !known.contains(moment.register()) && (moment.atMs() >= bornMs || !hasHeardOf(moment.epoch())));
-            boolean isLater = epoch.isAfter(moment.epoch()) || hadLost && epoch.equals(moment.epoch()) && atMs > moment.atMs();
+            // Forced with an empty disk, it may also take the number of another server's epoch.
+            boolean isReused = epoch.equals(moment.epoch()) || force && epoch.number() == moment.epoch().number();
+            boolean isLater = epoch.isAfter(moment.epoch()) || hadLost && isReused && atMs > moment.atMs();
             boolean hasForgotten = hadLost && known != null && !hasHeardOf(moment.epoch());
             return isLater && (known != null && isAgain || (force ? !wasInSync || hadLost : (!wasInSync || hasForgotten) && couldNotKnow));
         }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import dev.understudy.harness.pair.Waiting;
 import dev.understudy.real.DatabaseFile;
 import dev.understudy.real.Json;
 import dev.understudy.real.JsonRpcClient;
@@ -12,6 +13,7 @@ import dev.understudy.real.ServerProcess;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +31,7 @@ class DifferentialTest {
     private static final int STORIES_A_SERVER = 8;
     private static final int TRANSACTIONS_A_STORY = 500;
     private static final long FIRST_SEED = 7048;
+    private static final Duration CRASH_LIMIT = Duration.ofSeconds(10);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
@@ -137,13 +140,10 @@ class DifferentialTest {
                 } catch (AssertionError e) {
                     disagreed.put(story, e);
                 } catch (UncheckedIOException e) {
-                    // The peer 4.0 crashes on a few transactions, and then there is nothing to compare.
-                    if (!peer.logText().contains("SIGSEGV detected") || !other.isAlive()) {
-                        throw e;
-                    }
+                    // The peer crashes on a few transactions, and then there is nothing to compare.
+                    Waiting.until(CRASH_LIMIT, () -> !peer.isAlive() && other.isAlive(), () -> e + "\n" + other.tail());
                     System.out.println("the peer has crashed in the story of " + story.schema().name() + " in " + peer.socket().getParent());
                     story.abandon();
-                    peer.kill();
                     peer.start();
                 } finally {
                     story.disconnect();

@@ -87,7 +87,7 @@ class LauncherTest {
             assertEquals(run(environment, program, "a", "b c"), run(environment, "understudy", word, "a", "b c"));
         }
         assertTrue(run(environment, "understudy", "--help").output().endsWith("<dev.understudy.cli.understudy.UnderstudyMain>\n<--help>\n"));
-        for (String word : List.of("status", "history", "promote", "demote", "switchover", "rejoin", "top", "replay", "help", "setup", "remove",
+        for (String word : List.of("status", "history", "promote", "demote", "switchover", "rejoin", "top", "mirror", "replay", "help", "setup", "remove",
                 "staus")) {
             assertTrue(run(environment, "understudy", word, "b c").output().endsWith("UnderstudyMain>\n<" + word + ">\n<b c>\n"));
         }
@@ -97,7 +97,7 @@ class LauncherTest {
     @Test
     void theManualOfUnderstudyHasTheCommandsOfItsLauncher() {
         ManualCheck.commands("understudy", Section.Kind.COMMANDS, List.of("server", "tool", "client", "appctl", "witness", "setup", "remove", "migrate",
-                "status", "history", "promote", "demote", "switchover", "rejoin", "top", "replay", "help"));
+                "status", "history", "promote", "demote", "switchover", "rejoin", "top", "mirror", "replay", "help"));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.harness.pair.Ports;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +56,9 @@ class AwaitedSourceTest {
                 JsonRpcClient.Reply reply = client.replyUnlessClosed(client.request("transact",
                         Json.of("['D',{'op':'select','table':'T','where':[['n','=='," + number + "]]}]")));
                 return reply != null && reply.error() == null && reply.result().get(0).path("rows").size() == 1;
+            } catch (UncheckedIOException closed) {
+                // A relay closes its connections when it gets its schema.
+                return false;
             }
         }, server::tail);
     }

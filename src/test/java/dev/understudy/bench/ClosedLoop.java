@@ -20,7 +20,7 @@ final class ClosedLoop {
     private long id = Template.FIRST_VALUE;
 
     /** What one run took. */
-    record Outcome(double seconds, Latencies latencies, long failures) {
+    record Outcome(int requests, double seconds, Latencies latencies, long failures) {
     }
 
     /** @param values gives each request its value; called on the thread that runs the loop */
@@ -36,32 +36,40 @@ final class ClosedLoop {
 
     /** Sends this many requests in all and waits for all replies. */
     Outcome run(int total) throws IOException {
-        Run run = new Run(total);
-        long start = System.nanoTime();
+        return run(total, Double.POSITIVE_INFINITY);
+    }
+
+    /** The same, but sends none after so many seconds. */
+    Outcome run(int total, double limitSeconds) throws IOException {
+        Run run = new Run(total, (long) (limitSeconds * 1e9));
         if (clients.size() == 1) {
             run.blocking();
         } else {
             run.selecting();
         }
-        return new Outcome((System.nanoTime() - start) / 1e9, run.latencies, run.failures);
+        return new Outcome(run.done, (System.nanoTime() - run.start) / 1e9, run.latencies, run.failures);
     }
 
     private final class Run implements Connection.Receiver {
-        private final int total;
+        private final long start;
+        private final long limitNanos;
         private final Latencies latencies;
         /** Replies come in order on a connection, so a ring of send times for each is enough. */
         private final long[][] sentAt = new long[clients.size()][inFlight];
         private final long[] sent = new long[clients.size()];
         private final long[] received = new long[clients.size()];
+        private int total;
         private int started;
         private int done;
         private int due;
         private long failures;
         private long now;
 
-        Run(int total) {
+        Run(int total, long limitNanos) {
             this.total = total;
             latencies = new Latencies(total);
+            this.limitNanos = limitNanos;
+            start = System.nanoTime();
         }
 
         void blocking() throws IOException {
@@ -108,12 +116,12 @@ final class ClosedLoop {
         }
 
         private void send(Connection client, int count) throws IOException {
-            int sending = Math.min(count, total - started);
-            if (sending == 0) {
-                return;
-            }
-            int index = client.index();
             long time = System.nanoTime();
+            if (time - start > limitNanos) {
+                total = started;
+            }
+            int sending = Math.min(count, total - started);
+            int index = client.index();
             for (int i = 0; i < sending; i++) {
                 client.send(request, id++, values.getAsLong());
                 sentAt[index][(int) (sent[index]++ % inFlight)] = time;

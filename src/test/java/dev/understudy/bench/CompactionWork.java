@@ -9,14 +9,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/**
- * A writer of small rows and a client that only sends echo, each once a millisecond, while the control socket is told to compact.
- *
- * <p>A request that could not be sent in time because the one before it was still unanswered counts from when it was due, so that a pause
- * weighs by its length and not as one slow request.
- */
+/** A writer of small rows and a client that only sends echo, each once a millisecond, while the control socket is told to compact. */
 record CompactionWork(String name, SeedFile seed) implements Work {
-    private static final long PERIOD_NANOS = 1_000_000;
     private static final long BEFORE_MILLIS = 1_000;
     private static final long AFTER_MILLIS = 300;
     private static final double NANOS_PER_MILLI = 1e6;
@@ -29,10 +23,6 @@ record CompactionWork(String name, SeedFile seed) implements Work {
 
     private Figure duration() {
         return Figure.lower(label(), "command to its answer", "ms");
-    }
-
-    private Figure calm() {
-        return Figure.lower(label(), "write p99 without it", "ms");
     }
 
     private Figure writeTail() {
@@ -49,7 +39,7 @@ record CompactionWork(String name, SeedFile seed) implements Work {
 
     @Override
     public List<Figure> figures() {
-        return List.of(duration(), calm(), writeTail(), writeMost(), echoMost());
+        return List.of(duration(), writeTail(), writeMost(), echoMost());
     }
 
     @Override
@@ -75,8 +65,8 @@ record CompactionWork(String name, SeedFile seed) implements Work {
                 Future<Void> writes = threads.submit(writer);
                 Future<Void> echoes = threads.submit(echo);
                 Pause.millis(BEFORE_MILLIS);
-                writer.compacting(true);
-                echo.compacting(true);
+                writer.compacting();
+                echo.compacting();
                 long start = System.nanoTime();
                 server.control("ovsdb-server/compact", BenchSchema.DATABASE);
                 sample.record(duration(), (System.nanoTime() - start) / NANOS_PER_MILLI);
@@ -85,8 +75,7 @@ record CompactionWork(String name, SeedFile seed) implements Work {
                 echo.stop();
                 await(writes);
                 await(echoes);
-                value = writer.value;
-                sample.record(calm(), writer.before.micros(0.99) / MICROS_PER_MILLI);
+                value = writer.client.value();
                 sample.record(writeTail(), writer.during.micros(0.99) / MICROS_PER_MILLI);
                 sample.record(writeMost(), writer.during.micros(1) / MICROS_PER_MILLI);
                 sample.record(echoMost(), echo.during.micros(1) / MICROS_PER_MILLI);
@@ -113,22 +102,17 @@ record CompactionWork(String name, SeedFile seed) implements Work {
 
     /** A client with one request a millisecond. Run by one thread; told from another when the compaction begins and when to stop. */
     private static final class Steady implements Callable<Void> {
-        private final Connection connection;
-        private final Template request;
-        private final Latencies before = new Latencies(10_000);
+        private final SteadyClient client;
         private final Latencies during = new Latencies(10_000);
-        private volatile boolean compacting;
+        private volatile boolean isCompacting;
         private volatile long stopAt = Long.MAX_VALUE;
-        private long value;
 
         Steady(Connection connection, Template request, long value) {
-            this.connection = connection;
-            this.request = request;
-            this.value = value;
+            client = new SteadyClient(connection, request, value);
         }
 
-        void compacting(boolean now) {
-            compacting = now;
+        void compacting() {
+            isCompacting = true;
         }
 
         void stop() {
@@ -137,17 +121,11 @@ record CompactionWork(String name, SeedFile seed) implements Work {
 
         @Override
         public Void call() throws IOException {
-            long due = System.nanoTime();
-            long ended = due;
-            while (due < stopAt) {
-                boolean late = ended > due;
-                Pause.until(due);
-                long from = late ? due : System.nanoTime();
-                connection.call(request, value, value);
-                value++;
-                ended = System.nanoTime();
-                (compacting ? during : before).add(ended - from);
-                due += PERIOD_NANOS;
+            while (client.due() < stopAt) {
+                long nanos = client.next();
+                if (isCompacting) {
+                    during.add(nanos);
+                }
             }
             return null;
         }

@@ -29,7 +29,7 @@ record FanOutWork(String name, int monitors, int updates, double goalPerSecond) 
     }
 
     private Figure tail() {
-        return Figure.lower(label(), "delivery p99", "us");
+        return Figure.lower(label(), "delivery p99", "us").goalOfPeer(1);
     }
 
     private Figure cpu() {

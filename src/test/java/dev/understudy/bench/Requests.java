@@ -42,6 +42,12 @@ final class Requests {
         return new Template(TRANSACT + "{\"op\":\"select\",\"table\":\"Port\",\"where\":[[\"name\",\"==\",\"port-@@@@@@@@@@\"]]}]}");
     }
 
+    /** Fails unless Port has a row with this name. */
+    static Template requireByName() {
+        return new Template(TRANSACT + "{\"op\":\"wait\",\"table\":\"Port\",\"where\":[[\"name\",\"==\",\"port-@@@@@@@@@@\"]],"
+                + "\"timeout\":0,\"columns\":[\"name\"],\"until\":\"!=\",\"rows\":[]}]}");
+    }
+
     /** One of the few rows of a small table, as a first question to a server that has just started. */
     static Template selectDatapath() {
         return new Template(TRANSACT + "{\"op\":\"select\",\"table\":\"Datapath\",\"where\":[[\"tunnel_key\",\"==\",7]],"

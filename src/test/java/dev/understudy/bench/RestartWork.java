@@ -1,7 +1,6 @@
 package dev.understudy.bench;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -12,30 +11,26 @@ import java.util.List;
  * @param name the name on the command line
  * @param label the size in words
  * @param seed the database
- * @param goalSeconds to listening, or NaN
- * @param shareOfPeer the share of the peer's time to the first answer that is the goal, or NaN
- * @param memoryShareOfPeer the same of its memory, or NaN
  */
-record RestartWork(String name, String label, SeedFile seed, double goalSeconds, double shareOfPeer, double memoryShareOfPeer)
-        implements Work {
+record RestartWork(String name, String label, SeedFile seed) implements Work {
     private Figure listening() {
-        return Figure.lower(label, "exec to listening", "s").goal(goalSeconds);
+        return Figure.lower(label, "exec to listening", "s").goalOfPeer(0.6);
     }
 
     private Figure answer() {
-        return Figure.lower(label, "exec to first answer", "s").goalOfPeer(shareOfPeer);
+        return Figure.lower(label, "exec to first answer", "s").goalOfPeer(0.5);
     }
 
     private Figure cpu() {
-        return Figure.lower(label, "server CPU until then", "s");
+        return Figure.lower(label, "server CPU until then", "s").goalOfPeer(1);
     }
 
     private Figure resident() {
-        return Figure.lower(label, "resident then", "MiB").goalOfPeer(memoryShareOfPeer);
+        return Figure.lower(label, "resident then", "MiB").goalOfPeer(1);
     }
 
     private Figure peak() {
-        return Figure.lower(label, "resident, peak until then", "MiB").goalOfPeer(memoryShareOfPeer);
+        return Figure.lower(label, "resident, peak until then", "MiB").goalOfPeer(1);
     }
 
     @Override
@@ -46,34 +41,14 @@ record RestartWork(String name, String label, SeedFile seed, double goalSeconds,
     @Override
     public Stand open(ServerKind kind, Path directory) throws IOException {
         seed.write(directory.resolve("db"));
-        return new RestartStand(kind, directory);
-    }
-
-    private final class RestartStand implements Stand {
-        private final ServerKind kind;
-        private final Path directory;
-
-        RestartStand(ServerKind kind, Path directory) {
-            this.kind = kind;
-            this.directory = directory;
-        }
-
-        @Override
-        public void round(Sample sample) throws IOException {
-            Files.deleteIfExists(directory.resolve("pid"));
-            try (ServerProcess server = ServerProcess.start(kind, directory); Connection client = server.connect()) {
-                client.call(Requests.selectDatapath(), Template.FIRST_VALUE, 0);
+        return sample -> {
+            try (ServerProcess server = ServerProcess.startAndAwaitAnswer(kind, directory)) {
                 sample.record(answer(), (System.nanoTime() - server.startedAt()) / 1e9);
                 sample.record(listening(), server.listeningSeconds());
                 sample.record(cpu(), server.figures().cpuMicros() / 1e6);
                 sample.record(resident(), server.figures().residentMib());
                 sample.record(peak(), server.figures().peakMib());
             }
-        }
-
-        @Override
-        public void close() {
-            // Each round ends its own server.
-        }
+        };
     }
 }

@@ -43,10 +43,12 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Starts the server on the file {@code db} of the directory and returns when its socket takes connections. */
-    static ServerProcess start(ServerKind kind, Path directory) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(List.of("setsid", kind.program().toString(), directory.resolve("db").toString(),
+    static ServerProcess start(ServerKind kind, Path directory, String... options) throws IOException {
+        Files.deleteIfExists(directory.resolve("pid"));
+        ProcessBuilder builder = new ProcessBuilder("setsid", kind.program().toString(), directory.resolve("db").toString(),
                 "--remote=punix:" + directory.resolve("sock"), "--unixctl=" + directory.resolve("ctl"),
-                "--pidfile=" + directory.resolve("pid"), "--no-chdir", "-vconsole:off", "--log-file=" + directory.resolve("log")));
+                "--pidfile=" + directory.resolve("pid"), "--no-chdir", "-vconsole:off", "--log-file=" + directory.resolve("log"));
+        builder.command().addAll(List.of(options));
         builder.directory(directory.toFile());
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
         builder.redirectErrorStream(true).redirectOutput(directory.resolve("output").toFile());
@@ -175,7 +177,7 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    private void force() {
+    void force() {
         if (figures != null) {
             ProcessHandle.of(figures.pid()).ifPresent(ProcessHandle::destroyForcibly);
         }

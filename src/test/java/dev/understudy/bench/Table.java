@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** All values of a run, and their table in Markdown. */
 final class Table {
@@ -31,11 +32,18 @@ final class Table {
             double goal = figure.goalGiven(peer);
             text.append("| ").append(figure.work()).append(" | ").append(figure.what()).append(", ").append(figure.unit())
                     .append(" | ").append(cell(figure, byServer.get(ServerKind.PEER))).append(" | ").append(cell(figure, byServer.get(ServerKind.OURS)))
-                    .append(" | ").append(number(ours / peer))
+                    .append(" | ").append(number(ours / peer)).append(spread(figure, byServer.get(ServerKind.OURS), byServer.get(ServerKind.PEER)))
                     .append(" | ").append(Double.isNaN(goal) ? "" : number(goal))
                     .append(" | ").append(verdict(figure, ours, goal)).append(" |\n");
         });
         return text.toString();
+    }
+
+    /** The least and the most ratio of two rounds that ran one after the other. */
+    private static String spread(Figure figure, List<Double> ours, List<Double> peer) {
+        int rounds = ours == null || peer == null || figure.summary() != Figure.Summary.MEDIAN ? 0 : Math.min(ours.size(), peer.size());
+        double[] ratios = IntStream.range(0, rounds).mapToDouble(round -> ours.get(round) / peer.get(round)).filter(Double::isFinite).sorted().toArray();
+        return ratios.length < 2 ? "" : " [" + number(ratios[0]) + "-" + number(ratios[ratios.length - 1]) + "]";
     }
 
     private static String verdict(Figure figure, double ours, double goal) {

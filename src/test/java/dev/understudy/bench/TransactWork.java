@@ -15,7 +15,7 @@ import java.util.function.ToDoubleFunction;
  * @param seed what the database holds before
  * @param clients how many connections
  * @param inFlight how many requests each keeps in flight
- * @param requests how many requests a round sends in all
+ * @param requests how many requests a round sends in all, unless that takes longer than {@link #ROUNDS_LIMIT_SECONDS}
  * @param warmUp how many go before the first round, unmeasured, unless that takes longer than {@link #WARM_UP_LIMIT_SECONDS}
  * @param request what is sent
  * @param values how many different values the request takes, at random; 0 for a new value each time
@@ -24,7 +24,6 @@ import java.util.function.ToDoubleFunction;
 record TransactWork(String name, SeedFile seed, int clients, int inFlight, int requests, int warmUp, Template request, int values,
         List<Measure> measures) implements Work {
     private static final double WARM_UP_LIMIT_SECONDS = 3;
-    private static final int WARM_UP_PIECES = 20;
 
     /** A figure and how to compute it. */
     record Measure(Figure figure, ToDoubleFunction<Round> value) {
@@ -52,11 +51,20 @@ record TransactWork(String name, SeedFile seed, int clients, int inFlight, int r
         ServerProcess server = ServerProcess.start(kind, directory);
         try {
             TransactStand stand = new TransactStand(server);
-            stand.warmUp();
+            stand.run(warmUp, WARM_UP_LIMIT_SECONDS);
             return stand;
         } catch (IOException | RuntimeException e) {
             server.close();
             throw e;
+        }
+    }
+
+    /** Measures the first seconds of a server that has just begun to listen. */
+    void roundAtOnce(ServerKind kind, Path directory, double seconds, Sample sample) throws IOException {
+        seed.write(directory.resolve("db"));
+        try (ServerProcess server = ServerProcess.start(kind, directory)) {
+            TransactStand stand = new TransactStand(server);
+            stand.record(stand.run(requests, seconds), sample);
         }
     }
 
@@ -83,25 +91,21 @@ record TransactWork(String name, SeedFile seed, int clients, int inFlight, int r
             loop = new ClosedLoop(connections, inFlight, request, valueSource());
         }
 
-        void warmUp() throws IOException {
-            double seconds = 0;
-            for (int piece = 0; piece < WARM_UP_PIECES && seconds < WARM_UP_LIMIT_SECONDS; piece++) {
-                seconds += run(warmUp / WARM_UP_PIECES).seconds();
-            }
-        }
-
-        Round run(int count) throws IOException {
+        Round run(int count, double limitSeconds) throws IOException {
             double cpuBefore = server.figures().cpuMicros();
-            ClosedLoop.Outcome outcome = loop.run(count);
+            ClosedLoop.Outcome outcome = loop.run(count, limitSeconds);
             if (outcome.failures() > 0) {
-                throw new IOException(outcome.failures() + " of " + count + " requests were answered with an error");
+                throw new IOException(outcome.failures() + " of " + outcome.requests() + " requests were answered with an error");
             }
-            return new Round(count, outcome.seconds(), outcome.latencies(), server.figures().cpuMicros() - cpuBefore);
+            return new Round(outcome.requests(), outcome.seconds(), outcome.latencies(), server.figures().cpuMicros() - cpuBefore);
         }
 
         @Override
         public void round(Sample sample) throws IOException {
-            Round round = run(requests);
+            record(run(requests, ROUNDS_LIMIT_SECONDS), sample);
+        }
+
+        void record(Round round, Sample sample) {
             for (Measure measure : measures) {
                 sample.record(measure.figure, measure.value.applyAsDouble(round));
             }

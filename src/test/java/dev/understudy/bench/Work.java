@@ -34,7 +34,9 @@ interface Work {
         void round(Sample sample) throws IOException;
 
         @Override
-        void close();
+        default void close() {
+            // Where each round has a server of its own, nothing is left.
+        }
     }
 
     /** Where a round puts its values. */

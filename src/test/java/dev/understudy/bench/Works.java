@@ -19,15 +19,17 @@ final class Works {
     }
 
     static List<Work> all() {
-        return List.of(sequential(), pipelined(), clients(), bulk(), reference(), select(),
+        return List.of(sequential(), pipelined(), clients(), bulk(), reference(), select(), first(),
+                new SteadyWork("steady", flows(FLOWS_37_MB)),
                 new FanOutWork("fanout200", 200, 1_000, 180_000),
                 new FanOutWork("fanout1000", 1_000, 200, NONE),
                 new StormWork("storm20", 20, flows(FLOWS_37_MB), 0.7, 250, 400),
                 new StormWork("storm50", 50, flows(FLOWS_37_MB), NONE, NONE, NONE),
-                new RestartWork("restart37", "start on 100,000 flows, 37 MB", flows(FLOWS_37_MB), 0.6, NONE, NONE),
-                new RestartWork("restart200", "start on 540,000 flows, 200 MB", flows(FLOWS_200_MB), NONE, 0.5, 1),
+                new RestartWork("restart37", "start on 100,000 flows, 37 MB", flows(FLOWS_37_MB)),
+                new RestartWork("restart200", "start on 540,000 flows, 200 MB", flows(FLOWS_200_MB)),
                 new CompactionWork("compaction37", flows(FLOWS_37_MB)),
                 new CompactionWork("compaction200", flows(FLOWS_200_MB)),
+                new MillionWork(),
                 new HealthWork("health", 1_000, flows(FLOWS_1_MB)));
     }
 
@@ -37,9 +39,9 @@ final class Works {
 
     private static Work sequential() {
         String label = "sequential small insert, one client";
-        return new TransactWork("sequential", SeedFile.EMPTY, 1, 1, 10_000, 20_000, Requests.insert(), 0, List.of(
+        return new TransactWork("sequential", SeedFile.EMPTY, 1, 1, 100_000, 20_000, Requests.insert(), 0, List.of(
                 new Measure(Figure.lower(label, "p50", "us").goal(74), round -> round.latencies().micros(0.5)),
-                new Measure(Figure.lower(label, "p99", "us"), round -> round.latencies().micros(0.99))));
+                new Measure(Figure.lower(label, "p99", "us").goalOfPeer(1), round -> round.latencies().micros(0.99))));
     }
 
     private static Work pipelined() {
@@ -53,8 +55,15 @@ final class Works {
         String label = "small insert, 16 clients, 8 in flight each";
         return new TransactWork("clients16", SeedFile.EMPTY, 16, 8, 100_000, 100_000, Requests.insert(), 0, List.of(
                 new Measure(Figure.higher(label, "transactions", "/s").goal(70_000), Round::perSecond),
-                new Measure(Figure.lower(label, "p99", "us"), round -> round.latencies().micros(0.99)),
+                new Measure(Figure.lower(label, "p99", "us").goalOfPeer(0.5), round -> round.latencies().micros(0.99)),
                 new Measure(Figure.lower(label, "server CPU each", "us").goal(12), Round::cpuMicrosEach)));
+    }
+
+    private static Work first() {
+        String label = "first quarter of a second after a start, 128 in flight";
+        return new FirstWork(new TransactWork("first", SeedFile.EMPTY, 16, 8, 100_000, 50_000, Requests.insert(), 0, List.of(
+                new Measure(Figure.higher(label, "transactions", "/s").goalOfPeer(1), Round::perSecond),
+                new Measure(Figure.lower(label, "server CPU each", "us"), Round::cpuMicrosEach))));
     }
 
     private static Work bulk() {
@@ -67,14 +76,14 @@ final class Works {
         String label = "insert a row and add it to a set of 10,000";
         return new TransactWork("reference", new SeedFile(SET_MEMBERS, SET_MEMBERS, 0), 1, 1, 1_000, 3_000, Requests.insertIntoSet(), 0, List.of(
                 new Measure(Figure.lower(label, "p50", "us").goal(80), round -> round.latencies().micros(0.5)),
-                new Measure(Figure.lower(label, "p99", "us"), round -> round.latencies().micros(0.99))));
+                new Measure(Figure.lower(label, "p99", "us").goalOfPeer(1), round -> round.latencies().micros(0.99))));
     }
 
     private static Work select() {
         String label = "select by an indexed column, 60,000 rows";
-        return new TransactWork("select", new SeedFile(INDEXED_ROWS, 0, 0), 1, 1, 300, 20_000, Requests.selectByName(), INDEXED_ROWS,
+        return new TransactWork("select", new SeedFile(INDEXED_ROWS, 0, 0), 1, 1, 100_000, 20_000, Requests.selectByName(), INDEXED_ROWS,
                 List.of(
                         new Measure(Figure.lower(label, "p50", "us").goal(50), round -> round.latencies().micros(0.5)),
-                        new Measure(Figure.lower(label, "p99", "us"), round -> round.latencies().micros(0.99))));
+                        new Measure(Figure.lower(label, "p99", "us").goalOfPeer(1), round -> round.latencies().micros(0.99))));
     }
 }

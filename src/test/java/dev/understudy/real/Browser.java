@@ -93,8 +93,11 @@ public final class Browser implements AutoCloseable {
         return answer.orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join().get("result");
     }
 
+    /** Returns when the page has its styles and its script. */
     public void open(String address) {
+        ask("window.isLeft = true");
         call("Page.navigate", Json.NODES.objectNode().put("url", address));
+        await("!window.isLeft && document.readyState == 'complete'");
     }
 
     /** The value of an expression in the page, as text. */

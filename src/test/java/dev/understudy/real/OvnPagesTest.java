@@ -71,7 +71,6 @@ class OvnPagesTest {
 
     private void photograph(Browser browser, String path, String name) {
         browser.open(address + path);
-        browser.await("location.href.endsWith('" + path + "') && document.readyState == 'complete'");
         PageTest.photograph(browser, name);
         assertEquals("390", browser.ask("document.documentElement.scrollWidth"), name + " is wider than a phone");
     }

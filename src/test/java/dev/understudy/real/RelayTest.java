@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -138,7 +138,7 @@ class RelayTest {
         try (JsonRpcClient client = relay.connect()) {
             Program.of("/bin/kill", "-STOP", Long.toString(source.pid())).output();
             JsonNode unanswered = client.request("transact", Json.of("['D',{'op':'insert','table':'T','row':{'n':1}}]"));
-            Waiting.until(LIMIT, () -> relay.logText().contains("\"n\":1"), relay::tail);
+            Waiting.until(LIMIT, () -> relay.logText().lines().anyMatch(line -> line.contains("send request") && line.contains("\"n\":1")), relay::tail);
             source.kill();
             assertEquals("canceled", client.reply(unanswered).error().asText());
             JsonNode unsent = client.request("transact", Json.of("['D',{'op':'insert','table':'T','row':{'n':2}}]"));

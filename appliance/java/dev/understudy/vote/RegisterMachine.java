@@ -15,6 +15,8 @@ import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -37,8 +39,21 @@ final class RegisterMachine extends BaseStateMachine {
 
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final RegisterTable table = new RegisterTable();
+    private final DurableVotes votes;
     /** The table as others see it. */
     private volatile Map<String, Register> shown = Map.of();
+
+    RegisterMachine(DurableVotes votes) {
+        this.votes = votes;
+    }
+
+    /** A new leader has counted its own vote, and has sent nothing yet. */
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        if (member.getPeerId().equals(leader)) {
+            votes.sync();
+        }
+    }
 
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {

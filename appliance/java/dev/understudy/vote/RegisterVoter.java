@@ -39,7 +39,7 @@ final class RegisterVoter implements AutoCloseable {
     private static final String MEMBER_FILE = "member";
 
     private final VoteSettings settings;
-    private final RegisterMachine machine = new RegisterMachine();
+    private final RegisterMachine machine;
     private final RaftServer server;
 
     /**
@@ -49,6 +49,7 @@ final class RegisterVoter implements AutoCloseable {
      */
     RegisterVoter(VoteSettings settings, RaftProperties properties, Parameters parameters) throws IOException {
         this.settings = settings;
+        this.machine = new RegisterMachine(new DurableVotes(settings));
         // A voter that cannot go on ends, and not the process: that also serves databases.
         ExitUtils.disableSystemExit();
         PrivateDirectory.make(settings.directory());
@@ -107,7 +108,7 @@ final class RegisterVoter implements AutoCloseable {
 
     /** Removes what attempts to receive a snapshot have left, since Ratis does not; or everything. */
     private void sweep(String part) throws IOException {
-        Path left = settings.directory().resolve(settings.id().getUuid().toString()).resolve(part);
+        Path left = settings.logDirectory().resolve(part);
         if (Files.isDirectory(left)) {
             try (Stream<Path> files = Files.walk(left)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

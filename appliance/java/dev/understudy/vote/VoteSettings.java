@@ -44,6 +44,11 @@ public record VoteSettings(Electorate electorate, Path directory, byte[] secret)
         return REGISTERS;
     }
 
+    /** Where Ratis keeps all that it has of this voter. */
+    Path logDirectory() {
+        return directory.resolve(id().getUuid().toString());
+    }
+
     RaftGroup voters() {
         return RaftGroup.valueOf(id(), electorate.voters().stream().map(VoteSettings::peer).toList());
     }

@@ -97,6 +97,7 @@ final class VoterProperties {
         Credentials credentials = SecretKeys.of(settings.secret(), "voters");
         Parameters parameters = new Parameters();
         GrpcConfigKeys.TLS.setConf(parameters, Grpc.tls("voters", credentials).setProtocols(List.of("TLSv1.3")).build());
+        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, services) -> server.intercept(new DurableVotes(settings)));
         return parameters;
     }
 }

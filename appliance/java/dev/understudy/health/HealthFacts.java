@@ -70,6 +70,6 @@ public record HealthFacts(String database, Part part, List<DeafRemote> deaf, boo
      */
     public record DeafRemote(String remote, Cause cause, String reason) {
         /** What has to be looked at. */
-        public enum Cause { ADDRESS, SOCKET, REMOVED, KEYS, NAME }
+        public enum Cause { ADDRESS, SOCKET, REMOVED, KEYS, NAME, PROCESS }
     }
 }

@@ -273,6 +273,7 @@ public record Judgement(boolean isServing, boolean isFit, long backups, List<Fin
                             case REMOVED -> "open it anew: ovs-appctl ovsdb-server/remove-remote " + remote.remote() + " && ovs-appctl ovsdb-server/add-remote "
                                     + remote.remote();
                             case KEYS -> "put the right files in place, which are read at the next connection: openssl x509 -noout -text -in CERTIFICATE";
+                            case PROCESS -> "if no other takes its place, see in the log why: grep '|http|' LOG";
                             case NAME -> "remove it: ovs-appctl ovsdb-server/remove-remote " + remote.remote();
                         });
             }

@@ -1,11 +1,14 @@
 package dev.understudy.observe;
 
+import dev.understudy.health.HealthFacts;
 import dev.understudy.server.Administration;
+import dev.understudy.server.Observation;
 import dev.understudy.tls.Tls;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -28,6 +31,7 @@ public final class HttpEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("http");
 
     private final HttpSettings settings;
+    private final Observation server;
     private final Tls tls;
     private final Answers answers;
     private final Thread reader = Thread.ofPlatform().daemon().name("http").unstarted(this::listen);
@@ -37,9 +41,10 @@ public final class HttpEndpoint implements AutoCloseable {
     private volatile int port;
     private volatile boolean isClosed;
 
-    private HttpEndpoint(HttpSettings settings, Tls tls, Answers answers) {
+    private HttpEndpoint(HttpSettings settings, Observation server, Answers answers) {
         this.settings = settings;
-        this.tls = settings.isLocal() ? null : tls;
+        this.server = server;
+        this.tls = settings.isLocal() ? null : server.tls();
         this.answers = answers;
     }
 
@@ -49,7 +54,7 @@ public final class HttpEndpoint implements AutoCloseable {
      * @param program around this
      */
     public static HttpEndpoint open(HttpSettings settings, Administration server, Program program) {
-        HttpEndpoint endpoint = new HttpEndpoint(settings, server.observation().tls(), new Answers(settings, server, program));
+        HttpEndpoint endpoint = new HttpEndpoint(settings, server.observation(), new Answers(settings, server, program));
         endpoint.reader.start();
         endpoint.looker.scheduleWithFixedDelay(endpoint::look, 0, LOOK_MS, TimeUnit.MILLISECONDS);
         return endpoint;
@@ -112,6 +117,7 @@ public final class HttpEndpoint implements AutoCloseable {
         try {
             if (!isClosed) {
                 LOG.warn("the process that listened has ended, starting another: {}", reason.toString());
+                deaf(HealthFacts.DeafRemote.Cause.PROCESS, "the process that listened has ended");
                 Thread.sleep(PAUSE_MS);
             }
         } catch (InterruptedException closed) {
@@ -123,6 +129,7 @@ public final class HttpEndpoint implements AutoCloseable {
         switch (message) {
             case Message.Asked asked -> answers.make(asked.request(), answer -> from.send(new Message.Reply(asked.number(), answer)));
             case Message.Listening now -> {
+                server.setDeafHttp(List.of());
                 LOG.info("listening on {}://{}", settings.isLocal() ? "http" : "https",
                         NetUtil.toSocketAddressString(new InetSocketAddress(settings.address().getAddress(), now.port())));
                 port = now.port();
@@ -130,10 +137,15 @@ public final class HttpEndpoint implements AutoCloseable {
             }
             case Message.NotListening not -> {
                 LOG.warn("cannot listen on {}, trying again: {}", NetUtil.toSocketAddressString(settings.address()), not.reason());
+                deaf(HealthFacts.DeafRemote.Cause.ADDRESS, not.reason());
                 begun.countDown();
             }
             default -> throw new IllegalStateException(message.toString());
         }
+    }
+
+    private void deaf(HealthFacts.DeafRemote.Cause cause, String reason) {
+        server.setDeafHttp(List.of(new HealthFacts.DeafRemote("--http=" + NetUtil.toSocketAddressString(settings.address()), cause, reason)));
     }
 
     /** Listens no more and closes all connections. */

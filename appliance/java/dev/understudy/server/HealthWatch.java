@@ -48,6 +48,7 @@ final class HealthWatch implements AutoCloseable {
     private final LongSupplier dateMs;
     private final Map<Subject, Long> sinceMs = new ConcurrentHashMap<>();
     private final ScheduledExecutorService looker = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("health", true));
+    private volatile List<HealthFacts.DeafRemote> deafHttp = List.of();
 
     /** What something is about that is the matter. */
     private record Subject(String database, String text) {}
@@ -76,6 +77,10 @@ final class HealthWatch implements AutoCloseable {
         looker.scheduleWithFixedDelay(this::look, 0, LOOK_MS, TimeUnit.MILLISECONDS);
     }
 
+    void setDeafHttp(List<HealthFacts.DeafRemote> ports) {
+        deafHttp = ports;
+    }
+
     private void look() {
         try {
             sources.hosts().values().forEach(DatabaseHost::look);
@@ -92,8 +97,9 @@ final class HealthWatch implements AutoCloseable {
     /** How this server fares with each database that clients can know, by name. */
     SortedMap<String, Judgement> judgements() {
         Map<String, DatabaseStatus> copies = sources.copies().get().stream().collect(Collectors.toMap(DatabaseStatus::database, status -> status));
-        List<HealthFacts.DeafRemote> deaf = sources.remotes().deaf();
+        List<HealthFacts.DeafRemote> deaf = new ArrayList<>(sources.remotes().deaf());
         boolean isReachable = deaf.isEmpty() || deaf.size() < sources.remotes().count();
+        deaf.addAll(deafHttp);
         SortedMap<String, Judgement> all = new TreeMap<>();
         for (ServedDatabase database : sources.databases().all()) {
             HealthFacts.Part part = database.isReserved() ? null : part(database, copies.get(database.name()));

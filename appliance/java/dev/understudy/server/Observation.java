@@ -1,6 +1,7 @@
 package dev.understudy.server;
 
 import dev.understudy.engine.DatabaseSnapshot;
+import dev.understudy.health.HealthFacts;
 import dev.understudy.pair.DatabaseHost;
 import dev.understudy.session.ObservedSession;
 import dev.understudy.session.Remotes;
@@ -25,15 +26,22 @@ public final class Observation {
     private final Remotes remotes;
     private final IoLoops loops;
     private final Tls tls;
+    private final HealthWatch health;
 
     /** @param hosts the databases in files, by name */
-    Observation(Databases databases, Sessions sessions, Map<String, DatabaseHost> hosts, Remotes remotes, IoLoops loops, Tls tls) {
+    Observation(Databases databases, Sessions sessions, Map<String, DatabaseHost> hosts, Remotes remotes, IoLoops loops, Tls tls, HealthWatch health) {
         this.databases = databases;
         this.sessions = sessions;
         this.hosts = hosts;
         this.remotes = remotes;
         this.loops = loops;
         this.tls = tls;
+        this.health = health;
+    }
+
+    /** Says where nobody can ask for all this over HTTP, though they should. That is part of the server's health. */
+    public void setDeafHttp(List<HealthFacts.DeafRemote> ports) {
+        health.setDeafHttp(ports);
     }
 
     /** The databases that are served, in the order of their names, without those of the server's own. */

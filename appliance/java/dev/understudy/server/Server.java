@@ -352,7 +352,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
 
     @Override
     public Observation observation() {
-        return new Observation(databases, sessions, hosts, remotes, loops, tls.tls());
+        return new Observation(databases, sessions, hosts, remotes, loops, tls.tls(), health);
     }
 
     @Override

@@ -73,6 +73,19 @@ class OwnAccountTest {
     }
 
     @Test
+    void aPortForHttpThatSomebodyElseHasIsNamedUntilItIsFree() throws IOException {
+        try (PairStage stage = new PairStage(directory)) {
+            Member server = stage.member(Program.OURS, "a");
+            try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                String option = "--http=127.0.0.1:" + taken.getLocalPort();
+                server.start(List.of(option));
+                Waiting.until(PairStage.LIMIT, () -> findings(server).contains("nobody can connect to " + option), () -> findings(server));
+            }
+            Waiting.until(PairStage.LIMIT, () -> !findings(server).contains("nobody can connect"), () -> findings(server));
+        }
+    }
+
+    @Test
     void whatKeepsClientsAwayOrWritesFromTheDiskIsNamed() throws IOException {
         Path noKey = Files.writeString(directory.resolve("no.pem"), "no key\n");
         try (PairStage stage = new PairStage(directory); ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -10,8 +10,10 @@ import java.util.Arrays;
  * encodes only what changed since. A page that two dumps want at once is encoded by one of them. Any thread may use it.
  */
 final class DumpCache {
-    /** From this size on a text lies outside the heap, so that sockets take it from there without a copy for each client, in bytes. */
+    /** From this size on a text that is kept lies outside the heap, so that sockets take it from there without a copy for each client, in bytes. */
     private static final int DIRECT_MIN_BYTES = 8 << 10;
+    /** How much is kept for others while only one client has asked. */
+    static final long ALONE_LIMIT_BYTES = 40L << 20;
     private static final ByteBuffer NO_ROWS = ByteBuffer.allocate(0);
 
     private final View view;
@@ -73,11 +75,11 @@ final class DumpCache {
                 statistics.pagesShared.increment();
                 return piece.text;
             }
-            piece.text = encode(position, page, scratch);
+            encode(position, page, scratch);
+            piece.text = copy(scratch, keepOrForget(position, index, piece, scratch.length()));
             statistics.pagesEncoded.increment();
+            return piece.text;
         }
-        keepOrForget(position, index, piece);
-        return piece.text;
     }
 
     private synchronized Piece piece(int position, int index, Row[] page) {
@@ -98,16 +100,19 @@ final class DumpCache {
     /**
      * Pays for a piece that was just made, unless another took its place meanwhile. What cannot be paid for is not kept, and what a client sees
      * by conditions that nobody else has is not either: a thousand such clients would keep the database a thousand times.
+     *
+     * @return whether it is kept
      */
-    private synchronized void keepOrForget(int position, int index, Piece piece) {
+    private synchronized boolean keepOrForget(int position, int index, Piece piece, int bytes) {
         if (index >= pieces[position].length || pieces[position][index] != piece) {
-            return;
+            return false;
         }
-        if ((forMany || begun > 1) && budget.take(piece.text.remaining())) {
-            piece.keptBytes = piece.text.remaining();
-        } else {
-            pieces[position][index] = null;
+        if ((begun > 1 || forMany && budget.usedBytes() + bytes <= ALONE_LIMIT_BYTES) && budget.take(bytes)) {
+            piece.keptBytes = bytes;
+            return true;
         }
+        pieces[position][index] = null;
+        return false;
     }
 
     private void giveBack(Piece piece) {
@@ -115,7 +120,7 @@ final class DumpCache {
         piece.keptBytes = 0;
     }
 
-    private ByteBuffer encode(int position, Row[] page, JsonWriter writer) {
+    private void encode(int position, Row[] page, JsonWriter writer) {
         RowFilter filter = view.filter(position);
         RowWriter rows = view.writer(position);
         writer.truncate(0);
@@ -125,9 +130,13 @@ final class DumpCache {
                 rows.writeInitial(writer, row);
             }
         }
+    }
+
+    /** What is used once stays in the heap: memory outside it is freed only by a collection, and does not bring one about. */
+    private static ByteBuffer copy(JsonWriter writer, boolean isKept) {
         if (writer.length() == 0) {
             return NO_ROWS;
-        } else if (writer.length() < DIRECT_MIN_BYTES) {
+        } else if (!isKept || writer.length() < DIRECT_MIN_BYTES) {
             return ByteBuffer.wrap(writer.toByteArray());
         }
         return ByteBuffer.allocateDirect(writer.length()).put(writer.array(), 0, writer.length()).flip();

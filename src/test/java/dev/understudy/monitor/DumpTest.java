@@ -1,5 +1,6 @@
 package dev.understudy.monitor;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -21,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The initial contents: what they cost, and how they reach a client. */
@@ -204,6 +206,16 @@ class DumpTest {
         long encoded = db.monitors.statistics().pagesEncoded();
         TestSink.textOf(watch(db, EVERYTHING), db.moment());
         assertEquals(encoded, db.monitors.statistics().pagesEncoded());
+    }
+
+    @Test
+    void aLargeDatabaseIsKeptWholeOnlyWhenASecondClientAsks() {
+        String text = "'" + "x".repeat((int) (DumpCache.ALONE_LIMIT_BYTES / ROWS)) + "'";
+        db.commit(now -> IntStream.range(ROWS, 2 * ROWS).forEach(i -> now.insert("T", i, "b", text)));
+        byte[] first = TestSink.textOf(watch(db, EVERYTHING), db.moment());
+        assertTrue(db.monitors.dumpCacheBytes() <= DumpCache.ALONE_LIMIT_BYTES);
+        assertArrayEquals(first, TestSink.textOf(watch(db, EVERYTHING), db.moment()));
+        assertTrue(db.monitors.dumpCacheBytes() > DumpCache.ALONE_LIMIT_BYTES);
     }
 
     @Test

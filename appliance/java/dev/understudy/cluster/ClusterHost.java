@@ -278,6 +278,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         DatabaseSchema schema = isLoaded ? served.schema() : null;
         LoggedDatabase next = LoggedDatabase.read(standalone, uuids, schema);
         isLoaded = true;
+        snapshots.restored(standalone.toFile().length());
         if (next.database().schema() == schema) {
             CompletableFuture<DatabaseSnapshot> present = new CompletableFuture<>();
             model.withSnapshot(present::complete, null);

@@ -104,6 +104,9 @@ final class ClusterMembership implements AutoCloseable {
      * @throws OvsdbException when this server cannot be a member
      */
     void start() {
+        if (means.secret() != null && address().startsWith("unix:")) {
+            LOG.warn("{}: --cluster-secret does not apply to {}: the socket's permissions say who is a member", host.name(), address());
+        }
         switch (file.header().origin()) {
             case ClusterHeader.Joining(List<String> addresses) -> tryOn(() -> join(addresses));
             case ClusterHeader.Member created -> {

@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
 final class ClusterRevival implements AutoCloseable {
     private static final int WATCH_PERIOD_MS = 100;
     private static final int PAUSE_MS = 5_000;
+    /** Whether there is space again costs little to find out. */
+    private static final int FULL_PAUSE_MS = 1_000;
     /** How much space there must be, more than the log takes in advance. */
     private static final long SPACE_MIN_BYTES = 4 << 20;
     /** How the system says that nothing more can be written. */
@@ -56,7 +58,11 @@ final class ClusterRevival implements AutoCloseable {
 
     /** Whether what went wrong ends by itself, as when somebody makes space. */
     static boolean mayPass(OvsdbException failure) {
-        return FULL.stream().anyMatch(reason -> failure.getMessage().contains(reason));
+        return isFull(failure.getMessage());
+    }
+
+    private static boolean isFull(String failure) {
+        return FULL.stream().anyMatch(failure::contains);
     }
 
     /** @param mayReturn whether this server's copy of the database is still worth something */
@@ -71,11 +77,14 @@ final class ClusterRevival implements AutoCloseable {
     private void run() {
         try {
             while (!host.isClosed()) {
-                if (host.presence().failure() != null) {
-                    host.endMember();
+                String failure = host.presence().failure();
+                if (failure == null) {
+                    Thread.sleep(WATCH_PERIOD_MS);
+                    continue;
                 }
-                Thread.sleep(PAUSE_MS);
-                if (host.presence().failure() != null && !isOver && !host.isClosed()) {
+                host.endMember();
+                Thread.sleep(isFull(failure) ? FULL_PAUSE_MS : PAUSE_MS);
+                if (!isOver && !host.isClosed()) {
                     beginAnew();
                 }
             }

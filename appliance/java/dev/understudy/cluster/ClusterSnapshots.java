@@ -2,6 +2,7 @@ package dev.understudy.cluster;
 
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.DatabaseSnapshot;
+import dev.understudy.monitor.History;
 import dev.understudy.raft.Member;
 import dev.understudy.record.EphemeralColumns;
 import dev.understudy.record.Position;
@@ -30,9 +31,13 @@ final class ClusterSnapshots {
     private static final long LOG_MIN_BYTES = 16L << 20;
     /** How many times longer than the last snapshot the log may be. */
     private static final long LOG_FACTOR = 2;
+    /** A start takes far longer for many short entries than for their bytes in a snapshot, so entries are counted too. So many there may always be. */
+    private static final long LOG_MIN_ENTRIES = 5_000;
+    /** One entry is allowed for so much of the last snapshot: snapshots then write no more than the page that the sync of each entry writes anyway. */
+    private static final long PAGE_BYTES = 4 << 10;
     /** How much of the log stays in any case. */
     private static final long KEPT_LIMIT_BYTES = 4L << 20;
-    private static final int KEPT_LIMIT_ENTRIES = 20_000;
+    private static final int KEPT_LIMIT_ENTRIES = History.TRANSACTIONS_LIMIT;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     /**
@@ -54,6 +59,8 @@ final class ClusterSnapshots {
     private long entryBytes;
     /** How long the log is since the last snapshot. */
     private long logBytes;
+    /** How many entries a snapshot would replace. */
+    private long replaceableEntries;
     private volatile long snapshotBytes = 1;
     /** Done when the snapshot that is being written is in use; or null. */
     private CompletableFuture<Void> running;
@@ -108,10 +115,21 @@ final class ClusterSnapshots {
         while (kept.size() > KEPT_LIMIT_ENTRIES || keptBytes > KEPT_LIMIT_BYTES && kept.size() > 1) {
             start = kept.removeFirst();
             keptBytes -= start.bytes();
+            replaceableEntries++;
         }
-        if (running == null && logBytes > Math.max(LOG_MIN_BYTES, LOG_FACTOR * snapshotBytes)) {
+        // While a start goes through the log, each snapshot would be out of date at once.
+        if (running == null && isDue(logBytes, replaceableEntries, snapshotBytes) && host.presence().isAvailable()) {
             compact(false);
         }
+    }
+
+    static boolean isDue(long logBytes, long replaceableEntries, long snapshotBytes) {
+        return logBytes > Math.max(LOG_MIN_BYTES, LOG_FACTOR * snapshotBytes) || replaceableEntries > Math.max(LOG_MIN_ENTRIES, snapshotBytes / PAGE_BYTES);
+    }
+
+    /** A snapshot of so many bytes was read. Any thread. */
+    void restored(long bytes) {
+        snapshotBytes = bytes;
     }
 
     /**
@@ -123,6 +141,7 @@ final class ClusterSnapshots {
     private CompletableFuture<Void> compact(boolean all) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         running = done;
+        replaceableEntries = 0;
         Passed base = all && !kept.isEmpty() ? kept.getLast() : start;
         List<Changes> newestFirst = new ArrayList<>();
         if (base == start) {

@@ -51,7 +51,7 @@ final class Elections {
         long term = division.getInfo().getCurrentTerm();
         look(isSelf);
         if (isSelf) {
-            starts(term, countTimeouts() == timeouts);
+            starts(term);
             int members = division.getRaftConf().getCurrentPeers().size();
             LOG.info("term {}: elected leader by {}+ of {} servers", term, members / 2 + 1, members);
             wonAtMs = System.currentTimeMillis();
@@ -67,15 +67,15 @@ final class Elections {
     synchronized void look(DivisionInfo member) {
         if (member.isCandidate()) {
             // The first question is whether it would be elected in the next term.
-            starts(Math.max(member.getCurrentTerm(), ledTerm + 1), false);
+            starts(Math.max(member.getCurrentTerm(), ledTerm + 1));
         } else {
             long silentMs = member.isLeader() ? 0 : member.getRoleInfoProto().getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs();
             heardAtMs = System.currentTimeMillis() - silentMs;
         }
     }
 
-    private void starts(long term, boolean wasAsked) {
-        if (term > candidateTerm && wasAsked) {
+    private void starts(long term) {
+        if (term > candidateTerm && countTimeouts() == timeouts) {
             LOG.info("term {}: starting election", term);
         } else if (term > candidateTerm) {
             LOG.info("term {}: {} ms timeout expired, starting election", term, Math.max(0, System.currentTimeMillis() - heardAtMs));

@@ -58,21 +58,23 @@ public sealed interface Entry {
         if (before() != null) {
             writer.name("before").value(before().toString());
         }
-        switch (this) {
-            case Transactions entry -> {
-                writer.name("after").value(entry.after.toString());
-                if (!entry.replies.isEmpty()) {
-                    writer.name("replies").beginArray();
-                    for (Reply reply : entry.replies) {
-                        writer.beginArray().value(reply.origin).value(reply.serial).raw(reply.message).endArray();
-                    }
-                    writer.endArray();
+        // Not a switch over types, whose first use takes 10 ms: that would be when a member has just become the leader.
+        if (this instanceof Transactions entry) {
+            writer.name("after").value(entry.after.toString());
+            if (!entry.replies.isEmpty()) {
+                writer.name("replies").beginArray();
+                for (Reply reply : entry.replies) {
+                    writer.beginArray().value(reply.origin).value(reply.serial).raw(reply.message).endArray();
                 }
-                writer.endObject().put('\n').append(entry.text, entry.from, entry.to - entry.from);
-                return writer.toByteArray();
+                writer.endArray();
             }
-            case Conversion entry -> writer.name("schema").raw(entry.schema);
-            case ElectionTimer entry -> writer.name("election_timer").value(entry.timerMs);
+            writer.endObject().put('\n').append(entry.text, entry.from, entry.to - entry.from);
+            return writer.toByteArray();
+        }
+        if (this instanceof Conversion entry) {
+            writer.name("schema").raw(entry.schema);
+        } else {
+            writer.name("election_timer").value(((ElectionTimer) this).timerMs);
         }
         return writer.endObject().put('\n').toByteArray();
     }

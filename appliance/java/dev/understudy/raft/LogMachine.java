@@ -83,14 +83,9 @@ final class LogMachine extends BaseStateMachine {
     }
 
     private void begin(Path file) throws IOException {
-        if (listener.begin(unfinished(file))) {
+        if (listener.begin(MemberFiles.unfinished(file))) {
             storage.updateLatestSnapshot(finished(file, BEGINNING));
         }
-    }
-
-    /** The name of a snapshot that is being written: one that Ratis does not look at. */
-    private static Path unfinished(Path file) {
-        return file.resolveSibling(file.getFileName() + ".new");
     }
 
     private Path fileFor(TermIndex last) {
@@ -99,7 +94,7 @@ final class LogMachine extends BaseStateMachine {
 
     /** Gives a durable snapshot its name, durably: Ratis removes the log that it stands for. */
     private static SingleFileSnapshotInfo finished(Path file, TermIndex last) throws IOException {
-        Files.move(unfinished(file), file, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(MemberFiles.unfinished(file), file, StandardCopyOption.ATOMIC_MOVE);
         MD5Hash digest;
         try {
             digest = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
@@ -280,8 +275,13 @@ final class LogMachine extends BaseStateMachine {
     /** Writes a snapshot that stands for the log up to an entry. Ratis hears of it when it asks the next time. */
     void write(TermIndex last, Member.SnapshotWriter writer) throws IOException {
         Path file = fileFor(last);
-        writer.write(unfinished(file));
-        next = finished(file, last);
+        try {
+            writer.write(MemberFiles.unfinished(file));
+            next = finished(file, last);
+        } finally {
+            // It may be what fills the disk.
+            Files.deleteIfExists(MemberFiles.unfinished(file));
+        }
     }
 
     /** Ratis asks when it was told to, between two entries, and drops the log up to the answer. */

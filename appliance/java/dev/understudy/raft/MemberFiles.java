@@ -44,6 +44,7 @@ final class MemberFiles {
     /** More than the terms that may have passed since the last entry of the log was written. */
     private static final long TERMS_LEAP = 1_000;
     private static final TermIndex NOTHING = TermIndex.valueOf(0, -1);
+    private static final String UNFINISHED = ".new";
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final Path directory;
@@ -79,7 +80,7 @@ final class MemberFiles {
 
     /** Replaces a small file; there is always the old one or the new one, whole. */
     static void replace(Path file, String text) throws IOException {
-        Path next = next(file);
+        Path next = unfinished(file);
         try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING)) {
             ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
             while (bytes.hasRemaining()) {
@@ -91,8 +92,9 @@ final class MemberFiles {
         sync(file.getParent());
     }
 
-    private static Path next(Path file) {
-        return file.resolveSibling(file.getFileName() + ".new");
+    /** The name of a file while it is being written: one that Ratis does not look at. */
+    static Path unfinished(Path file) {
+        return file.resolveSibling(file.getFileName() + UNFINISHED);
     }
 
     /** Why nothing of use can be written to a directory, if that is so; else null. */
@@ -105,7 +107,7 @@ final class MemberFiles {
             return IoErrors.reason(e);
         } finally {
             FileUtils.deletePathQuietly(file);
-            FileUtils.deletePathQuietly(next(file));
+            FileUtils.deletePathQuietly(unfinished(file));
         }
     }
 
@@ -151,7 +153,7 @@ final class MemberFiles {
         }
     }
 
-    /** Removes what attempts to receive a snapshot have left, since Ratis does not; and if one was just being put in place, the last one takes that again. */
+    /** Removes what attempts to write or receive a snapshot have left; and if one was just being put in place, the last one takes that again. */
     private void sweep() throws IOException {
         Path snapshots = directory.resolve(SNAPSHOTS);
         for (Path path : list(directory)) {
@@ -160,6 +162,11 @@ final class MemberFiles {
                 Files.move(path, snapshots, StandardCopyOption.ATOMIC_MOVE);
             } else if (name.equals("tmp") || name.startsWith(SNAPSHOTS + ".tmp")) {
                 remove(path);
+            }
+        }
+        for (Path file : list(snapshots)) {
+            if (file.toString().endsWith(UNFINISHED)) {
+                Files.deleteIfExists(file);
             }
         }
     }

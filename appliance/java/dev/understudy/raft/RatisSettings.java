@@ -16,7 +16,8 @@ final class RatisSettings {
     /** No request is ever made twice under one number, so what was answered need not be remembered. */
     private static final int ANSWERS_KEPT_MS = 1_000;
 
-    private static final SizeInBytes SEGMENT_SIZE = SizeInBytes.valueOf("16MB");
+    /** A start reads each file of the log whole, also where a snapshot has replaced most of it. */
+    private static final SizeInBytes SEGMENT_SIZE = SizeInBytes.valueOf("4MB");
     private static final SizeInBytes PREALLOCATED_SIZE = SizeInBytes.valueOf("256KB");
     /** How much of the log goes into one message; more than the longest entry. */
     static final SizeInBytes APPEND_SIZE = SizeInBytes.valueOf("1280KB");

@@ -15,8 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.RaftClient;
@@ -47,7 +45,7 @@ class FirstVersionTest {
     Path directory;
 
     /** Notes what the log says, and echoes messages. */
-    private static final class Listener implements LogListener {
+    private static final class Listener extends QuietListener {
         private final List<String> told = new CopyOnWriteArrayList<>();
 
         @Override
@@ -67,32 +65,12 @@ class FirstVersionTest {
         }
 
         @Override
-        public CompletableFuture<byte[]> asked(byte[] message) {
-            return CompletableFuture.completedFuture(message);
-        }
-
-        @Override
         public void failed(String reason) {
             told.add(reason);
         }
 
         @Override
         public void restored(Path file, long term, long index) {}
-
-        @Override
-        public void termBegan(long term, long index) {}
-
-        @Override
-        public void leadsNoMore() {}
-
-        @Override
-        public void leaderChanged() {}
-
-        @Override
-        public void membersChanged(SortedMap<UuidAtom, String> members) {}
-
-        @Override
-        public void removed() {}
 
         void await(String... all) {
             Waiting.until(LIMIT, () -> told.equals(List.of(all)), told::toString);

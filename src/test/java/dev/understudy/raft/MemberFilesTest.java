@@ -1,6 +1,8 @@
 package dev.understudy.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.Ports;
@@ -14,9 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -39,7 +38,7 @@ class MemberFilesTest {
     private final List<String> addresses = Stream.generate(() -> "tcp:127.0.0.1:" + Ports.free()).limit(3).toList();
 
     /** Knows the numbers that the log has told, of which a snapshot has all up to one. */
-    private static final class Numbers implements LogListener {
+    private static final class Numbers extends QuietListener {
         private final ConcurrentSkipListSet<Integer> told = new ConcurrentSkipListSet<>();
         private volatile long term;
         private volatile long index;
@@ -64,29 +63,6 @@ class MemberFilesTest {
             term = entryTerm;
             index = entryIndex;
         }
-
-        @Override
-        public void termBegan(long newTerm, long entryIndex) {}
-
-        @Override
-        public void leads(long newTerm) {}
-
-        @Override
-        public void leadsNoMore() {}
-
-        @Override
-        public void leaderChanged() {}
-
-        @Override
-        public void membersChanged(SortedMap<UuidAtom, String> members) {}
-
-        @Override
-        public CompletableFuture<byte[]> asked(byte[] message) {
-            return CompletableFuture.completedFuture(message);
-        }
-
-        @Override
-        public void removed() {}
 
         @Override
         public void failed(String reason) {
@@ -225,6 +201,23 @@ class MemberFilesTest {
             assertTrue(e.getMessage().startsWith(place.toString()) && e.getMessage().contains("ovsdb-tool join-cluster"), file + ": " + e);
             return "refuses: " + e.getMessage().substring(place.toString().length()).replaceAll(" \\(to replace.*", "");
         }
+    }
+
+    @Test
+    void anUnfinishedSnapshotIsRemovedAtOnceOrAtTheNextStart() throws IOException {
+        Numbers told = new Numbers();
+        List<Path> written = new ArrayList<>();
+        try (Member member = member(directory, 0, false, told)) {
+            write(new Member[] {member}, new Numbers[] {told}, 1, 2);
+            assertThrows(IOException.class, () -> member.compact(told.term, told.index, file -> {
+                written.add(Files.writeString(file, "half"));
+                throw new IOException("No space left on device");
+            }));
+            assertFalse(Files.exists(written.getFirst()));
+        }
+        Files.writeString(written.getFirst(), "half");
+        member(directory, 0, true, new Numbers()).close();
+        assertFalse(Files.exists(written.getFirst()));
     }
 
     @Test

@@ -16,10 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -42,7 +42,7 @@ public final class Faults implements AutoCloseable {
     private final Wiring wiring;
     private final List<Member> members = new ArrayList<>();
     /** The longest time from the end of a fault until all were members again. */
-    private Duration longestAway = Duration.ZERO;
+    private long longestAwayMs;
 
     /** What is done. */
     enum Fault {
@@ -88,7 +88,7 @@ public final class Faults implements AutoCloseable {
     public static void main(String[] arguments) throws IOException {
         try (Faults faults = new Faults()) {
             System.out.println(faults.run(arguments.length == 0 ? 1 : Integer.parseInt(arguments[0]), List.of(Fault.values())));
-            System.out.printf("no member was away for more than %,d ms after its trouble (goal %,d)%n", faults.longestAway.toMillis(), AWAY_LIMIT.toMillis());
+            System.out.printf("no member was away for more than %,d ms after its trouble (goal %,d)%n", faults.longestAwayMs, AWAY_LIMIT.toMillis());
         }
     }
 
@@ -182,7 +182,9 @@ public final class Faults implements AutoCloseable {
         }
         long overNs = System.nanoTime();
         members.forEach(Faults::awaitConnected);
-        longestAway = Collections.max(List.of(longestAway, Duration.ofNanos(System.nanoTime() - overNs)));
+        long awayMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - overNs);
+        System.out.printf("%s of %s: all are members again after %,d ms%n", fault, address(leader), awayMs);
+        longestAwayMs = Math.max(longestAwayMs, awayMs);
     }
 
     private void damage(Member member) throws IOException {

@@ -1,0 +1,31 @@
+package dev.understudy.raft;
+
+import dev.understudy.value.UuidAtom;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Listens to a log for a test that cares only for its contents: it echoes messages, and passes over who leads and who is a member. */
+abstract class QuietListener implements LogListener {
+    @Override
+    public CompletableFuture<byte[]> asked(byte[] message) {
+        return CompletableFuture.completedFuture(message);
+    }
+
+    @Override
+    public void termBegan(long term, long index) {}
+
+    @Override
+    public void leads(long term) {}
+
+    @Override
+    public void leadsNoMore() {}
+
+    @Override
+    public void leaderChanged() {}
+
+    @Override
+    public void membersChanged(SortedMap<UuidAtom, String> members) {}
+
+    @Override
+    public void removed() {}
+}

@@ -171,6 +171,14 @@ tool="$common -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=70 -Dslf4j.provider=d
 # database files, and may grow to a share of the machine, or of its container; a server that has no memory left ends
 # at once, so that whoever watches it can act.
 server="$common -XX:+UseCompactObjectHeaders -XX:MaxRAMPercentage=70 -Xms64m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:-ShrinkHeapInSteps -XX:+ExitOnOutOfMemoryError --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false"
+# Less work for the compilers, which take as much processor time as the server in its first seconds; and no classes generated for a first call by reflection.
+server="$server -XX:InlineSmallCode=1000 -XX:LoopUnrollLimit=0 -Djdk.reflect.useNativeAccessorOnly=true"
+
+# A server's pauses, and the memory that its garbage passes through, shall not grow with the database. Of a heap that somebody has made small this would take
+# too much.
+limit_young_generation() {
+    case ${UNDERSTUDY_JVM_OPTIONS:-} in *-Xm* | *Size=* | *RAM*) ;; *) server="$server -XX:NewSize=21m -XX:MaxNewSize=64m" ;; esac
+}
 
 # A witness: its heap holds next to nothing, and what it does it does in a moment. With -Xms8m the JVM does not start, as the package's archive has no room then.
 witness="$common -XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1 -Xms16m -Xmx64m -XX:MaxDirectMemorySize=32m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:+ExitOnOutOfMemoryError --sun-misc-unsafe-memory-access=allow -Dslf4j.provider=dev.understudy.vlog.VlogServiceProvider -Dslf4j.internal.verbosity=WARN"
@@ -189,6 +197,7 @@ launch() {
             [ "$in_group$in_cluster" = nono ] && cache=server.aot || cache=member.aot
             # Each write of a cluster runs through so much code that compiling it with full inlining takes a processor for a minute.
             [ "$in_cluster" = no ] || server="$server -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"
+            limit_young_generation
             start "$cache" dev.understudy.cli.server.ServerMain "$server" "$@"
             ;;
         witness)

@@ -16,7 +16,9 @@ final class Client implements AutoCloseable {
     private final AutoCloseable connection;
     private final InputStream input;
     private final OutputStream output;
-    private int requests;
+    /** The last one that was sent, and its id. */
+    private String request;
+    private int id;
 
     private Client(AutoCloseable connection, InputStream input, OutputStream output) {
         this.connection = connection;
@@ -38,9 +40,15 @@ final class Client implements AutoCloseable {
 
     /** One transaction on the sample database that has to succeed; its operations are written with single quotes. */
     void transact(String operations) throws IOException {
-        String reply = call("transact", "\"Theatre\"," + operations.replace('\'', '"'));
+        send("transact", "\"Theatre\"," + operations.replace('\'', '"'));
+        awaitSuccess();
+    }
+
+    /** Reads until the reply to the last request, which must be no error. */
+    void awaitSuccess() throws IOException {
+        String reply = reply();
         if (reply.contains("\"error\":\"")) {
-            throw new IOException(operations + " was answered " + reply);
+            throw new IOException(request + " was answered " + reply);
         }
     }
 
@@ -54,10 +62,18 @@ final class Client implements AutoCloseable {
 
     /** Sends a request and returns its reply. */
     String call(String method, String parameters) throws IOException {
-        int id = requests++;
-        String request = "{\"method\":\"" + method + "\",\"params\":[" + parameters + "],\"id\":" + id + "}";
+        send(method, parameters);
+        return reply();
+    }
+
+    void send(String method, String parameters) throws IOException {
+        id++;
+        request = "{\"method\":\"" + method + "\",\"params\":[" + parameters + "],\"id\":" + id + "}";
         output.write(request.getBytes(StandardCharsets.UTF_8));
         output.flush();
+    }
+
+    private String reply() throws IOException {
         String message;
         do {
             message = next();

@@ -29,8 +29,11 @@ public final class Rehearsal {
     /** How often each kind of transaction is sent by one client. */
     private static final int ROUNDS = 400;
 
-    /** How many transactions are sent to the leader of a cluster, one after the other: each makes an entry of its log. */
+    /** How many transactions are sent to a cluster, one after the other: each makes an entry of its log. */
     private static final int CLUSTER_ENTRIES = 2_000;
+
+    /** After how many of them another member leads. */
+    private static final int ENTRIES_A_TERM = 333;
 
     /** How many clients come one after another over TLS, each with a handshake of its own. */
     private static final int TLS_CLIENTS = 4;
@@ -74,8 +77,9 @@ public final class Rehearsal {
     private void server() throws Exception {
         Certificate certificate = Certificate.make(stage.resolve(""));
         try (Daemon server = new Daemon(stage, "server", stage.newCache("server")); Daemon backup = new Daemon(stage, "backup", null)) {
-            server.start("ovsdb-server", List.of(writeDatabase("server.db").toString(), "--remote=punix:" + server.socket(), "--remote=pssl:0:127.0.0.1",
-                    "--private-key=" + certificate.key(), "--certificate=" + certificate.certificate(), "--ca-cert=" + certificate.certificate()));
+            server.start("ovsdb-server", List.of(writeCompactedDatabase("server.db").toString(), "--remote=punix:" + server.socket(),
+                    "--remote=pssl:0:127.0.0.1", "--private-key=" + certificate.key(), "--certificate=" + certificate.certificate(),
+                    "--ca-cert=" + certificate.certificate()));
             try (Client client = Client.overUnixSocket(server.socket()); Client watcher = Client.overUnixSocket(server.socket())) {
                 new Conversation(client).methods(watcher, ROUNDS);
             }
@@ -147,20 +151,19 @@ public final class Rehearsal {
         throw new IOException(server.name() + " does not get the database of the cluster");
     }
 
-    /** Writes to a cluster of two while one leads, and then while the other does. */
-    private static void cluster(Daemon leader, Daemon follower) throws Exception {
-        awaitEnsemble(leader);
-        awaitEnsemble(follower);
-        try (Client client = Client.overUnixSocket(leader.socket()); Client watcher = Client.overUnixSocket(follower.socket())) {
-            watcher.call("monitor_cond_since", "\"Ensemble\",\"since\",{\"Actor\":[{}]},\"00000000-0000-0000-0000-000000000000\"");
-            for (int entry = 0; entry < CLUSTER_ENTRIES; entry++) {
-                if (entry == CLUSTER_ENTRIES / 2 && !leader.obeys("cluster/transfer-leadership", "\"Ensemble\"")) {
-                    throw new IOException(leader.name() + " does not let the other lead");
+    /** Writes through both members of a cluster of two, while they hand the lead to each other. */
+    private static void cluster(Daemon one, Daemon other) throws Exception {
+        awaitEnsemble(one);
+        awaitEnsemble(other);
+        try (Client first = Client.overUnixSocket(one.socket()); Client second = Client.overUnixSocket(other.socket())) {
+            first.call("monitor_cond_since", "\"Ensemble\",\"since\",{\"Actor\":[{}]},\"00000000-0000-0000-0000-000000000000\"");
+            for (int entry = 1; entry < CLUSTER_ENTRIES; entry++) {
+                Client client = entry % 2 == 0 ? first : second;
+                client.send("transact", "\"Ensemble\",{\"op\":\"insert\",\"table\":\"Actor\",\"row\":{\"name\":\"Chorus " + entry + "\"}}");
+                if (entry % ENTRIES_A_TERM == 0) {
+                    handOver(one, other, "cluster/transfer-leadership", "\"Ensemble\"");
                 }
-                String reply = client.call("transact", "\"Ensemble\",{\"op\":\"insert\",\"table\":\"Actor\",\"row\":{\"name\":\"Chorus " + entry + "\"}}");
-                if (reply.contains("\"error\":\"")) {
-                    throw new IOException("the cluster answered " + reply);
-                }
+                client.awaitSuccess();
             }
         }
     }
@@ -168,7 +171,7 @@ public final class Rehearsal {
     /** Has each of two servers be active for a while, and the other one follow. */
     private static void changePlaces(Daemon one, Daemon other) throws Exception {
         for (int turn = 0; turn < 2; turn++) {
-            try (Client client = Client.overUnixSocket(handOver(one, other).socket())) {
+            try (Client client = Client.overUnixSocket(handOver(one, other, "understudy/switchover", "").socket())) {
                 Conversation conversation = new Conversation(client);
                 for (int round = 0; round < ROUNDS; round++) {
                     conversation.transactions("Stand-in " + round);
@@ -178,10 +181,10 @@ public final class Rehearsal {
     }
 
     /** Has the active one of two servers hand over as soon as it can; returns the other one. */
-    private static Daemon handOver(Daemon one, Daemon other) throws Exception {
+    private static Daemon handOver(Daemon one, Daemon other, String command, String arguments) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Stage.STEP_LIMIT_SECONDS);
         for (Daemon active = one; System.nanoTime() < deadline; active = active == one ? other : one) {
-            if (active.obeys("understudy/switchover", "")) {
+            if (active.obeys(command, arguments)) {
                 return active == one ? other : one;
             }
             Thread.sleep(PAUSE_MS);
@@ -214,10 +217,20 @@ public final class Rehearsal {
 
     /** The sample database with more rows, in a file of the stage. */
     private Path writeDatabase(String name) throws Exception {
-        Path database = Files.copy(stage.database(), stage.resolve(name));
+        return appendActors(Files.copy(stage.database(), stage.resolve(name)), 0);
+    }
+
+    /** The same as files are after some time: one large record, which is read by other code, and small ones after it. */
+    private Path writeCompactedDatabase(String name) throws Exception {
+        Path database = writeDatabase(name);
+        stage.run(null, "ovsdb-tool", "compact", database.toString());
+        return appendActors(database, LOADED_ROWS);
+    }
+
+    private static Path appendActors(Path database, int first) throws Exception {
         MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
         StringBuilder records = new StringBuilder();
-        for (int from = 0; from < LOADED_ROWS; from += ROWS_A_RECORD) {
+        for (int from = first; from < first + LOADED_ROWS; from += ROWS_A_RECORD) {
             StringBuilder rows = new StringBuilder();
             for (int i = from; i < from + ROWS_A_RECORD; i++) {
                 rows.append(i == from ? "" : ",").append(("'%08x-0000-4000-8000-000000000000':{'name':'Walk-on %d','languages':['set',['en','l%d']],"

@@ -1,6 +1,7 @@
 package dev.understudy.house;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.cli.ManualCheck;
@@ -114,6 +115,8 @@ class LauncherTest {
         Outcome meant = instance(plain);
         String read = "<--remote=ptcp:6641>\n<-vPATTERN:console:%m#\"%N\">\n<--active>\n<" + database + ">\n";
         assertTrue(meant.output().contains("<-Xmx4g>\n") && meant.output().endsWith(read), meant::toString);
+        assertFalse(meant.output().contains("MaxNewSize"), meant::toString);
+        assertTrue(instance(database + "\n").output().contains("MaxNewSize"));
         assertEquals(meant, instance("\ufeff" + plain));
         assertEquals(meant, instance("\ufeff--remote=ptcp:6641\n" + plain.replace("--remote=ptcp:6641\n", "")));
         assertEquals(meant, instance(plain.replace("\n", "\r\n")));

@@ -15,8 +15,9 @@ class ContainerIT {
 
     @Test
     void servesThroughWhatBefallsPods() {
-        Program.of("src/test/bin/container-image", directory.toString()).limit(LIMIT).output();
+        Path checkout = Path.of("").toAbsolutePath();
+        Program.of(checkout.resolve("src/test/bin/container-image").toString(), directory.toString()).limit(LIMIT).output();
         Program.of("unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc", "/usr/bin/python3", "src/test/python/pods.py", directory.toString())
-                .limit(LIMIT).output();
+                .in(checkout).limit(LIMIT).output();
     }
 }

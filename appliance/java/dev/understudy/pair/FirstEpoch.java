@@ -4,6 +4,7 @@ import dev.understudy.failover.Beginning;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.Service;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -21,32 +22,37 @@ final class FirstEpoch {
     private final ScheduledExecutorService timer;
     private final Predicate<String> hasAnswered;
     private final Consumer<DatabaseHost> unopposed;
-    private final Map<String, Long> asking = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> open;
+    /** Since when each has waited for an answer, in ns. */
+    private final Map<String, CompletableFuture<Long>> asking = new ConcurrentHashMap<>();
 
     /**
      * @param hasAnswered whether the server that a database was told of has had its say, or is not there
      * @param unopposed is told when that is over, whatever came of it
+     * @param open done when this server has started: the time that this takes is not counted against the other one
      */
-    FirstEpoch(ScheduledExecutorService timer, Predicate<String> hasAnswered, Consumer<DatabaseHost> unopposed) {
+    FirstEpoch(ScheduledExecutorService timer, Predicate<String> hasAnswered, Consumer<DatabaseHost> unopposed, CompletableFuture<Void> open) {
         this.timer = timer;
         this.hasAnswered = hasAnswered;
         this.unopposed = unopposed;
+        this.open = open;
     }
 
     /** Takes a database that nobody is served yet. */
     void ask(DatabaseHost host) {
         host.serve(new Service.Draining(Epoch.NONE));
-        asking.put(host.served().name(), System.nanoTime());
+        asking.put(host.served().name(), open.thenApply(done -> System.nanoTime()));
         look(host);
     }
 
     private void look(DatabaseHost host) {
         timer.schedule(() -> {
             String name = host.served().name();
-            Long since = asking.get(name);
+            CompletableFuture<Long> since = asking.get(name);
             if (since == null) {
                 return;
-            } else if (hasAnswered.test(name) || System.nanoTime() - since >= TimeUnit.MILLISECONDS.toNanos(Beginning.ASKING_LIMIT_MS)) {
+            } else if (hasAnswered.test(name)
+                    || since.isDone() && System.nanoTime() - since.join() >= TimeUnit.MILLISECONDS.toNanos(Beginning.ASKING_LIMIT_MS)) {
                 asking.remove(name);
                 unopposed.accept(host);
             } else {

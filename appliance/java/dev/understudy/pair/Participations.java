@@ -102,7 +102,7 @@ public final class Participations implements LocalServer, Participants, AutoClos
         this.threads = threads;
         this.hosts = hosts;
         this.peers = new Peers(this::self, instance, threads.encoders(), Participations::nowMs, this);
-        this.first = new FirstEpoch(threads.timer(), this::hasPartnerAnswered, this::serveFirst);
+        this.first = new FirstEpoch(threads.timer(), this::hasPartnerAnswered, this::serveFirst, open);
         threads.timer().scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
         this.overview = new PairingOverview(hosts, this::pair, states, this::group, peers::troubled);
         this.pairing = new PairingOfPeers(peers, hosts::keySet, this::promote, overview::complete);

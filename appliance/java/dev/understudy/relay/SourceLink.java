@@ -271,10 +271,10 @@ public final class SourceLink {
         return present != null && present.isConnected();
     }
 
-    /** Whether nobody is where the source should be, as far as that can be told at once. Any thread; nothing waits. */
+    /** Whether nobody is where the source should be. Before an attempt to connect that is not known. Any thread; nothing waits. */
     public boolean isDeserted() {
         Contact present = contact;
-        return present == null || present.isDeserted();
+        return present != null && present.isDeserted();
     }
 
     /** Whether a change is too long to be made on an I/O loop. */

@@ -59,7 +59,7 @@ final class ClusterSnapshots {
     private long entryBytes;
     /** How long the log is since the last snapshot. */
     private long logBytes;
-    /** How many entries a snapshot would replace. */
+    /** How many entries a snapshot would replace; less than none while it would be older than the last one. */
     private long replaceableEntries;
     private volatile long snapshotBytes = 1;
     /** Done when the snapshot that is being written is in use; or null. */
@@ -75,6 +75,7 @@ final class ClusterSnapshots {
     void begin(long term, long index, Position position) {
         kept.clear();
         keptBytes = 0;
+        replaceableEntries = 0;
         changes = new ArrayList<>();
         start = new Passed(term, index, position, List.of(), 0);
     }
@@ -124,7 +125,8 @@ final class ClusterSnapshots {
     }
 
     static boolean isDue(long logBytes, long replaceableEntries, long snapshotBytes) {
-        return logBytes > Math.max(LOG_MIN_BYTES, LOG_FACTOR * snapshotBytes) || replaceableEntries > Math.max(LOG_MIN_ENTRIES, snapshotBytes / PAGE_BYTES);
+        return replaceableEntries > 0 && logBytes > Math.max(LOG_MIN_BYTES, LOG_FACTOR * snapshotBytes)
+                || replaceableEntries > Math.max(LOG_MIN_ENTRIES, snapshotBytes / PAGE_BYTES);
     }
 
     /** A snapshot of so many bytes was read. Any thread. */
@@ -141,8 +143,8 @@ final class ClusterSnapshots {
     private CompletableFuture<Void> compact(boolean all) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         running = done;
-        replaceableEntries = 0;
         Passed base = all && !kept.isEmpty() ? kept.getLast() : start;
+        replaceableEntries = all ? -kept.size() : 0;
         List<Changes> newestFirst = new ArrayList<>();
         if (base == start) {
             for (Iterator<Passed> backward = kept.descendingIterator(); backward.hasNext(); ) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClusterSnapshotsTest {
     @ParameterizedTest
     @CsvSource({"15, 100, 1, false", "17, 100, 1, true", "150, 100, 100, false", "201, 100, 100, true", "2, 6000, 1, true", "2, 6000, 100, false",
-        "9, 30000, 100, true"})
+        "9, 30000, 100, true", "17, 0, 1, false"})
     void byItsBytesOrByItsEntries(long logMib, long entries, long snapshotMib, boolean isDue) {
         assertEquals(isDue, ClusterSnapshots.isDue(logMib << 20, entries, snapshotMib << 20));
     }

@@ -11,10 +11,13 @@ final class ReplayedChannel implements ByteChannel, Replay.Stream {
     private static final byte[] END = {};
 
     private final Replay replay;
-    private final SynchronousQueue<byte[]> next = new SynchronousQueue<>();
+    private final SynchronousQueue<Entry> next = new SynchronousQueue<>();
     private ByteBuffer rest = ByteBuffer.allocate(0);
-    private volatile CountDownLatch answered = new CountDownLatch(1);
+    /** Of the entry that was taken last. */
+    private volatile CountDownLatch answered = new CountDownLatch(0);
     private volatile boolean open = true;
+
+    private record Entry(ByteBuffer bytes, CountDownLatch answered) {}
 
     ReplayedChannel(Replay replay) {
         this.replay = replay;
@@ -36,9 +39,8 @@ final class ReplayedChannel implements ByteChannel, Replay.Stream {
             return;
         }
         CountDownLatch done = new CountDownLatch(1);
-        answered = done;
         try {
-            next.put(bytes);
+            next.put(new Entry(ByteBuffer.wrap(bytes), done));
             done.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -50,7 +52,9 @@ final class ReplayedChannel implements ByteChannel, Replay.Stream {
         if (!rest.hasRemaining()) {
             answered.countDown();
             try {
-                rest = ByteBuffer.wrap(next.take());
+                Entry entry = next.take();
+                rest = entry.bytes();
+                answered = entry.answered();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return -1;

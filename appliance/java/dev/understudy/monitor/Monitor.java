@@ -104,6 +104,11 @@ public final class Monitor {
         return true;
     }
 
+    /** Whether the client wants to continue from a transaction that is not remembered, or has not arrived yet. */
+    public boolean asksSinceUnknown() {
+        return method.hasTransactionIds() && !UuidAtom.ZERO.equals(requestedId) && monitors.history().find(requestedId) == null;
+    }
+
     /** Whether {@link #begin} may take long, so that it should not run on a session's thread. */
     public boolean beginMayTakeLong() {
         Commit known = method.hasTransactionIds() ? monitors.history().find(requestedId) : null;

@@ -18,14 +18,20 @@ import java.util.function.Consumer;
  * sessions and monitors stay. As long as nobody else has a copy, this is a standalone database.
  */
 final class ActiveBackup implements ServiceModel {
+    /** How long a server may need for what it has missed, after it has become a backup or found its source. */
+    private static final long CATCH_UP_MS = 3_000;
+
     private final DatabaseSchema schema;
+    private final Execution.Means means;
     private final Execution execution;
     private final DatabaseHost host;
     private volatile Service service = new Service.Active(Epoch.NONE);
+    private volatile long serviceSinceMs;
 
     /** @param alwaysDurable whether every transaction is answered only when it is on stable storage */
     ActiveBackup(Database database, DatabaseHost host, Journal journal, CommitListener listener, boolean alwaysDurable, Execution.Means means) {
         this.host = host;
+        this.means = means;
         this.schema = database.schema();
         this.execution = new Execution(database, journal, listener, false, alwaysDurable, means, null);
     }
@@ -61,6 +67,15 @@ final class ActiveBackup implements ServiceModel {
     }
 
     @Override
+    public boolean isCatchingUp() {
+        return switch (service) {
+            case Service.Draining _ -> true;
+            case Service.Backup _ -> means.nowMs() - serviceSinceMs < CATCH_UP_MS;
+            case Service.Active _, Service.Refusing _ -> false;
+        };
+    }
+
+    @Override
     public CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema next, Consumer<ServedDatabase> installed) {
         return host.convert(expected, next).thenAccept(installed).thenCompose(nothing -> host.settled());
     }
@@ -77,13 +92,20 @@ final class ActiveBackup implements ServiceModel {
 
     /** Serves clients so, from the transactions on that come after this. */
     void serve(Service next) {
-        service = next;
+        note(next);
         execution.serve(next);
     }
 
     /** The same at once, on the writer. */
     void serveNow(Service next) {
-        service = next;
+        note(next);
         execution.transactor().serve(next);
+    }
+
+    private void note(Service next) {
+        if (!next.equals(service)) {
+            serviceSinceMs = means.nowMs();
+            service = next;
+        }
     }
 }

@@ -43,6 +43,9 @@ final class SessionMonitors {
     private static final Coverage.Counter UPDATES = Coverage.counter("monitor_update_sent");
     /** Updates up to this size are copied into one message; larger ones are sent as shared pieces. */
     private static final int COPIED_UPDATE_BYTES = 4 << 10;
+    /** How long a client that is ahead of this server waits for it: less than the 5 s after which clients probe. */
+    private static final int CATCH_UP_LIMIT_MS = 4_000;
+    private static final int CATCH_UP_POLL_MS = 20;
 
     private final Session session;
     private final ReplyOrder order;
@@ -165,7 +168,16 @@ final class SessionMonitors {
         Watch watch = new Watch(database, database.monitors().open(isStandalone ? wanted.ofStandalone() : wanted));
         watches.put(id, watch);
         pause();
-        database.withMoment(moment -> guarded(() -> {
+        beginWhenCaughtUp(request, watch, 0);
+    }
+
+    /** A client that has seen more than this server would be sent everything, in an older state than its own. */
+    private void beginWhenCaughtUp(JsonRpcMessage request, Watch watch, int waitedMs) {
+        if (!closed && waitedMs < CATCH_UP_LIMIT_MS && watch.database.model().isCatchingUp() && watch.monitor.asksSinceUnknown()) {
+            connection.executeIn(CATCH_UP_POLL_MS, () -> guarded(() -> beginWhenCaughtUp(request, watch, waitedMs + CATCH_UP_POLL_MS)));
+            return;
+        }
+        watch.database.withMoment(moment -> guarded(() -> {
             if (watch.monitor.beginMayTakeLong()) {
                 onEncoders(() -> begin(request, watch, moment));
             } else {

@@ -189,7 +189,7 @@ final class SessionTransactions implements PendingTransaction.Client {
         if (place == null) {
             return;
         }
-        note(transaction.fate());
+        note(transaction);
         if (order.isTurnOf(place)) {
             monitors.flushAll();
             connection.sendCopy(text, from, to);
@@ -289,11 +289,12 @@ final class SessionTransactions implements PendingTransaction.Client {
         }
     }
 
-    private void note(PendingTransaction.Fate fate) {
-        switch (fate) {
+    private void note(PendingTransaction transaction) {
+        switch (transaction.fate()) {
             case PLAIN -> { }
             case CHANGED -> hasWritten = true;
-            case FOR_ANOTHER_SERVER -> goesElsewhere |= hasWritten;
+            // Clients such as ovn-controller expect every member of a cluster to take writes, and would try here for ever.
+            case FOR_ANOTHER_SERVER -> goesElsewhere |= hasWritten || !transaction.database().model().isLeader();
         }
     }
 

@@ -65,6 +65,11 @@ public interface ServiceModel {
         return null;
     }
 
+    /** Whether transactions that clients have seen at another server may arrive here in a moment. */
+    default boolean isCatchingUp() {
+        return false;
+    }
+
     /** Numbers of things held in memory, by the names that the control command "memory/show" prints. Waits for the writer, so not for I/O loops. */
     default Map<String, Long> memory() {
         return execution().memory();

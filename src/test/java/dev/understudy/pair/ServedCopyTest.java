@@ -10,6 +10,7 @@ import dev.understudy.configuration.PairModel;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.ServerId;
 import dev.understudy.failover.Service;
+import dev.understudy.harness.pair.Waiting;
 import dev.understudy.real.Json;
 import dev.understudy.real.JsonRpcClient;
 import dev.understudy.schema.SchemaReader;
@@ -196,6 +197,30 @@ class ServedCopyTest {
     }
 
     @Test
+    void aClientThatIsAheadOfAStartingServerResumesWhenThatHasCaughtUp() {
+        active.releases = true;
+        active.client.reply(active.insert(1)).expectResult();
+        backup.copy.serve(new Service.Draining(Epoch.NONE));
+        assertEquals("", backup.keys());
+        try (JsonRpcClient ahead = backup.server.connect()) {
+            JsonNode request = ahead.request("monitor_cond_since", Json.of("['T',1,{'a':{'columns':['k']}},'%s']".formatted(active.last().id())));
+            Waiting.until(TestServer.PATIENCE, () -> backup.server.served("T").monitors().viewCount() > 0, () -> "the request has not arrived");
+            backup.copy.serve(new Service.Backup("following a"));
+            assertEquals("", backup.keys());
+            backup.follow(active);
+            backup.copy.release(1);
+            assertEquals(Json.of("[true,'%s',{}]".formatted(active.last().id())), ahead.reply(request).expectResult());
+        }
+    }
+
+    @Test
+    void aClientWhoseTransactionNeverArrivesIsSentEverythingInTheEnd() {
+        backup.copy.serve(new Service.Draining(Epoch.NONE));
+        JsonNode params = Json.of("['T',1,{'a':{'columns':['k']}},'11111111-1111-1111-1111-111111111111']");
+        assertEquals(Json.of("false"), backup.client.call("monitor_cond_since", params).expectResult().get(0));
+    }
+
+    @Test
     void aPromotedBackupShowsAndExecutesOnlyWhenItsTailIsReleased() {
         active.releases = true;
         active.client.reply(active.insert(1)).expectResult();
@@ -272,6 +297,14 @@ class ServedCopyTest {
             assertTrue(active.client.closedWithin(TestServer.PATIENCE));
             assertEquals(1, reader.transact("['T',{'op':'select','table':'a','where':[]}]").get(0).get("rows").size());
         }
+    }
+
+    @Test
+    void asAClusterABackupSendsAwayAClientWhoseFirstWriteItRefuses() {
+        backup.copy.setModel(PairModel.CLUSTERED);
+        assertEquals("", backup.keys());
+        assertEquals("not allowed", backup.client.reply(backup.insert(1)).expectResult().get(0).get("error").asText());
+        assertTrue(backup.client.closedWithin(TestServer.PATIENCE));
     }
 
     @Test

@@ -37,6 +37,7 @@ class FullDiskTest {
     private static final int SMALL_ROWS = 500;
     private static final int CLUSTER_DISK_BYTES = 32 << 20;
     private static final int CLUSTER_ROWS = 80;
+    private static final String IN_SYNC = "\"in_sync\":true,\"connected\":true,\"streaming\":true";
 
     @TempDir
     private Path directory;
@@ -135,6 +136,29 @@ class FullDiskTest {
         try (ServerProcess again = ServerProcess.plan(ServerKind.OURS, directory).database(file).start(); JsonRpcClient client = again.connect()) {
             assertEquals(acknowledged, select(client));
             assertTrue(insert(client, 6000, "after", ""));
+        }
+    }
+
+    @Test
+    void aBackupCatchesUpWithoutARestartOnceThereIsSpace() throws IOException {
+        Path ballast = Files.write(disk.resolve("ballast"), new byte[DISK_BYTES - 5 * TEXT.length()]);
+        try (ServerProcess active = ServerProcess.plan(ServerKind.OURS, directory).name("a").options(List.of("--server-name=a"))
+                        .database(DatabaseFile.create(ServerKind.OURS, directory, "T", TestServer.SCHEMA)).start();
+                ServerProcess backup = ServerProcess.plan(ServerKind.OURS, directory).name("b")
+                        .options(List.of("--server-name=b", "--sync-from=" + active.remote()))
+                        .database(DatabaseFile.create(ServerKind.OURS, disk, "T", TestServer.SCHEMA)).start();
+                JsonRpcClient writer = active.connect()) {
+            Program status = Program.of(ServerKind.OURS.appctl(), "-t", active.control().toString(), "understudy/status", "--json");
+            Waiting.until(TestServer.PATIENCE, () -> status.output().contains(IN_SYNC), status::output);
+            for (int k = 0; k < 10; k++) {
+                assertTrue(insert(writer, k, TEXT, ""));
+            }
+            Waiting.until(TestServer.PATIENCE, () -> backup.logText().contains("No space left on device"), backup::tail);
+            Files.delete(ballast);
+            try (JsonRpcClient reader = backup.connect()) {
+                Waiting.until(TestServer.PATIENCE, () -> select(reader).equals(acknowledged), backup::tail);
+            }
+            Waiting.until(TestServer.PATIENCE, () -> status.output().contains(IN_SYNC), status::output);
         }
     }
 

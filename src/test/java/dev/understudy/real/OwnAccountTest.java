@@ -61,6 +61,17 @@ class OwnAccountTest {
     }
 
     @Test
+    void theStatusCommandDoesNotCutWhatIsWrong() throws IOException {
+        try (PairStage stage = new PairStage(directory)) {
+            ManualPair pair = stage.pair(Program.OURS);
+            pair.backup().stop();
+            awaitHealth(pair.active(), "degraded");
+            String told = dev.understudy.real.Program.of(HealthTest.UNDERSTUDY.toString(), "status", "-t", pair.active().control().toString()).run().out();
+            assertTrue(told.contains("0 of 1 backups in sync") && !told.contains("..."), told);
+        }
+    }
+
+    @Test
     void aPartnerThatCannotBeFoundIsMissed() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
             Member alone = stage.member(Program.OURS, "a");

@@ -404,9 +404,10 @@ final class Following implements Role {
     private void keep() {
         phase = Phase.ALONE;
         retryTimer.end();
-        show(RoleStatus.Condition.BROKEN, "broken: " + source + " lacks what it had committed in its own epoch " + self.seen()
-                + ", as if an older copy was restored there; "
-                + "promote this server, or let it rejoin with a copy of that");
+        String reason = source + " lacks what it had committed in its own epoch " + self.seen() + ", as if an older copy was restored there; "
+                + "promote this server, or let it rejoin with a copy of that";
+        self.warn(reason);
+        show(RoleStatus.Condition.BROKEN, "broken: " + reason);
     }
 
     private void breakDown(String reason) {

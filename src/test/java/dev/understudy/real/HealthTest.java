@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What load balancers are told of the two servers of a pair. */
 class HealthTest {
-    static final Path UNDERSTUDY = Path.of("appliance/bin/understudy").toAbsolutePath();
+    private static final Path UNDERSTUDY = Path.of("appliance/bin/understudy").toAbsolutePath();
     private static final Pattern LISTENING = Pattern.compile("http\\|INFO\\|listening on https?://\\S*:(\\d+)");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

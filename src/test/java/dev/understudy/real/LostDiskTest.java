@@ -143,6 +143,32 @@ class LostDiskTest {
         awaitSerials(b, numbers(1, 30));
     }
 
+    @Test
+    void aBackupKeepsWhatItHasWhenTheActiveServerWasRestoredWhileItWasAway() throws IOException {
+        Member a = stage.member(Program.OURS, "a");
+        Member b = stage.member(Program.OURS, "b");
+        a.start(List.of("--server-name=a"));
+        b.start(List.of("--server-name=b", "--sync-from=" + a.remote()));
+        write(a, 1, 10);
+        awaitBackupInSync(a);
+        awaitMemory(a, BOTH_IN_SYNC);
+        Path old = Files.createDirectory(directory.resolve("old"));
+        copy(List.of(a.database(), Path.of(a.database() + ".understudy")), old);
+        write(a, 11, 20);
+        awaitSerials(b, numbers(1, 20));
+        b.stop();
+        a.stop();
+        try (Stream<Path> files = Files.list(old)) {
+            copy(files.toList(), a.database().getParent());
+        }
+        a.start();
+        write(a, 21, 21);
+        b.start();
+        Waiting.until(PairStage.LIMIT, () -> b.logText().contains("older copy") || !files(b, "discarded").isEmpty(), b::toString);
+        assertEquals(List.of(), files(b, "discarded"));
+        assertEquals(numbers(1, 20), PairStage.serials(b));
+    }
+
     private static void awaitMemory(Member member, String text) {
         Waiting.until(PairStage.LIMIT, () -> textOf(member, ".understudy").contains(text), member::toString);
     }

@@ -61,13 +61,13 @@ class OwnAccountTest {
     }
 
     @Test
-    void theStatusCommandDoesNotCutWhatIsWrong() throws IOException {
+    void thePageDoesNotCutWhatIsWrong() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
-            ManualPair pair = stage.pair(Program.OURS);
+            ManualPair pair = stage.pair(Program.OURS, "--http=0");
             pair.backup().stop();
-            awaitHealth(pair.active(), "degraded");
-            String told = dev.understudy.real.Program.of(HealthTest.UNDERSTUDY.toString(), "status", "-t", pair.active().control().toString()).run().out();
-            assertTrue(told.contains("0 of 1 backups in sync") && !told.contains("..."), told);
+            Waiting.until(PairStage.LIMIT, () -> get(pair.active(), "/").contains("0 of 1 back"), () -> get(pair.active(), "/"));
+            String page = get(pair.active(), "/");
+            assertFalse(page.contains("…"), page);
         }
     }
 

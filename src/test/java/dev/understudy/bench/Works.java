@@ -30,6 +30,7 @@ final class Works {
                 new CompactionWork("compaction37", flows(FLOWS_37_MB)),
                 new CompactionWork("compaction200", flows(FLOWS_200_MB)),
                 new MillionWork(),
+                new CommandWork(),
                 new HealthWork("health", 1_000, flows(FLOWS_1_MB)));
     }
 

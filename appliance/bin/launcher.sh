@@ -173,6 +173,8 @@ tool="$common -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=70 -Dslf4j.provider=d
 server="$common -XX:+UseCompactObjectHeaders -XX:MaxRAMPercentage=70 -Xms64m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:-ShrinkHeapInSteps -XX:+ExitOnOutOfMemoryError --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false"
 # Less work for the compilers, which take as much processor time as the server in its first seconds; and no classes generated for a first call by reflection.
 server="$server -XX:InlineSmallCode=1000 -XX:LoopUnrollLimit=0 -Djdk.reflect.useNativeAccessorOnly=true"
+# Only the second compiler uses the processor's instructions for SHA-1, which the check of a file needs from the start.
+server="$server -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.SHA::implCompress,0.01"
 
 # A server's pauses, and the memory that its garbage passes through, shall not grow with the database. Of a heap that somebody has made small this would take
 # too much.

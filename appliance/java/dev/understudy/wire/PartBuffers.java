@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
  */
 final class PartBuffers {
     private static final int BUFFER_BYTES = 64 << 10;
+    private static final int SMALL_BUFFER_BYTES = 256;
 
     /** A buffer that was given away, and how much had been given away with it. */
     private record Given(byte[] buffer, long total) {}
@@ -38,7 +39,8 @@ final class PartBuffers {
                 return oldest;
             }
         }
-        return new byte[Math.max(length, BUFFER_BYTES)];
+        // With room for a longer part, but not much for the few bytes around each table of a dump: a thousand clients may be sent these at once.
+        return new byte[Math.max(length, Math.clamp(2L * length, SMALL_BUFFER_BYTES, BUFFER_BYTES))];
     }
 
     /** Gives up all buffers. */

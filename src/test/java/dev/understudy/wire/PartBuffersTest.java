@@ -19,6 +19,12 @@ class PartBuffersTest {
     private record Waiting(ByteBuffer buffer, byte content) {}
 
     @Test
+    void aFewBytesTakeLittleMemory() {
+        int capacity = new PartBuffers().copy(ByteBuffer.allocate(20), 0).capacity();
+        assertTrue(capacity < 1_000, capacity + " bytes");
+    }
+
+    @Test
     void whatWaitsStaysAsItIs() {
         for (int seed = 0; seed < 20; seed++) {
             SplittableRandom random = new SplittableRandom(seed);

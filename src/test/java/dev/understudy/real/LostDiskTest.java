@@ -115,11 +115,7 @@ class LostDiskTest {
     void anActiveServerThatIsRestoredWithItsMemoryAsksWhereItFoundItsPartner() throws IOException {
         Member a = stage.member(Program.OURS, "a");
         Member b = stage.member(Program.OURS, "b");
-        a.start(List.of("--server-name=a"));
-        b.start(List.of("--server-name=b", "--sync-from=" + a.remote()));
-        write(a, 1, 10);
-        awaitSerials(b, numbers(1, 10));
-        awaitBackupInSync(a);
+        startWithTenWrites(a, b);
         awaitMemory(b, a.remote());
         awaitMemory(b, BOTH_IN_SYNC);
         b.control("understudy/promote", "Ledger");
@@ -147,10 +143,7 @@ class LostDiskTest {
     void aBackupKeepsWhatItHasWhenTheActiveServerWasRestoredWhileItWasAway() throws IOException {
         Member a = stage.member(Program.OURS, "a");
         Member b = stage.member(Program.OURS, "b");
-        a.start(List.of("--server-name=a"));
-        b.start(List.of("--server-name=b", "--sync-from=" + a.remote()));
-        write(a, 1, 10);
-        awaitBackupInSync(a);
+        startWithTenWrites(a, b);
         awaitMemory(a, BOTH_IN_SYNC);
         Path old = Files.createDirectory(directory.resolve("old"));
         copy(List.of(a.database(), Path.of(a.database() + ".understudy")), old);
@@ -167,6 +160,14 @@ class LostDiskTest {
         Waiting.until(PairStage.LIMIT, () -> b.logText().contains("older copy") || !files(b, "discarded").isEmpty(), b::toString);
         assertEquals(List.of(), files(b, "discarded"));
         assertEquals(numbers(1, 20), PairStage.serials(b));
+    }
+
+    private static void startWithTenWrites(Member a, Member b) {
+        a.start(List.of("--server-name=a"));
+        b.start(List.of("--server-name=b", "--sync-from=" + a.remote()));
+        write(a, 1, 10);
+        awaitSerials(b, numbers(1, 10));
+        awaitBackupInSync(a);
     }
 
     private static void awaitMemory(Member member, String text) {

@@ -24,11 +24,15 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +47,9 @@ final class ClusterMembership implements AutoCloseable {
     private final ClusterHost host;
     private final ClusterFile file;
     private final ClusterMeans means;
+    /** What this server was asked as the leader and has not finished. A server that joins asks again and again, through every member. */
+    private final Set<MemberChange> memberChanges = ConcurrentHashMap.newKeySet();
+    private final Lock memberChangeTurn = new ReentrantLock(true);
     private volatile UuidAtom clusterId;
     private volatile boolean hasJoined;
     /** Whether this server was asked to leave. */
@@ -57,6 +64,8 @@ final class ClusterMembership implements AutoCloseable {
 
     /** An election timer that this server has proposed, and that is not in use yet. */
     private record TimerChange(long timerMs, CompletableFuture<Void> end) {}
+
+    private record MemberChange(ClusterMessage message, UuidAtom server, String address) {}
 
     ClusterMembership(ClusterHost host, ClusterFile file, ClusterMeans means) {
         this.host = host;
@@ -328,22 +337,35 @@ final class ClusterMembership implements AutoCloseable {
         if (message == ClusterMessage.JOIN && !words.get(2).equals(host.name())) {
             return ("it has a database \"" + host.name() + "\" and not \"" + words.get(2) + "\"").getBytes(StandardCharsets.UTF_8);
         }
-        Thread.ofVirtual().name("raft-members").start(() -> {
-            Member member = host.member();
-            try {
-                switch (message) {
-                    case JOIN -> {
-                        FailureTest.TRANSFER_LEADERSHIP_AFTER_STARTING_TO_ADD.strike();
-                        member.add(server, words.get(1), true);
-                    }
-                    case LISTEN -> member.add(server, words.get(1), false);
-                    default -> member.remove(server);
-                }
-            } catch (IOException e) {
-                LOG.debug("{}: the members stay as they are: {}", host.name(), e.getMessage());
-            }
-        });
+        MemberChange change = new MemberChange(message, server, words.get(1));
+        if (memberChanges.add(change)) {
+            Thread.ofVirtual().name("raft-members").start(() -> carryOut(change));
+        }
         return ClusterMessage.YES;
+    }
+
+    /** Ratis refuses a change of members while another is under way, and nobody repeats a kick: so they take turns. */
+    private void carryOut(MemberChange change) {
+        memberChangeTurn.lock();
+        try {
+            Member member = host.member();
+            if (member == null) {
+                throw new IOException("this server is no member at the moment");
+            }
+            switch (change.message) {
+                case JOIN -> {
+                    FailureTest.TRANSFER_LEADERSHIP_AFTER_STARTING_TO_ADD.strike();
+                    member.add(change.server, change.address, true);
+                }
+                case LISTEN -> member.add(change.server, change.address, false);
+                default -> member.remove(change.server);
+            }
+        } catch (IOException e) {
+            LOG.debug("{}: the members stay as they are: {}", host.name(), e.getMessage());
+        } finally {
+            memberChanges.remove(change);
+            memberChangeTurn.unlock();
+        }
     }
 
     /** Asks the cluster for another election timer, and waits a little for it. */

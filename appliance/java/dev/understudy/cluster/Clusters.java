@@ -283,11 +283,12 @@ public final class Clusters implements Clustering, AutoCloseable {
 
     @Override
     public void testFailure(FailureTest test) {
+        Runnable transfer = () -> hosts.values().forEach(host -> handOver(host, TRANSFER_LIMIT_MS));
         switch (test) {
-            case TRANSFER_LEADERSHIP -> handOver();
+            case TRANSFER_LEADERSHIP -> transfer.run();
             case FORCE_ELECTION -> hosts.values().stream().filter(host -> host.member() != null).forEach(Clusters::elect);
             default -> test.engage(new FailureTest.Means(
-                    hosts.values().stream().mapToLong(host -> host.membership().electionTimerMs()).max().orElse(0), this::handOver));
+                    hosts.values().stream().mapToLong(host -> host.membership().electionTimerMs()).max().orElse(0), transfer));
         }
     }
 

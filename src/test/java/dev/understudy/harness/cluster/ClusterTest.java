@@ -12,6 +12,7 @@ import dev.understudy.real.Json;
 import dev.understudy.real.JsonRpcClient;
 import dev.understudy.real.Program;
 import dev.understudy.real.ServerKind;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -132,6 +133,21 @@ class ClusterTest {
             Waiting.until(Cluster.LIMIT, () -> !cluster.control(lost, "ovsdb-server/list-dbs").contains("Ledger"), () -> cluster.server(lost).tail());
             assertTrue(refusal(cluster, lost, "ovsdb-server/add-db", cluster.member(lost).file().toString()).contains("server has left the cluster"));
             assertFalse(cluster.server(first).logText().contains("Exception"), () -> cluster.server(first).tail());
+        }
+    }
+
+    @Test
+    void aKickDuringAnotherChangeOfMembersIsNotLost() throws IOException {
+        try (Cluster cluster = Cluster.ofPatientLedger(directory, 3)) {
+            int leader = cluster.leader();
+            List<String> others = List.of(cluster.member((leader + 1) % 3).address(), cluster.member((leader + 2) % 3).address());
+            try (JsonRpcClient control = JsonRpcClient.connect(cluster.server(leader).control())) {
+                List<JsonNode> kicks = others.stream().map(other -> control.request("cluster/kick", Json.of("['Ledger','" + other + "']"))).toList();
+                kicks.forEach(kick -> control.reply(kick).expectResult());
+            }
+            Waiting.until(Cluster.LIMIT, () -> others.stream().noneMatch(cluster.control(leader, "cluster/status", "Ledger")::contains),
+                    () -> cluster.control(leader, "cluster/status", "Ledger"));
+            cluster.write(leader, 1, 1);
         }
     }
 

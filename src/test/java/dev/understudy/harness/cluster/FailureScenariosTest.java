@@ -151,7 +151,7 @@ class FailureScenariosTest {
 
     @Test
     void theLeadIsHandedOverAmidWritesAndJoins() {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+        try (Cluster cluster = Cluster.ofPatientLedger(directory, 3)) {
             int leader = cluster.leader();
             engage(cluster, leader, "transfer-leadership-after-sending-append-request");
             try (JsonRpcClient client = cluster.server(leader).connect()) {

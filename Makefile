@@ -31,10 +31,10 @@ help:
 run: build
 	@exec appliance/bin/sample $(PORT)
 
-# Some tests end programs by SIGHUP, which nohup has them ignore.
+# Some tests end programs by signals that they would ignore under nohup, or in the background of a script.
 test: tools
 	@src/test/bin/install-packages
-	env --default-signal=HUP $(MVN) -B verify
+	env --default-signal=HUP,INT,QUIT $(MVN) -B verify
 
 test-packages: tools
 	@src/test/bin/install-packages packages
@@ -44,7 +44,7 @@ CLIENT_TESTS = OvnTest,VsctlTest,PythonIdlTest,PythonIndexTest,FailoverClientsTe
 
 test-newest: build target/newest-peer target/stable-peer
 	@src/test/bin/install-packages
-	env --default-signal=HUP $(MVN) -B test -Dunderstudy.newest=target/newest-peer -Dunderstudy.differential.transactions=100000 \
+	env --default-signal=HUP,INT,QUIT $(MVN) -B test -Dunderstudy.newest=target/newest-peer -Dunderstudy.differential.transactions=100000 \
 		-Dtest='dev/understudy/commands/*Test,dev/understudy/differential/*Test,CompatibilityTest,$(CLIENT_TESTS)'
 	$(MVN) -B test -Dunderstudy.newest=target/stable-peer -Dtest='$(CLIENT_TESTS)'
 	$(MVN) -B test -Dunderstudy.differential.transactions=100000 -Dtest=DifferentialTest

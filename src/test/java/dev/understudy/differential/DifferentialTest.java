@@ -20,7 +20,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random stories told to two servers at once: they must answer alike. */
@@ -33,7 +32,7 @@ class DifferentialTest {
     private static final long FIRST_SEED = 7048;
     private static final Duration CRASH_LIMIT = Duration.ofSeconds(10);
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     private final Map<String, Integer> outcomes = new TreeMap<>();

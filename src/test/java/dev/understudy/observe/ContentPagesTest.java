@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What people are shown of the contents of databases. */
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ContentPagesTest {
     private static final String TOKEN = "0123456789abcdef0123";
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     @Test

@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,7 +39,7 @@ class ActiveBackupTest {
     private static final String WIDER = SCHEMA.replace("1.0.0", "1.1.0").replace("\"r\":", "\"more\":{\"type\":\"string\"},\"r\":");
     private static final String REFUSED = "insert operation not allowed when database server is in read only mode";
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     private final List<ServerProcess> servers = new ArrayList<>();

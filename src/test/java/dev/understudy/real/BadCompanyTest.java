@@ -24,14 +24,13 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers that should not be together, or not so: state and log name what is wrong, the data stays as it is, and nobody can write who could not before. */
 class BadCompanyTest {
     private static final String SECRET = "what all members know and nobody else";
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     private PairStage stage;

@@ -18,7 +18,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts that cannot succeed: one clear line, the peer's exit status, and no file made worse. */
@@ -28,7 +27,7 @@ class BadStartTest {
             {"name":"db","version":"1.0.0","tables":{"Thing":{"columns":{"name":{"type":"string"}}}}}
             """;
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     private Path database(String name) {

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short run of what {@code make chaos} does for as long as one likes: everything that may befall a pair with a witness. Needs root. */
@@ -16,7 +15,7 @@ class ChaosTest {
     private static final String SEED = "understudy.chaos.seed";
     private static final Duration TIME = Duration.ofSeconds(20);
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     @Test

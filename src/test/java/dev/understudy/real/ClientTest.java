@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every command of the peer's {@code ovsdb-client}, against the server under test and the peer's. */
@@ -43,7 +42,7 @@ class ClientTest {
              {"op":"insert","table":"Ship","uuid":"00000000-0000-4000-8000-000000000003","row":{"name":"Bëla","length":1e3}}]
             """;
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     private SideBySide servers;

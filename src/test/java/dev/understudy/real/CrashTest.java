@@ -10,7 +10,6 @@ import java.util.ArrayDeque;
 import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -31,7 +30,7 @@ class CrashTest {
               "last":{"type":{"key":{"type":"uuid","refTable":"Entry","refType":"weak"},"min":0,"max":1}}}}}}
             """;
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     /** Serial number of the last transaction that was sent, and of the last that was acknowledged. */

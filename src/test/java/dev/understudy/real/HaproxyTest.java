@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Debian's HAProxy with the documented configuration, in front of a pair that changes roles: writers always reach the active server. */
@@ -25,7 +24,7 @@ class HaproxyTest {
     private static final Path DOCUMENTED = Path.of("docs/monitoring/haproxy.cfg").toAbsolutePath();
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     @Test

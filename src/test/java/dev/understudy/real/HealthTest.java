@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What load balancers are told of the two servers of a pair. */
@@ -27,7 +26,7 @@ class HealthTest {
     private static final Path UNDERSTUDY = Path.of("appliance/bin/understudy").toAbsolutePath();
     private static final Pattern LISTENING = Pattern.compile("http\\|INFO\\|listening on https?://\\S*:(\\d+)");
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     @Test

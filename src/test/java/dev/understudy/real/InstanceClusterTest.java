@@ -14,14 +14,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster as docs/raft.md sets it up, whose servers are started as the systemd unit does. */
 class InstanceClusterTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     private final List<Member> members = new ArrayList<>();

@@ -11,7 +11,6 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands about the instances of a machine: by their names, or about all of them. */
@@ -19,7 +18,7 @@ class InstanceNamesTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int FAILED = 4;
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     private Instance instance;

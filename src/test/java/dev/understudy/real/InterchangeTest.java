@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -60,7 +59,7 @@ class InterchangeTest {
             List.of("ovsdb-server/sync-status"), List.of("ovsdb-server/compact", "harbour"), List.of("ovsdb-server/compact", "nowhere"),
             List.of("ovsdb-server/compact", "too", "many"), List.of("vlog/list"), List.of("frobnicate"));
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     static Stream<Arguments> makersAndServers() {

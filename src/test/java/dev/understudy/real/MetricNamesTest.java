@@ -17,7 +17,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The metrics of a server that has both databases of OVN and a backup are those of docs/monitoring, by name and kind. */
@@ -28,7 +27,7 @@ class MetricNamesTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String TOKEN = "a token of the test";
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     @Test

@@ -20,7 +20,6 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A database gets another schema while it is served: nothing is lost, whatever happens meanwhile, and nobody else notices. */
@@ -44,7 +43,7 @@ class OnlineConversionTest {
             """;
     private static final JsonNode AWARE = Json.of("[true]");
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     private Path ledger() {

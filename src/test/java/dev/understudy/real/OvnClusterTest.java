@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** OVN on clusters of three servers for each of its databases, set up by its own script: it follows the leaders, whoever is killed. */
@@ -23,7 +22,7 @@ class OvnClusterTest {
     private static final int SERVERS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     private final List<Installation> hosts = new ArrayList<>();

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A browser looks at the databases of an OVN with 1,000 switches. It leaves pictures of the pages in target/. */
@@ -19,7 +18,7 @@ class OvnPagesTest {
     private static final int PORTS = 6;
     private static final int LINE_PIXELS = 45;
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     private String address;

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A browser looks at a pair while its active server is killed. It leaves pictures of the pages in target/. */
@@ -18,7 +17,7 @@ class PageTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final Path PICTURES = Path.of("target").toAbsolutePath();
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     @Test

@@ -17,7 +17,6 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs on the {@code ovs.db.idl} library of Debian's python3-openvswitch keep a replica through all changes. */
@@ -40,7 +39,7 @@ class PythonIdlTest {
               "indexes":[["name"]]}}}
             """;
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     private Path schema;

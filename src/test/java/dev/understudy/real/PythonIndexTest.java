@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code ovs.db.idl} library looks at what a row refers to while it reads an update: that must stand before the row. */
@@ -20,7 +19,7 @@ class PythonIndexTest {
              "Port":{"isRoot":true,"columns":{"name":{"type":"string"}}}}}
             """;
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     @Test

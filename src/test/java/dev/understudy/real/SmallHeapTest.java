@@ -16,7 +16,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A database that fills most of its server's heap is read as a whole: what is sent takes no memory of its own. */
@@ -31,7 +30,7 @@ class SmallHeapTest {
     private static final int TEXT_CHARS = 4_000;
     private static final String SELECT = "{'op':'select','table':'Thing','where':[]}";
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     Path directory;
 
     private ServerProcess server;

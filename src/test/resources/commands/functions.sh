@@ -12,10 +12,10 @@ await() {
     done
 }
 
-# Succeeds when a pidfile is gone, or its process is.
+# Succeeds when the process of a pidfile has ended. The peer's programs remove that file before their last output and their sockets, but keep it open.
 # usage: ended PIDFILE
 ended() {
-    [ ! -s "$1" ] || ! kill -0 "$(cat "$1")" 2> /dev/null
+    { [ ! -s "$1" ] || ! kill -0 "$(cat "$1")" 2> /dev/null; } && [ -z "$(find /proc/[0-9]*/fd -lname "$(readlink -m "$1") (deleted)" 2> /dev/null)" ]
 }
 
 # Puts a text into a file.

@@ -2,12 +2,10 @@ package dev.understudy.real;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
@@ -18,7 +16,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What {@code ovsdb-client --detach} of both kinds leaves to a script: the next command at once, and the output of this one when it is there. */
 @Timeout(120)
 class DetachedClientTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String SCHEMA = Json.of("{'name':'D','version':'1.0.0','tables':{'T':{'columns':{'n':{'type':'integer'}}}}}").toString();
 
     @TempDir
@@ -37,9 +34,10 @@ class DetachedClientTest {
     }
 
     /** Runs a command of a client that stays, with the pidfile {@code pid}, and its output in {@code out} and {@code err}. */
-    private void detach(ServerKind kind, String command, String argument) {
+    private Detached detach(ServerKind kind, String command, String argument) {
         Program.of("sh", "-c", "exec \"$@\" > out 2> err", "sh", kind.client(), "--detach", "--pidfile=" + directory.resolve("pid"), command,
                 server.remote(), argument).environment("OVS_RUNDIR", directory.toString()).in(directory).output();
+        return Detached.of(directory.resolve("pid"));
     }
 
     private String read(String file) {
@@ -50,18 +48,15 @@ class DetachedClientTest {
         }
     }
 
-    private void awaitEnd() {
-        Waiting.until(LIMIT, () -> !Files.exists(directory.resolve("pid")), () -> read("out") + read("err"));
-    }
-
     @ParameterizedTest
     @EnumSource
     void aTransactionWaitsInTheBackground(ServerKind kind) {
         try (JsonRpcClient other = server.connect()) {
-            detach(kind, "transact", Json.of("['D',{'op':'wait','table':'T','where':[],'columns':['n'],'until':'==','rows':[{'n':5}]}]").toString());
+            Detached client = detach(kind, "transact",
+                    Json.of("['D',{'op':'wait','table':'T','where':[],'columns':['n'],'until':'==','rows':[{'n':5}]}]").toString());
             assertEquals("", read("out"));
             other.transact("['D',{'op':'insert','table':'T','row':{'n':5}}]");
-            awaitEnd();
+            client.awaitEnd();
             assertEquals("[{}]\n", read("out"));
             assertEquals("", read("err"));
         }
@@ -70,9 +65,9 @@ class DetachedClientTest {
     @ParameterizedTest
     @EnumSource
     void aLockEndsWithTheServerInSilence(ServerKind kind) {
-        detach(kind, "lock", "L");
+        Detached client = detach(kind, "lock", "L");
         server.stop();
-        awaitEnd();
+        client.awaitEnd();
         assertEquals("{\"locked\":true}\n", read("out"));
         assertEquals("", read("err"));
     }

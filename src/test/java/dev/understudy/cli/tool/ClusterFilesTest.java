@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.Waiting;
+import dev.understudy.real.Detached;
 import dev.understudy.real.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,8 +71,9 @@ class ClusterFilesTest {
     private void stop(int member) {
         Path pidfile = directory.resolve(member + ".pid");
         if (Files.exists(pidfile)) {
+            Detached server = Detached.of(pidfile);
             program("ovs-appctl", "-t", tools.path(member + ".ctl"), "exit").run();
-            Waiting.until(LIMIT, () -> !Files.exists(pidfile), () -> pidfile + " is still there");
+            server.awaitEnd();
         }
     }
 

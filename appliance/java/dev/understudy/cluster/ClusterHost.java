@@ -30,6 +30,7 @@ import dev.understudy.transact.ServedDatabase;
 import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -74,6 +75,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
     /** Whether the contents are known; used by the thread that tells of the log. */
     private boolean isLoaded;
     private volatile boolean isClosed;
+    private volatile Path gone;
 
     /**
      * Opens the file. Nothing else happens before {@link #start}.
@@ -431,6 +433,17 @@ final class ClusterHost implements LogListener, AutoCloseable {
     /** What the log and the snapshots take on the disk. Asks the file system. */
     long sizeBytes() {
         return file.sizeBytes();
+    }
+
+    /** Finds out what {@link #gone} says. Waits for the disk. */
+    void look() {
+        Member now = member;
+        gone = now != null && !now.isInPlace() ? ClusterFile.directory(path()) : Files.exists(path()) ? null : path();
+    }
+
+    /** The file or the directory, if somebody has taken it away while this server runs; else null. */
+    Path gone() {
+        return gone;
     }
 
     /** Whether the database is that of a file, by whatever name. */

@@ -100,6 +100,17 @@ public final class Clusters implements Clustering, AutoCloseable {
         return host == null ? List.of() : host.presence().history().all();
     }
 
+    /** Finds out what {@link #gone} says. Waits for the disk. */
+    public void look() {
+        hosts.values().forEach(ClusterHost::look);
+    }
+
+    /** The file or the directory of a database, if somebody has taken it away; else null. */
+    public Path gone(String name) {
+        ClusterHost host = hosts.get(name);
+        return host == null ? null : host.gone();
+    }
+
     public boolean isOpen(Path file) {
         return hosts.values().stream().anyMatch(host -> host.isOf(file));
     }

@@ -87,9 +87,9 @@ final class PairingReport {
         }
     }
 
-    /** The number of an epoch, and whose it is. */
+    /** The number of an epoch, and whose it is: in a cluster it may be nobody's. */
     static String epoch(Epoch epoch) {
-        return epoch.number() == 0 ? "-" : epoch.toString();
+        return epoch.number() == 0 ? "-" : epoch.active().equals(Epoch.NONE.active()) ? Long.toString(epoch.number()) : epoch.toString();
     }
 
     private static String policy(DatabaseStatus status) {
@@ -109,19 +109,19 @@ final class PairingReport {
             rows.add(List.of(peer.id().name(), role(status, peer), peer.role().equals(PeerStatus.WITNESS) ? "-" : yes(peer.inSync()),
                     following == null ? "-" : number(following.held()), following == null ? "-" : number(following.lagRecords()),
                     following == null || following.lagMs() < 0 ? "-" : seconds(following.lagMs()), peer.address() == null ? "none" : peer.address(),
-                    state(peer)));
+                    state(self, peer)));
         }
         return rows;
     }
 
-    private String state(PeerStatus peer) {
+    private static String state(ServerId self, PeerStatus peer) {
         MemberReport member = peer.member();
         if (peer.trouble() != null) {
             return peer.trouble();
         } else if (member != null && !member.isPresent()) {
             return member.presence() + " since " + Instant.ofEpochMilli(member.sinceMs()).truncatedTo(ChronoUnit.SECONDS);
         } else if (peer.following() != null && peer.following().isStreaming()) {
-            return "following " + server + (peer.role().equals(PeerStatus.PLAIN) ? " row by row" : "");
+            return "following " + self + (peer.role().equals(PeerStatus.PLAIN) ? " row by row" : "");
         }
         return member == null ? "-" : member.state().isEmpty() ? member.presence() : member.state();
     }

@@ -5,10 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import org.slf4j.Logger;
@@ -29,8 +27,7 @@ public final class LogFile implements AutoCloseable {
     private final Disk disk;
     private final Path path;
     private final FileChannel channel;
-    /** Which file of the disk it is, whatever it is called; null when nobody knows. */
-    private final Object identity;
+    private final FileIdentity identity;
     /** Where the last record that is in the file as a whole ends. */
     private volatile long length;
     /** What lies behind {@link #length} and must be kept elsewhere before it is overwritten, or null. */
@@ -46,22 +43,14 @@ public final class LogFile implements AutoCloseable {
         this.disk = disk;
         this.path = path;
         this.channel = channel;
-        this.identity = identity(path);
+        this.identity = FileIdentity.of(path);
         this.length = length;
         this.tail = tail;
     }
 
-    private static Object identity(Path path) {
-        try {
-            return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
-        } catch (IOException missing) {
-            return null;
-        }
-    }
-
     /** Whether its name still leads to it. Any thread that may wait for the disk. */
     public boolean isInPlace() {
-        return identity == null || identity.equals(identity(path));
+        return identity.isInPlace();
     }
 
     public Path path() {

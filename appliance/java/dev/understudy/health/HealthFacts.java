@@ -35,8 +35,9 @@ public record HealthFacts(String database, Part part, List<DeafRemote> deaf, boo
      * @param isAvailable whether clients are let in
      * @param failure why it cannot go on, or null
      * @param remotes where it looks for its cluster; empty once it has joined
+     * @param gone its file or its directory, if that was removed or replaced while it runs; else null
      */
-    public record Member(DatabaseStatus status, ClusterState.Condition condition, boolean isAvailable, String failure, List<String> remotes)
+    public record Member(DatabaseStatus status, ClusterState.Condition condition, boolean isAvailable, String failure, List<String> remotes, Path gone)
             implements Part {}
 
     /**

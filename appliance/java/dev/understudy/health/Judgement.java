@@ -176,7 +176,9 @@ public record Judgement(boolean isServing, boolean isFit, long backups, List<Fin
             boolean isBackup = standing.role() == RoleStatus.Role.BACKUP;
             PeerStatus source = copy.status().peers().stream().filter(peer -> peer.id().equals(standing.source()) && peer.address() != null).findFirst()
                     .orElse(null);
-            String from = standing.epoch().number() > 0 ? standing.epoch().active().name() : copy.partner() == null ? "the active server" : copy.partner();
+            // A server that was demoted knows of no later epoch than its own.
+            boolean isKnown = standing.epoch().number() > 0 && !standing.epoch().active().equals(copy.self());
+            String from = isKnown ? standing.epoch().active().name() : copy.partner() == null ? "the active server" : copy.partner();
             switch (standing.condition()) {
                 case BROKEN, REFUSING -> add("role", Health.BROKEN, standing.state(), rejoin());
                 case WORKING -> {
@@ -244,8 +246,15 @@ public record Judgement(boolean isServing, boolean isFit, long backups, List<Fin
                         add("members", Health.DEGRADED, String.join(", ", late) + (late.size() == 1 ? " does" : " do") + " not keep up, or not answer", look);
                     } else if (!standing.register().inSync().contains(member.status().self(null))) {
                         add("sync", Health.DEGRADED, standing.state() + ", and not up to date yet", "");
+                    } else if (!silent.isEmpty()) {
+                        // Of a link between two followers the leader knows nothing, and they need it when the leader fails.
+                        add("members", Health.DEGRADED, "no word from " + String.join(", ", silent), look);
                     }
                 }
+            }
+            if (member.gone() != null) {
+                add("place", Health.DEGRADED, member.gone() + " was removed or replaced, and this server cannot be a member again when it ends",
+                        "save the database, then stop this server and have it join anew: ovsdb-client backup, ovsdb-tool join-cluster");
             }
             return standing.isActive() || standing.isFollowing();
         }

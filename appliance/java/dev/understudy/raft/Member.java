@@ -1,5 +1,6 @@
 package dev.understudy.raft;
 
+import dev.understudy.disk.FileIdentity;
 import dev.understudy.disk.PrivateDirectory;
 import dev.understudy.rpc.Address;
 import dev.understudy.rpc.QuietGrpc;
@@ -48,6 +49,8 @@ public final class Member implements AutoCloseable {
     private final AtomicLong calls = new AtomicLong();
     private final Elections elections;
     private final SyncedMark synced;
+    /** Stands for the whole directory: it is the one file there that is never replaced. */
+    private final FileIdentity mark;
     private final LogMachine machine;
     private final Transport transport;
     private final Vitals vitals = new Vitals();
@@ -77,6 +80,7 @@ public final class Member implements AutoCloseable {
         ExitUtils.disableSystemExit();
         PrivateDirectory.make(settings.directory());
         this.synced = MemberFiles.open(settings.groupDirectory(), settings);
+        this.mark = FileIdentity.of(settings.groupDirectory().resolve(SyncedMark.FILE));
         this.machine = new LogMachine(listener, told, elections, settings.isSsl(), synced);
         this.transport = new Transport(settings, new Replies(this, listener));
         this.server = RaftServer.newBuilder()
@@ -341,6 +345,11 @@ public final class Member implements AutoCloseable {
         } catch (IOException | IllegalStateException closing) {
             return null;
         }
+    }
+
+    /** Whether its directory is still the one that it writes to. Asks the file system. */
+    public boolean isInPlace() {
+        return mark.isInPlace();
     }
 
     /** How this member and, if it leads, the others stand. */

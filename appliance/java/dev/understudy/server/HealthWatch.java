@@ -54,7 +54,8 @@ final class HealthWatch implements AutoCloseable {
     private record Subject(String database, String text) {}
 
     /**
-     * Where the facts come from. None of these waits, but {@link DatabaseHost#look}, {@link Remotes#lookForSockets} and {@link Tls#look}.
+     * Where the facts come from. None of these waits, but {@link DatabaseHost#look}, {@link Clusters#look}, {@link Remotes#lookForSockets} and
+     * {@link Tls#look}.
      *
      * @param hosts the databases in files, by name
      * @param copies how they stand among the servers that have them
@@ -84,6 +85,7 @@ final class HealthWatch implements AutoCloseable {
     private void look() {
         try {
             sources.hosts().values().forEach(DatabaseHost::look);
+            sources.clusters().look();
             sources.tls().look();
             sources.remotes().lookForSockets();
             Set<Subject> present = new HashSet<>();
@@ -121,7 +123,8 @@ final class HealthWatch implements AutoCloseable {
             return new HealthFacts.Copy(status, sources.self().get(), sources.mode(), partner, sources.obstacle().apply(name), host.storage());
         } else if (sources.clusters().has(name)) {
             ClusterState state = sources.clusters().state(name);
-            return new HealthFacts.Member(state.overview(), state.standing(), model.isAvailable(), model.trouble(), state.remotes());
+            return new HealthFacts.Member(state.overview(), state.standing(), model.isAvailable(), model.trouble(), state.remotes(),
+                    sources.clusters().gone(name));
         }
         String source = sources.relays().source(name);
         return source == null ? null : new HealthFacts.Relay(source, model.isAvailable(), model.isConnected());

@@ -189,6 +189,12 @@ class JudgementTest {
     }
 
     @Test
+    void aServerThatWasDemotedIsNotAskedWhetherItIsDeadItself() {
+        partner = "tcp:192.0.2.2:6641";
+        assertIs(Health.DEGRADED, false, "if tcp:192.0.2.2:6641 is dead", judge(A, Role.BACKUP, Condition.WAITING, "nobody to follow", A, B));
+    }
+
+    @Test
     void aBackupIsWellWhenItFollowsInSync() {
         assertIs(Health.GOOD, true, "", judge(B, Role.BACKUP, Condition.WORKING, "following a", A, B));
         assertIs(Health.DEGRADED, true, "not in sync yet", judge(B, Role.BACKUP, Condition.WORKING, "following a", A));
@@ -222,13 +228,15 @@ class JudgementTest {
                 new CommitPolicy.Sync(1), null, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
         List<PeerStatus> peers = List.of(peer(B, "backup", !B.equals(silent), !B.equals(silent)));
         return Judgement.of(new HealthFacts("T", new HealthFacts.Member(new DatabaseStatus("T", standing, peers, 0, "", A), condition, isAvailable, "why",
-                List.of("tcp:192.0.2.9:6643")), List.of(), true));
+                List.of("tcp:192.0.2.9:6643"), null), List.of(), true));
     }
 
     @Test
     void aClusterIsWellWhileAllItsMembersKeepUp() {
         assertIs(Health.GOOD, true, "", member(ClusterState.Condition.MEMBER, Condition.WORKING, Role.ACTIVE, true, null));
         assertIs(Health.DEGRADED, true, "b does not keep up", member(ClusterState.Condition.MEMBER, Condition.WORKING, Role.ACTIVE, true, B));
+        assertIs(Health.GOOD, true, "", member(ClusterState.Condition.MEMBER, Condition.WORKING, Role.BACKUP, true, null));
+        assertIs(Health.DEGRADED, true, "no word from b", member(ClusterState.Condition.MEMBER, Condition.WORKING, Role.BACKUP, true, B));
         assertIs(Health.BROKEN, false, "no leader, so nothing can be written: no word from b",
                 member(ClusterState.Condition.DISCONNECTED, Condition.BROKEN, Role.BACKUP, true, B));
         assertIs(Health.BROKEN, false, "tcp:192.0.2.9:6643", member(ClusterState.Condition.JOINING, Condition.WAITING, Role.BACKUP, false, null));

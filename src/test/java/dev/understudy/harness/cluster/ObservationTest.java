@@ -11,10 +11,13 @@ import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,10 +52,9 @@ class ObservationTest {
             assertTrue(Long.parseLong(value(told, "ovn_db_cluster_log_index_next")) > 1 && Long.parseLong(value(told, "understudy_file_bytes")) > 0, told);
             assertEquals("1", value(ask(cluster, follower, "/metrics"), "ovn_cluster_role"));
 
-            String shown = cluster.control(follower, "understudy/status");
-            assertTrue(shown.contains("database Ledger: ok") && shown.contains("following ") && shown.contains("leads the cluster"), shown);
-            shown = cluster.control(leader, "understudy/status");
-            assertTrue(shown.contains("database Ledger: ok") && shown.contains("read and write"), shown);
+            String following = "following " + cluster.control(leader, "cluster/sid", "Ledger").substring(0, 4) + "\n";
+            awaitStatus(cluster, follower, "database Ledger: ok", following, "leads the cluster");
+            awaitStatus(cluster, leader, "database Ledger: ok", following, "read and write");
 
             try (Browser browser = new Browser(directory)) {
                 browser.open("http://127.0.0.1:" + cluster.server(follower).httpPort() + "/");
@@ -80,6 +82,7 @@ class ObservationTest {
             cluster.server(gone).kill();
             cluster.write(leader, 1, 1);
             Waiting.until(Cluster.LIMIT, () -> lag.matcher(ask(cluster, leader, "/metrics")).results().count() == 2, () -> "it does not lag");
+            awaitStatus(cluster, next, "database Ledger: degraded", "no word from " + name);
 
             // The next leader has never heard of it.
             cluster.control(leader, "cluster/transfer-leadership", "Ledger", cluster.member(next).address());
@@ -90,6 +93,25 @@ class ObservationTest {
             assertEquals("2", value(told, "ovn_cluster_peer_count"));
             assertFalse(told.contains("database=\"Ledger\",server=\"" + name), told);
         }
+    }
+
+    @Test
+    void aMemberSaysWhenItsFilesAreTakenAway() throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
+            Path file = cluster.member(0).file();
+            Path aside = directory.resolve("aside");
+            for (Path part : List.of(file, Path.of(file + ".raft"))) {
+                awaitStatus(cluster, 0, "database Ledger: ok");
+                Files.move(part, aside);
+                awaitStatus(cluster, 0, "database Ledger: degraded", part + " was removed or replaced");
+                Files.move(aside, part);
+            }
+        }
+    }
+
+    private static void awaitStatus(Cluster cluster, int server, String... texts) {
+        Supplier<String> status = () -> cluster.control(server, "understudy/status");
+        Waiting.until(Cluster.LIMIT, () -> Stream.of(texts).allMatch(status.get()::contains), status);
     }
 
     private static void awaitAnswer(Cluster cluster, int server, String path, int wanted) {

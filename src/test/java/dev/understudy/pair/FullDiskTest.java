@@ -110,7 +110,7 @@ class FullDiskTest {
             JsonNode contents = watcher.call("monitor", Json.of("['T','again',{'a':{'columns':['k']}}]")).expectResult();
             assertEquals(acknowledged, keys(Json.NODES.arrayNode().addAll(contents.get("a").findValues("new"))));
             watcher.call("monitor_cancel", Json.of("['again']")).expectResult();
-            assertTrue(server.logText().contains("No space left on device"), server.tail());
+            server.awaitLog("No space left on device");
 
             Files.delete(ballast);
             Waiting.until(TestServer.PATIENCE, () -> status.output().startsWith("database T: ok,"), status::output);

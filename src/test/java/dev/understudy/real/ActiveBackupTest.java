@@ -242,7 +242,7 @@ class ActiveBackupTest {
         ServerProcess backup = server(backupKind, "b", WIDER, from(active));
         awaitStatus(backup, replicating(active));
         for (String words : List.of("Schema version mismatch, checking if D can still be replicated or not.", "D can be replicated.")) {
-            assertTrue(backup.logText().contains(words), () -> words + " is not in\n" + backup.logText());
+            backup.awaitLog(words);
         }
         assertTrue(activeKind == backupKind || backup.logText().contains("Resetting the database"), backup::logText);
         insert(active, 2);
@@ -257,7 +257,7 @@ class ActiveBackupTest {
         ServerProcess backup = server(ServerKind.OURS, "b", SCHEMA, from(active));
         String failed = "state: backup\nReplication to (" + active.remote() + ") failed";
         awaitStatus(backup, failed);
-        assertTrue(backup.logText().contains("it has no column more in table T"), backup::logText);
+        backup.awaitLog("it has no column more in table T");
         assertEquals(REFUSED, transact(backup, "{'op':'insert','table':'T','row':{'n':9}}").get(0).get("details").asText());
         assertEquals(Set.of(), rows(backup, "T"));
         convert(active, SCHEMA);
@@ -301,7 +301,7 @@ class ActiveBackupTest {
         assertEquals("state: active", status(server));
         control(server, "connect-active-ovsdb-server");
         awaitStatus(server, "state: backup\nReplication to (unix:" + link + ") failed");
-        assertTrue(server.logText().contains("Self replicating is not allowed: the source is this server itself"), server::logText);
+        server.awaitLog("Self replicating is not allowed: the source is this server itself");
         assertEquals(1, rows(server, "T").size());
         assertEquals(REFUSED, transact(server, "{'op':'insert','table':'T','row':{'n':9}}").get(0).get("details").asText());
         control(server, "disconnect-active-ovsdb-server");
@@ -336,7 +336,7 @@ class ActiveBackupTest {
         ServerProcess active = server(ServerKind.PEER, "a", SCHEMA.replace("\"D\"", "\"E\""));
         ServerProcess backup = server(ServerKind.OURS, "b", SCHEMA, from(active));
         awaitStatus(backup, "state: backup\nReplication to (" + active.remote() + ") failed");
-        assertTrue(backup.logText().contains("the source does not have the database"), backup::logText);
+        backup.awaitLog("the source does not have the database");
         control(backup, "set-active-ovsdb-server", "bogus");
         awaitStatus(backup, "state: backup\nReplication to (" + active.remote() + ") failed");
         control(backup, "connect-active-ovsdb-server");

@@ -112,7 +112,7 @@ class HealthTest {
     }
 
     private static void assertLogged(Member member, String event) {
-        assertTrue(member.logText().lines().anyMatch(line -> line.matches(".*\\|event\\|INFO\\|" + event)), member::logText);
+        Waiting.until(PairStage.LIMIT, () -> member.logText().lines().anyMatch(line -> line.matches(".*\\|event\\|INFO\\|" + event)), member::logText);
     }
 
     private static void assertRoles(ManualPair pair) throws IOException {

@@ -247,6 +247,11 @@ public final class ServerProcess implements AutoCloseable {
         return read(log());
     }
 
+    /** Waits until the log has a text: what is done in the background may be logged after it shows elsewhere. */
+    public void awaitLog(String text) {
+        Waiting.until(START_LIMIT, () -> logText().contains(text), () -> text + " is not in\n" + logText());
+    }
+
     /** Where it speaks HTTP without TLS, once it does: the process that listens may start after the server answers. */
     public String httpPort() {
         Waiting.until(START_LIMIT, () -> LISTENING.matcher(logText()).find(), this::tail);

@@ -105,9 +105,8 @@ class CertifiedMembersTest {
         List<String> options = new ArrayList<>(certificates.options("server"));
         options.add(OPTION + "nb1");
         try (Cluster cluster = Cluster.begin(directory, LedgerSchema.in(directory), "tcp", options)) {
-            String log = cluster.server(0).logText();
-            assertTrue(log.contains("--ssl-server-certificates has no effect on the cluster of Ledger"), log);
-            assertTrue(log.contains("carries no name of --ssl-server-certificates=nb1"), log);
+            cluster.server(0).awaitLog("--ssl-server-certificates has no effect on the cluster of Ledger");
+            cluster.server(0).awaitLog("carries no name of --ssl-server-certificates=nb1");
         }
     }
 }

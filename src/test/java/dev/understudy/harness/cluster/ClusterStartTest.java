@@ -54,7 +54,7 @@ class ClusterStartTest {
             Files.write(log, erase(whole, "\"serial\":49,"));
             Files.delete(log.getParent().resolveSibling("synced"));
             cluster.server(0).start();
-            assertTrue(cluster.server(0).logText().contains(log + ": torn at offset "), cluster.server(0).tail());
+            cluster.server(0).awaitLog(log + ": torn at offset ");
             cluster.write(0, 1, 49);
             assertEquals(49, cluster.entries(0).size());
             cluster.server(0).kill();
@@ -182,7 +182,7 @@ class ClusterStartTest {
             try (ServerSocket taken = new ServerSocket(cluster.member(0).port(), 1, InetAddress.getLoopbackAddress())) {
                 cluster.server(0).start();
                 cluster.write(0, taken.getLocalPort(), 1);
-                assertTrue(cluster.server(0).logText().contains(": listen failed (Address already in use)"), cluster.server(0).tail());
+                cluster.server(0).awaitLog(": listen failed (Address already in use)");
             }
             int second = cluster.join();
             cluster.server(second).stop();

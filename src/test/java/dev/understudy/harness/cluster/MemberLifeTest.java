@@ -74,7 +74,7 @@ class MemberLifeTest {
     private static void awaitFailure(Cluster cluster, int server, String reason) {
         Waiting.until(Cluster.LIMIT, () -> status(cluster, server).contains("\nStatus: failed\n"), () -> cluster.server(server).tail());
         Pattern line = Pattern.compile("ERR\\|Ledger: this server cannot go on as a member of its cluster: .*" + reason);
-        assertTrue(line.matcher(cluster.server(server).logText()).find(), () -> cluster.server(server).tail());
+        Waiting.until(Cluster.LIMIT, () -> line.matcher(cluster.server(server).logText()).find(), () -> cluster.server(server).tail());
         assertTrue(cluster.control(server, "understudy/status").contains("database Ledger: failed"), () -> cluster.control(server, "understudy/status"));
     }
 
@@ -176,14 +176,14 @@ class MemberLifeTest {
         try (Cluster cluster = Cluster.begin(directory, LedgerSchema.in(directory), "tcp", List.of("-vraft:file:dbg"))) {
             cluster.join();
             cluster.join();
-            assertTrue(cluster.server(0).logText().contains("|raft|INFO|term 1: elected leader by 1+ of 1 servers"), () -> cluster.server(0).tail());
+            cluster.server(0).awaitLog("|raft|INFO|term 1: elected leader by 1+ of 1 servers");
             int first = cluster.leader();
             cluster.server(first).kill();
             int next = cluster.leader();
             int last = 3 - first - next;
             Pattern election = Pattern.compile("(?s)INFO\\|term (\\d+): \\d+ ms timeout expired, starting election\n"
                     + ".*INFO\\|term \\1: elected leader by 2\\+ of 3 servers");
-            assertTrue(election.matcher(cluster.server(next).logText()).find(), () -> cluster.server(next).tail());
+            Waiting.until(Cluster.LIMIT, () -> election.matcher(cluster.server(next).logText()).find(), () -> cluster.server(next).tail());
             String name = cluster.control(next, "cluster/sid", "Ledger").substring(0, 4);
             Pattern known = Pattern.compile("INFO\\|server " + name + " is leader for term \\d+");
             Waiting.until(Cluster.LIMIT, () -> known.matcher(cluster.server(last).logText()).find(), () -> cluster.server(last).tail());

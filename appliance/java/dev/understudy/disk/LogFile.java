@@ -31,7 +31,7 @@ public final class LogFile implements AutoCloseable {
     /** Where the last record that is in the file as a whole ends. */
     private volatile long length;
     /** What lies behind {@link #length} and must be kept elsewhere before it is overwritten, or null. */
-    private CutTail tail;
+    private volatile CutTail tail;
     /** Whether something worthless lies behind {@link #length}. */
     private boolean dirty;
 
@@ -98,6 +98,11 @@ public final class LogFile implements AutoCloseable {
         }
     }
 
+    /** Whether a tail that does not count is still in the file. Any thread. */
+    public boolean hasTail() {
+        return tail != null;
+    }
+
     /** Copies the tail that does not count to a file of its own, unless that was done. */
     public void saveTail() throws IOException {
         if (tail == null) {
@@ -111,7 +116,7 @@ public final class LogFile implements AutoCloseable {
 
     private Path copyTail() throws IOException {
         for (int attempt = 1; ; attempt++) {
-            Path copy = path.resolveSibling(path.getFileName() + ".cut-" + tail.offset() + (attempt == 1 ? "" : "-" + attempt));
+            Path copy = Path.of(tail.copyOf(path) + (attempt == 1 ? "" : "-" + attempt));
             try (FileChannel out = disk.open(copy, EnumSet.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")))) {
                 transfer(channel, tail.offset(), tail.lengthBytes(), out, 0);

@@ -2,10 +2,12 @@ package dev.understudy.health;
 
 import dev.understudy.cluster.ClusterState;
 import dev.understudy.configuration.FailoverMode;
+import dev.understudy.disk.CutTail;
 import dev.understudy.failover.ServerId;
 import dev.understudy.peering.DatabaseStatus;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What a server knows of how it fares with one database: all that {@link Judgement#of} goes by.
@@ -23,10 +25,12 @@ public record HealthFacts(String database, Part part, List<DeafRemote> deaf, boo
      *
      * @param self how this server is called
      * @param mode who decides which of the copies is active
+     * @param voters the names of the servers and witnesses that decide it, if they vote
      * @param partner another server that shall be there, as it was named to this one; null when none was
      * @param obstacle why that cannot be reached; null when it can, or nobody knows
      */
-    public record Copy(DatabaseStatus status, ServerId self, FailoverMode mode, String partner, String obstacle, Storage storage) implements Part {}
+    public record Copy(DatabaseStatus status, ServerId self, FailoverMode mode, Set<String> voters, String partner, String obstacle, Storage storage)
+            implements Part {}
 
     /**
      * It is a member of a cluster, or wants to be.
@@ -56,8 +60,9 @@ public record HealthFacts(String database, Part part, List<DeafRemote> deaf, boo
      * @param isGone whether another file, or none, is in its place
      * @param hasRoom whether its disk can take more than a few transactions
      * @param discarded the files beside it that keep what this server had and the active one had not
+     * @param damage the records that could not be read when it was opened, until a person has seen to that; or null
      */
-    public record Storage(Path path, String failure, boolean needsRewriting, boolean isGone, boolean hasRoom, List<Path> discarded) {
+    public record Storage(Path path, String failure, boolean needsRewriting, boolean isGone, boolean hasRoom, List<Path> discarded, CutTail damage) {
         /** What is wrong with the file, in one line; or null. */
         public String trouble() {
             return failure != null ? failure : isGone ? path + ": removed or replaced while it is served" : null;
@@ -71,6 +76,11 @@ public record HealthFacts(String database, Part part, List<DeafRemote> deaf, boo
      */
     public record DeafRemote(String remote, Cause cause, String reason) {
         /** What has to be looked at. */
-        public enum Cause { ADDRESS, SOCKET, REMOVED, KEYS, NAME, PROCESS }
+        public enum Cause { ADDRESS, SOCKET, REMOVED, KEYS, NAME, PROCESS, EXPIRED, FULL }
+
+        /** Whether clients that came before are still served there. A server that is called failed for that is restarted, and loses them too. */
+        public boolean keepsClients() {
+            return cause == Cause.EXPIRED || cause == Cause.FULL;
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.understudy.health;
 
 import dev.understudy.configuration.FailoverMode;
+import dev.understudy.disk.CutTail;
 import dev.understudy.failover.CommitPolicy;
 import dev.understudy.failover.FollowerStatus;
 import dev.understudy.failover.RoleStatus;
@@ -83,7 +84,18 @@ public record Judgement(boolean isServing, boolean isFit, long backups, List<Fin
             } else {
                 follower(copy, standing);
             }
+            voters(copy);
             return standing.isActive() || standing.isFollowing();
+        }
+
+        /** Writes go on without a witness, so nothing else would show that the next failure stops them. */
+        private void voters(HealthFacts.Copy copy) {
+            List<String> missing = copy.status().peers().stream().filter(peer -> peer.member() != null && !peer.member().isPresent())
+                    .map(peer -> peer.id().name()).filter(copy.voters()::contains).toList();
+            if (!missing.isEmpty()) {
+                String names = String.join(", ", missing);
+                add("voters", Health.DEGRADED, "no word from " + names + ", and a failover needs a majority of the voters", "start " + names);
+            }
         }
 
         private void storage(HealthFacts.Storage storage) {
@@ -109,6 +121,12 @@ public record Judgement(boolean isServing, boolean isFit, long backups, List<Fin
             long ready = backups.stream().filter(Judge::isReady).count();
             long wanted = isPair ? Math.max(1, backups(standing.policy())) : 0;
             this.backups = isPair ? ready : UNKNOWN;
+            CutTail damage = copy.storage().damage();
+            if (damage != null && !isPair) { // Otherwise the other server has these records.
+                add("damage", Health.DEGRADED, "the database lacks the last " + damage.lengthBytes() + " bytes of its file: " + damage.reason().getMessage(),
+                        "restore a backup, or go on without them: ovs-appctl ovsdb-server/compact " + database + "; rm "
+                                + damage.copyOf(copy.storage().path()));
+            }
             String missing = ready >= wanted ? "" : ready + " of " + wanted + " backups in sync: " + missing(copy, backups);
             String remedy = ready >= wanted ? "" : remedy(copy, backups);
             switch (standing.condition()) {
@@ -282,6 +300,8 @@ public record Judgement(boolean isServing, boolean isFit, long backups, List<Fin
                             case REMOVED -> "open it anew: ovs-appctl ovsdb-server/remove-remote " + remote.remote() + " && ovs-appctl ovsdb-server/add-remote "
                                     + remote.remote();
                             case KEYS -> "put the right files in place, which are read at the next connection: openssl x509 -noout -text -in CERTIFICATE";
+                            case EXPIRED -> "put a new certificate in its place, without a restart: it is read at the next connection";
+                            case FULL -> "see who has them, and whether the limit on open files is too low: ss -p; prlimit --nofile --pid PID";
                             case PROCESS -> "if no other takes its place, see in the log why: grep '|http|' LOG";
                             case NAME -> "remove it: ovs-appctl ovsdb-server/remove-remote " + remote.remote();
                         });

@@ -2,6 +2,7 @@ package dev.understudy.pair;
 
 import dev.understudy.configuration.Durability;
 import dev.understudy.configuration.ServerOptions;
+import dev.understudy.disk.CutTail;
 import dev.understudy.disk.FileLocks;
 import dev.understudy.disk.LocalDisk;
 import dev.understudy.engine.Conversion;
@@ -81,6 +82,7 @@ public final class DatabaseHost implements AutoCloseable {
     private volatile boolean isGone;
     private volatile boolean hasRoom = true;
     private volatile List<Path> discarded = List.of();
+    private volatile CutTail damage;
     private final List<ScheduledFuture<?>> looks = new CopyOnWriteArrayList<>();
 
     private DatabaseHost(Path path, ServerOptions options, FileLocks locks, Threads threads, LongSupplier clockMs, Runnable onCompacted,
@@ -390,13 +392,14 @@ public final class DatabaseHost implements AutoCloseable {
         isGone = !file.look();
         hasRoom = file.roomBytes() >= ROOM_MIN_BYTES;
         discarded = file.discarded();
+        damage = file.damage();
     }
 
     /** What is known of the file. Any thread; nothing waits. */
     public HealthFacts.Storage storage() {
         OvsdbException failure = failure();
         return new HealthFacts.Storage(path, failure == null ? null : failure.getMessage(), file.needsRewriting(), isGone, hasRoom,
-                discarded);
+                discarded, damage);
     }
 
     /** Executes nothing more and closes the file. Waits. */

@@ -2,7 +2,7 @@ package dev.understudy.server;
 
 import dev.understudy.cluster.ClusterState;
 import dev.understudy.cluster.Clusters;
-import dev.understudy.configuration.FailoverMode;
+import dev.understudy.configuration.FailoverSettings;
 import dev.understudy.configuration.PairSettings;
 import dev.understudy.failover.ServerId;
 import dev.understudy.health.Finding;
@@ -65,7 +65,7 @@ final class HealthWatch implements AutoCloseable {
      */
     record Sources(Databases databases, Map<String, DatabaseHost> hosts, Clusters clusters, Supplier<List<DatabaseStatus>> copies,
             Supplier<ServerId> self, Function<String, PairSettings> pair, Function<String, String> obstacle, Relays relays,
-            Remotes remotes, Tls tls, FailoverMode mode) {}
+            Remotes remotes, Tls tls, FailoverSettings failover) {}
 
     /** @param dateMs ms since 1970 */
     HealthWatch(Sources sources, LongSupplier dateMs) {
@@ -100,7 +100,7 @@ final class HealthWatch implements AutoCloseable {
     SortedMap<String, Judgement> judgements() {
         Map<String, DatabaseStatus> copies = sources.copies().get().stream().collect(Collectors.toMap(DatabaseStatus::database, status -> status));
         List<HealthFacts.DeafRemote> deaf = new ArrayList<>(sources.remotes().deaf());
-        boolean isReachable = deaf.isEmpty() || deaf.size() < sources.remotes().count();
+        boolean isReachable = deaf.isEmpty() || deaf.size() < sources.remotes().count() || deaf.stream().anyMatch(HealthFacts.DeafRemote::keepsClients);
         deaf.addAll(deafHttp);
         SortedMap<String, Judgement> all = new TreeMap<>();
         for (ServedDatabase database : sources.databases().all()) {
@@ -120,7 +120,8 @@ final class HealthWatch implements AutoCloseable {
         if (host != null && status != null) {
             PairSettings pair = sources.pair().apply(name);
             String partner = pair.source() == null || pair.followsGroup() ? null : pair.source().target();
-            return new HealthFacts.Copy(status, sources.self().get(), sources.mode(), partner, sources.obstacle().apply(name), host.storage());
+            return new HealthFacts.Copy(status, sources.self().get(), sources.failover().mode(), sources.failover().voters(), partner,
+                    sources.obstacle().apply(name), host.storage());
         } else if (sources.clusters().has(name)) {
             ClusterState state = sources.clusters().state(name);
             return new HealthFacts.Member(state.overview(), state.standing(), model.isAvailable(), model.trouble(), state.remotes(),

@@ -18,6 +18,7 @@ import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -80,6 +81,11 @@ public final class DatabaseFile implements AutoCloseable {
     /** The end of the file that did not count when it was opened, or null. */
     public CutTail cutTail() {
         return cutTail;
+    }
+
+    /** That end if it was damaged, until somebody has removed the copy of it; else null. Any thread that may wait for the disk. */
+    public CutTail damage() {
+        return cutTail != null && cutTail.isDamage() && (log.file().hasTail() || Files.exists(cutTail.copyOf(open.path()))) ? cutTail : null;
     }
 
     /** The position after the last record, written or appended. */

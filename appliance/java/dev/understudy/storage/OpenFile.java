@@ -13,6 +13,7 @@ import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,15 +82,24 @@ record OpenFile(String name, Path path, Disk disk, UuidSource uuids, FileLocks.H
     CutTail tailOf(Replay replay) {
         return replay.failure() == null
                 ? null
-                : new CutTail(replay.end(), replay.fileBytes() - replay.end(), replay.recordCount(), replay.failure());
+                : new CutTail(replay.end(), replay.fileBytes() - replay.end(), replay.recordCount(), replay.failure(), endsAsRecord(replay.fileBytes()));
+    }
+
+    private boolean endsAsRecord(long length) {
+        ByteBuffer end = ByteBuffer.allocate(2);
+        try {
+            return channel.read(end, length - end.capacity()) == end.capacity() && end.get(0) == '}' && end.get(1) == '\n';
+        } catch (IOException unreadable) {
+            return true;
+        }
     }
 
     /** Says what does not count, if the file may be written. */
     void report(CutTail tail) {
         if (tail != null && lock != null) {
             LOG.error("{}", tail.reason().getMessage());
-            LOG.info("{}: using the {} records before offset {}, none of the {} bytes after it; the first write will move those to {}.cut-{}",
-                    path, tail.records(), tail.offset(), tail.lengthBytes(), path, tail.offset());
+            LOG.info("{}: using the {} records before offset {}, none of the {} bytes after it; the first write will move those to {}",
+                    path, tail.records(), tail.offset(), tail.lengthBytes(), tail.copyOf(path));
         }
     }
 

@@ -84,6 +84,12 @@ public final class Tls {
         return now == null ? null : now.notAfter().toInstant();
     }
 
+    /** Whether our certificate is loaded, and too old. */
+    public boolean hasExpired() {
+        Instant end = certificateValidUntil();
+        return end != null && end.isBefore(Instant.now());
+    }
+
     /** The context for what the settings and their files say now; null when there is none, which has been logged. May read files. */
     private synchronized TlsContext refresh() {
         TlsSettings wanted = settings;

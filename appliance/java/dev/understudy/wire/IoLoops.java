@@ -151,6 +151,10 @@ public final class IoLoops implements AutoCloseable {
         return true;
     }
 
+    boolean isFull() {
+        return connections.get() >= limits.connections();
+    }
+
     void release() {
         connections.decrementAndGet();
     }

@@ -118,6 +118,11 @@ public final class Listener implements AutoCloseable {
         return lastError;
     }
 
+    /** Whether it turns connections away, because all listeners together have as many as they may. */
+    public boolean isFull() {
+        return loops.isFull();
+    }
+
     /** How many connections it has now. */
     public int connectionCount() {
         return connections.size();

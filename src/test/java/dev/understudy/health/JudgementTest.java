@@ -17,12 +17,14 @@ import dev.understudy.failover.ServerId;
 import dev.understudy.group.Health;
 import dev.understudy.health.HealthFacts.DeafRemote;
 import dev.understudy.peering.DatabaseStatus;
+import dev.understudy.peering.MemberReport;
 import dev.understudy.peering.PeerStatus;
 import dev.understudy.record.Position;
 import dev.understudy.value.UuidAtom;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +33,7 @@ class JudgementTest {
     private static final ServerId A = new ServerId("a");
     private static final ServerId B = new ServerId("b");
     private static final Path FILE = Path.of("/data/T.db");
-    private static final HealthFacts.Storage WHOLE = new HealthFacts.Storage(FILE, null, false, false, true, List.of());
+    private static final HealthFacts.Storage WHOLE = new HealthFacts.Storage(FILE, null, false, false, true, List.of(), null);
 
     private CommitPolicy policy = new CommitPolicy.Sync(1);
     private FailoverMode mode = FailoverMode.MANUAL;
@@ -48,7 +50,7 @@ class JudgementTest {
         RoleStatus standing = new RoleStatus(role, condition, state, epoch, register, policy, role == Role.ACTIVE ? null : A,
                 new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
         DatabaseStatus status = new DatabaseStatus("T", standing, peers, 0, "");
-        return Judgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, mode, partner, obstacle, storage), deaf, isReachable));
+        return Judgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, mode, Set.of("w"), partner, obstacle, storage), deaf, isReachable));
     }
 
     private Judgement active(ServerId... inSync) {
@@ -139,15 +141,15 @@ class JudgementTest {
 
     @Test
     void aFullDiskIsAFailure() {
-        storage = new HealthFacts.Storage(FILE, "T.db: write failed (No space left on device)", false, false, true, List.of());
+        storage = new HealthFacts.Storage(FILE, "T.db: write failed (No space left on device)", false, false, true, List.of(), null);
         assertIs(Health.BROKEN, false, "No space left on device); see whether the disk is full or read-only: df -h /data", active());
-        storage = new HealthFacts.Storage(FILE, "T.db: sync failed", true, false, true, List.of());
+        storage = new HealthFacts.Storage(FILE, "T.db: sync failed", true, false, true, List.of(), null);
         assertIs(Health.BROKEN, false, "ovs-appctl ovsdb-server/compact T", active());
     }
 
     @Test
     void aFileThatIsGoneIsMissedAndNobodyIsLedToEndTheServer() {
-        storage = new HealthFacts.Storage(FILE, null, false, true, true, List.of());
+        storage = new HealthFacts.Storage(FILE, null, false, true, true, List.of(), null);
         assertIs(Health.DEGRADED, true, "/data/T.db was removed or replaced", active());
     }
 
@@ -161,11 +163,11 @@ class JudgementTest {
         isReachable = false;
         assertFalse(active(A, B).isFit(), "with no remote");
         isReachable = true;
-        storage = new HealthFacts.Storage(FILE, "T.db: write failed (No space left on device)", false, false, true, List.of());
+        storage = new HealthFacts.Storage(FILE, "T.db: write failed (No space left on device)", false, false, true, List.of(), null);
         assertFalse(active(A, B).isFit());
-        storage = new HealthFacts.Storage(FILE, null, false, true, true, List.of());
+        storage = new HealthFacts.Storage(FILE, null, false, true, true, List.of(), null);
         assertFalse(active(A, B).isFit(), "without its file");
-        storage = new HealthFacts.Storage(FILE, null, false, false, false, List.of());
+        storage = new HealthFacts.Storage(FILE, null, false, false, false, List.of(), null);
         assertTrue(active(A, B).isFit(), "as long as its writes succeed");
         assertFalse(judge(B, Role.BACKUP, Condition.WORKING, "following a", A, B).isFit(), "its writes would soon fail");
     }
@@ -173,7 +175,7 @@ class JudgementTest {
     @Test
     void whatWasPutAsideIsToldAndNoTrouble() {
         storage = new HealthFacts.Storage(FILE, null, false, false, true, List.of(Path.of("/data/T.db.discarded-1.json"),
-                Path.of("/data/T.db.discarded-2.json")));
+                Path.of("/data/T.db.discarded-2.json")), null);
         Judgement judgement = active();
         assertIs(Health.GOOD, true, "", judgement);
         assertEquals("see what it is, and remove it: understudy replay /data/T.db.discarded-2.json", judgement.findings().getFirst().remedy());
@@ -192,6 +194,16 @@ class JudgementTest {
     void aServerThatWasDemotedIsNotAskedWhetherItIsDeadItself() {
         partner = "tcp:192.0.2.2:6641";
         assertIs(Health.DEGRADED, false, "if tcp:192.0.2.2:6641 is dead", judge(A, Role.BACKUP, Condition.WAITING, "nobody to follow", A, B));
+    }
+
+    @Test
+    void aVoterThatIsMissingIsNamedByAll() {
+        peers.add(peer(B, "backup", true, true));
+        peers.add(new PeerStatus(new ServerId("r"), null, "replica", null, false, null, null, new MemberReport("left", 0, "", null)));
+        assertIs(Health.GOOD, true, "", active(A, B));
+        peers.add(new PeerStatus(new ServerId("w"), null, "", null, false, null, null, new MemberReport("unseen", 0, "", null)));
+        assertIs(Health.DEGRADED, true, "no word from w,", active(A, B));
+        assertIs(Health.DEGRADED, true, "no word from w,", judge(B, Role.BACKUP, Condition.WORKING, "following a", A, B));
     }
 
     @Test
@@ -218,7 +230,7 @@ class JudgementTest {
     @Test
     void theWorstComesFirst() {
         partner = "tcp:192.0.2.2:6641";
-        storage = new HealthFacts.Storage(FILE, "T.db: write failed", false, false, true, List.of(Path.of("/data/T.db.discarded-1.json")));
+        storage = new HealthFacts.Storage(FILE, "T.db: write failed", false, false, true, List.of(Path.of("/data/T.db.discarded-1.json")), null);
         assertEquals(List.of(Health.BROKEN, Health.DEGRADED, Health.GOOD), active().findings().stream().map(Finding::health).toList());
     }
 

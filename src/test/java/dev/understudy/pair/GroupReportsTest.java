@@ -17,6 +17,7 @@ import dev.understudy.record.Position;
 import dev.understudy.value.UuidAtom;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -31,8 +32,9 @@ class GroupReportsTest {
                 new CommitPolicy.Async(100), role == RoleStatus.Role.ACTIVE ? null : A, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false,
                 List.of());
         DatabaseStatus status = new DatabaseStatus("T", standing, List.of(), 0, "");
-        HealthFacts.Storage storage = new HealthFacts.Storage(Path.of("/data/T.db"), fileFailure, false, false, true, List.of());
-        Judgement judgement = Judgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, FailoverMode.VOTE, null, null, storage), List.of(), true));
+        HealthFacts.Storage storage = new HealthFacts.Storage(Path.of("/data/T.db"), fileFailure, false, false, true, List.of(), null);
+        Judgement judgement = Judgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, FailoverMode.VOTE, Set.of(), null, null, storage),
+                List.of(), true));
         return GroupReports.report(self, status, judgement);
     }
 

@@ -48,6 +48,12 @@ public final class Certificates {
                 key("authority").toString()));
     }
 
+    /** Puts one that has expired in the place of a certificate. */
+    void expire(String name) throws IOException {
+        Files.writeString(certificate(name), Program.of("openssl", "x509", "-new", "-subj", "/CN=" + name, "-key", key(name).toString(), "-days", "-1")
+                .output());
+    }
+
     private void openssl(String name, List<String> more) {
         Program.of("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes",
                 "-days", DAYS, "-keyout", key(name).toString(), "-out", certificate(name).toString())

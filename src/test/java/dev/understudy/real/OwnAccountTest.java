@@ -131,6 +131,32 @@ class OwnAccountTest {
         }
     }
 
+    @Test
+    void aDamagedFileIsNamedUntilSomebodyHasSeenToItAndATornOneIsNot() throws IOException {
+        try (PairStage stage = new PairStage(directory)) {
+            Member server = stage.member(Program.OURS, "a");
+            server.start(List.of());
+            PairStage.write(server, 1, 3);
+            server.stop();
+            String whole = Files.readString(server.database());
+            Files.writeString(server.database(), whole.substring(0, whole.length() - 5));
+            // The file of what was put aside is found by the same look as damage would be.
+            Path discarded = Files.createFile(Path.of(server.database() + ".discarded-1f2e3d4c-1-2.json"));
+            server.start();
+            Waiting.until(PairStage.LIMIT, () -> findings(server).contains(discarded.getFileName().toString()), () -> findings(server));
+            assertEquals("ok", database(server).get("health").asText());
+            server.stop();
+
+            Files.writeString(server.database(), whole.replace("\"serial\":2", "\"serial\":9"));
+            server.start();
+            awaitHealth(server, "degraded");
+            String remedy = database(server).get("findings").get(0).get("remedy").asText();
+            PairStage.control(server, "ovsdb-server/compact", "Ledger");
+            Files.delete(Path.of(remedy.substring(remedy.indexOf("; rm ") + "; rm ".length())));
+            awaitHealth(server, "ok");
+        }
+    }
+
     private static JsonNode database(Member member) {
         return Json.parse(PairStage.control(member, "understudy/status", "--json", "Ledger")).get("databases").get(0);
     }

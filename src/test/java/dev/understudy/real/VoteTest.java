@@ -97,6 +97,10 @@ class VoteTest {
         pair.witness().kill();
         awaitPresence(active, "w", "suspected");
         awaitPresence(backup, "w", "suspected");
+        for (Member server : List.of(active, backup)) {
+            String status = control(server, "understudy/status");
+            assertTrue(status.contains("degraded: no word from w,"), status);
+        }
         write(active, 1, 10);
         awaitSerials(backup, numbers(1, 10));
         pair.awaitReady();

@@ -36,7 +36,7 @@ public record Command(String name, String usage, int fewest, int most, Action ac
 
     /** That there is no command of a name. */
     public static FatalException unknown(String name, Stream<String> commands) {
-        return new FatalException("unknown command '" + name + "'; use --help for help" + Nearest.hint(name, commands));
+        return new FatalException("unknown command '" + name + "'; use --help for help" + SpellingSuggestion.hint(name, commands));
     }
 
     /** Does what a command is for. */

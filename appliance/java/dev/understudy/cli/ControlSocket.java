@@ -25,7 +25,7 @@ public final class ControlSocket {
      * @param name the path of the socket, which begins with a slash, or the name of the daemon's program, or of an instance
      * @throws FatalException when there is no such daemon
      */
-    public static Path of(String name, Directories directories) {
+    public static Path of(String name, DefaultDirectories directories) {
         if (name.startsWith("/")) {
             return Path.of(name);
         }
@@ -40,7 +40,7 @@ public final class ControlSocket {
         try (FileChannel file = FileChannel.open(pidfile, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             String text = text(file);
             long named = number(text);
-            if (named > 0 && LockTable.read().owner(pidfile) == named) {
+            if (named > 0 && KernelLocks.read().owner(pidfile) == named) {
                 return named;
             }
             return confirmed(pidfile, text, named);

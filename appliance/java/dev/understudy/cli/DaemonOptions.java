@@ -5,7 +5,7 @@ import java.util.List;
 
 /** What the options say about the process: whether it leaves the terminal, where its pidfile is, whose rights it has. */
 public final class DaemonOptions {
-    private final Directories directories;
+    private final DefaultDirectories directories;
     private final String program;
     private boolean detach;
     private boolean changeDirectory = true;
@@ -15,7 +15,7 @@ public final class DaemonOptions {
     private String user;
 
     /** Makes what holds as long as no option was read. */
-    public DaemonOptions(Directories directories, String program) {
+    public DaemonOptions(DefaultDirectories directories, String program) {
         this.directories = directories;
         this.program = program;
     }

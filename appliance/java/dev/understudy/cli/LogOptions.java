@@ -8,11 +8,11 @@ import org.slf4j.LoggerFactory;
 /** What the logging options do, the same in every program. Each takes effect at once, so that later options are logged as it says. */
 public final class LogOptions {
     private final Vlog vlog;
-    private final Directories directories;
+    private final DefaultDirectories directories;
     private final String program;
 
     /** Makes the log that of the named program, with what the environment says. */
-    public LogOptions(Vlog vlog, Directories directories, String program) {
+    public LogOptions(Vlog vlog, DefaultDirectories directories, String program) {
         this.vlog = vlog;
         this.directories = directories;
         this.program = program;

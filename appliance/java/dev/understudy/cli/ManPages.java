@@ -29,7 +29,7 @@ public final class ManPages {
     public static SortedMap<String, String> pages() {
         SortedMap<String, String> pages = new TreeMap<>();
         for (String program : PROGRAMS) {
-            pages.put(program + "." + Manual.of(program).chapter(), Manuals.page(program));
+            pages.put(program + "." + Manual.of(program).chapter(), LocalManuals.page(program));
         }
         return pages;
     }

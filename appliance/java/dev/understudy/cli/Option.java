@@ -61,7 +61,7 @@ public record Option(String name, char letter, Argument argument, Consumer<Strin
     public static Option answer(String name, char letter, Supplier<String> text) {
         return flag(name, letter, () -> {
             System.out.print(text.get());
-            throw new Finished();
+            throw new EarlyExit();
         });
     }
 

@@ -103,7 +103,8 @@ public final class OptionParser {
             candidates.removeIf(Option::yields);
         }
         if (candidates.isEmpty()) {
-            throw new FatalException("unrecognized option '--" + text + "'" + Nearest.hint("--" + name, options.stream().map(option -> "--" + option.name())));
+            throw new FatalException("unrecognized option '--" + text + "'" + SpellingSuggestion.hint("--" + name,
+                    options.stream().map(option -> "--" + option.name())));
         }
         if (candidates.size() > 1) {
             StringBuilder possibilities = new StringBuilder();

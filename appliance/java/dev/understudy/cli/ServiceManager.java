@@ -38,7 +38,7 @@ public final class ServiceManager implements AutoCloseable {
     }
 
     /** The one that the environment names, with the watchdog that it sets for this process. */
-    public static ServiceManager of(Directories directories) {
+    public static ServiceManager of(DefaultDirectories directories) {
         String watchdog = directories.variable("WATCHDOG_USEC");
         String watched = directories.variable("WATCHDOG_PID");
         boolean ours = watchdog != null && (watched == null || watched.equals(Long.toString(ProcessHandle.current().pid())));

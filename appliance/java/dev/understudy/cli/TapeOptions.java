@@ -11,12 +11,12 @@ import java.util.List;
 
 /** The options that record what comes from outside, or replay it (ovsdb-server(1), "Other Options"). */
 public final class TapeOptions {
-    private final Directories directories;
+    private final DefaultDirectories directories;
     private Path record;
     private Path replay;
 
     /** @param directories what the name of a directory is relative to, and which is the default */
-    public TapeOptions(Directories directories) {
+    public TapeOptions(DefaultDirectories directories) {
         this.directories = directories;
     }
 

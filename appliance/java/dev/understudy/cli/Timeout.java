@@ -15,7 +15,7 @@ public final class Timeout {
     private static final int SIGALRM = 14;
     private static final int STATUS_OF_SIGNALS = 128;
 
-    private final Directories environment;
+    private final DefaultDirectories environment;
     private final char letter;
     private long seconds;
 
@@ -24,7 +24,7 @@ public final class Timeout {
      *
      * @param letter the short name of the option
      */
-    public Timeout(Directories environment, char letter) {
+    public Timeout(DefaultDirectories environment, char letter) {
         this.environment = environment;
         this.letter = letter;
     }

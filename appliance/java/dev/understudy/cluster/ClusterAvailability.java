@@ -45,7 +45,7 @@ final class ClusterAvailability implements AutoCloseable {
     private volatile String failure;
     /** The last one that the log was told of. */
     private volatile String toldFailure;
-    private final ClusterHistory history = new ClusterHistory();
+    private final ClusterRoleHistory history = new ClusterRoleHistory();
     /** The term in which somebody led last, and who. */
     private volatile Epoch epoch = Epoch.NONE;
     private ScheduledFuture<?> looking;
@@ -87,7 +87,7 @@ final class ClusterAvailability implements AutoCloseable {
         return lagEntries;
     }
 
-    ClusterHistory history() {
+    ClusterRoleHistory history() {
         return history;
     }
 

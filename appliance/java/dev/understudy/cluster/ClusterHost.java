@@ -4,8 +4,8 @@ import dev.understudy.clusterfile.ClusterFile;
 import dev.understudy.disk.LocalDisk;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
+import dev.understudy.engine.DatabaseReplacement;
 import dev.understudy.engine.DatabaseSnapshot;
-import dev.understudy.engine.Replacement;
 import dev.understudy.engine.UuidSource;
 import dev.understudy.json.JsonException;
 import dev.understudy.json.JsonReader;
@@ -59,10 +59,10 @@ final class ClusterHost implements LogListener, AutoCloseable {
     private final UuidSource uuids = new RandomUuids();
     /** Which start of this server it is, to tell answers to it from those to earlier ones. */
     private final String origin = UuidAtom.of(uuids.nextHigh(), uuids.nextLow()).toString();
-    private final PassedTransactions passing = new PassedTransactions(this);
-    private final RemoteTransactions remote = new RemoteTransactions(this);
-    private final ClusterSnapshots snapshots;
-    private final ClusterCopy copy;
+    private final OutgoingTransactions passing = new OutgoingTransactions(this);
+    private final IncomingTransactions remote = new IncomingTransactions(this);
+    private final ClusterCompaction snapshots;
+    private final ClusterStateMachine copy;
     private final ClusterMembership membership;
     private final ClusterRevival revival;
     private final ClusterAvailability presence;
@@ -71,7 +71,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
     private final Semaphore waiting = new Semaphore(WAITING_LIMIT_BYTES);
     private volatile Member member;
     private volatile ServedDatabase served;
-    private volatile Clustered model;
+    private volatile ClusteredModel model;
     /** Whether the contents are known; used by the thread that tells of the log. */
     private boolean isLoaded;
     private volatile boolean isClosed;
@@ -82,13 +82,13 @@ final class ClusterHost implements LogListener, AutoCloseable {
      *
      * @throws OvsdbException when the file cannot be used
      */
-    ClusterHost(Path path, ClusterMeans means, DatabaseOwner owner, ClusterLocks locks) {
+    ClusterHost(Path path, ClusterResources means, DatabaseOwner owner, ClusterLocks locks) {
         this.owner = owner;
         this.locks = locks;
         this.file = open(path, means);
         this.execution = means.execution().apply(name());
-        this.snapshots = new ClusterSnapshots(this, means.onCompacted());
-        this.copy = new ClusterCopy(this, new Proposals(() -> member, this::proposeLater), snapshots);
+        this.snapshots = new ClusterCompaction(this, means.onCompacted());
+        this.copy = new ClusterStateMachine(this, new Proposals(() -> member, this::proposeLater), snapshots);
         this.membership = new ClusterMembership(this, file, means);
         this.revival = new ClusterRevival(this, file.directory(), execution.timer());
         this.presence = new ClusterAvailability(this, owner, execution.timer());
@@ -98,7 +98,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         install(place, UuidAtom.ZERO);
     }
 
-    private static ClusterFile open(Path path, ClusterMeans means) {
+    private static ClusterFile open(Path path, ClusterResources means) {
         ClusterFile file = ClusterFile.open(path, means.locks(), new LocalDisk());
         try {
             String address = file.header().localAddress();
@@ -126,7 +126,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
 
     private void install(Database database, UuidAtom id) {
         ServedDatabase next = new ServedDatabase(database.schema(), new History(id, database::atomCount), execution.readers());
-        Clustered nextModel = new Clustered(database, this, copy.new OwnJournal(), snapshots.before(next), execution);
+        ClusteredModel nextModel = new ClusteredModel(database, this, copy.new OwnJournal(), snapshots.before(next), execution);
         next.serve(nextModel);
         served = next;
         model = nextModel;
@@ -154,19 +154,19 @@ final class ClusterHost implements LogListener, AutoCloseable {
         return served;
     }
 
-    Clustered model() {
+    ClusteredModel model() {
         return model;
     }
 
-    ClusterCopy copy() {
+    ClusterStateMachine copy() {
         return copy;
     }
 
-    PassedTransactions passing() {
+    OutgoingTransactions passing() {
         return passing;
     }
 
-    RemoteTransactions remote() {
+    IncomingTransactions remote() {
         return remote;
     }
 
@@ -284,7 +284,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         if (next.database().schema() == schema) {
             CompletableFuture<DatabaseSnapshot> present = new CompletableFuture<>();
             model.withSnapshot(present::complete, null);
-            Changes changes = Replacement.ready(present.join(), next.database());
+            Changes changes = DatabaseReplacement.ready(present.join(), next.database());
             ChangeDigest digest = ChangeDigest.of(changes);
             onWriter(() -> copy.replace(next, term, index, () -> copy.show(changes, digest)));
         } else {

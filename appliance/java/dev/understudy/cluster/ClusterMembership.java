@@ -46,7 +46,7 @@ final class ClusterMembership implements AutoCloseable {
 
     private final ClusterHost host;
     private final ClusterFile file;
-    private final ClusterMeans means;
+    private final ClusterResources means;
     /** What this server was asked as the leader and has not finished. A server that joins asks again and again, through every member. */
     private final Set<MemberChange> memberChanges = ConcurrentHashMap.newKeySet();
     private final Lock memberChangeTurn = new ReentrantLock(true);
@@ -67,7 +67,7 @@ final class ClusterMembership implements AutoCloseable {
 
     private record MemberChange(ClusterMessage message, UuidAtom server, String address) {}
 
-    ClusterMembership(ClusterHost host, ClusterFile file, ClusterMeans means) {
+    ClusterMembership(ClusterHost host, ClusterFile file, ClusterResources means) {
         this.host = host;
         this.file = file;
         this.means = means;

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The clustered databases of a server, by their names. Any thread may call. */
-public final class Clusters implements Clustering, AutoCloseable {
+public final class Clusters implements ClusterAdministration, AutoCloseable {
     private static final int TIMER_MIN_MS = 100;
     private static final int TIMER_MAX_MS = 600_000;
     /** By how much a timer may grow at a time: members that learn of it late still go by the one before. */
@@ -37,12 +37,12 @@ public final class Clusters implements Clustering, AutoCloseable {
     private static final int ELECTION_RETRY_MS = 20;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
-    private final ClusterMeans means;
+    private final ClusterResources means;
     private final DatabaseOwner owner;
     private final ClusterLocks locks;
     private final ConcurrentSkipListMap<String, ClusterHost> hosts = new ConcurrentSkipListMap<>();
 
-    public Clusters(ClusterMeans means, DatabaseOwner owner, LockTable locks, ScheduledExecutorService timer) {
+    public Clusters(ClusterResources means, DatabaseOwner owner, LockTable locks, ScheduledExecutorService timer) {
         this.means = means;
         this.owner = owner;
         this.locks = new ClusterLocks(locks, timer, () -> first());
@@ -128,7 +128,7 @@ public final class Clusters implements Clustering, AutoCloseable {
     private ClusterHost find(String name) {
         ClusterHost host = hosts.get(name);
         if (host == null) {
-            throw Clustering.unknown();
+            throw ClusterAdministration.unknown();
         }
         return host;
     }

@@ -5,8 +5,8 @@ import dev.understudy.disk.LogFile;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.record.AppendBuffer;
-import dev.understudy.record.Chain;
 import dev.understudy.record.FileKind;
+import dev.understudy.record.HashChain;
 import dev.understudy.record.Position;
 import dev.understudy.record.PositionText;
 import dev.understudy.record.RecordFile;
@@ -28,7 +28,7 @@ import java.util.SortedMap;
 public final class ClusterLogWriter implements AutoCloseable {
     private final FileChannel channel;
     private final LogFile log;
-    private final Chain chain;
+    private final HashChain chain;
 
     /**
      * Begins a file.
@@ -46,7 +46,7 @@ public final class ClusterLogWriter implements AutoCloseable {
                 throw new OvsdbException(ErrorTag.OVSDB_ERROR, snapshot + ": holds no schema");
             }
             byte[] schema = raw(file.text());
-            this.chain = Chain.behind(schema);
+            this.chain = HashChain.behind(schema);
             boolean hasRows = file.next();
             byte[] rows = hasRows ? raw(file.text()) : new byte[] {'{', '}'};
             if (hasRows) {

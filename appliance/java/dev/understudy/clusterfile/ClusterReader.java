@@ -2,7 +2,7 @@ package dev.understudy.clusterfile;
 
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonToken;
-import dev.understudy.schema.Members;
+import dev.understudy.schema.JsonMembers;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.value.UuidAtom;
 import java.util.ArrayList;
@@ -13,11 +13,11 @@ import java.util.TreeMap;
 /** Reads the records of clustered files. Mistakes are {@link OvsdbException}s in the peer's words. */
 public final class ClusterReader {
     private final JsonReader reader;
-    private final Members members;
+    private final JsonMembers members;
 
     private ClusterReader(JsonReader reader, String what) {
         this.reader = reader;
-        this.members = new Members(reader, what);
+        this.members = new JsonMembers(reader, what);
     }
 
     /** The first record, at which a reader stands. */
@@ -60,7 +60,7 @@ public final class ClusterReader {
     }
 
     private ClusterHeader.Beside readBeside() {
-        Members extension = new Members(reader, "header of a server of Understudy");
+        JsonMembers extension = new JsonMembers(reader, "header of a server of Understudy");
         extension.require(ClusterFile.ELECTION_TIMER, JsonToken.NUMBER);
         long timer = readNumber(ClusterFile.ELECTION_TIMER);
         extension.require(ClusterFile.LEFT, JsonToken.BOOLEAN);

@@ -10,10 +10,10 @@ import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonToken;
 import dev.understudy.record.AppendBuffer;
 import dev.understudy.record.FileKind;
+import dev.understudy.record.FileReplay;
 import dev.understudy.record.HistoryLimits;
 import dev.understudy.record.Position;
 import dev.understudy.record.RecordFile;
-import dev.understudy.record.Replay;
 import dev.understudy.record.SnapshotWriter;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.ErrorTag;
@@ -173,7 +173,7 @@ public final class StandaloneExtract {
 
         /** Reads what was written so far, and writes it anew under another schema. */
         private void convert(DatabaseSchema schema) throws IOException {
-            Replay replay = new Replay(channel, name, uuids, HistoryLimits.NONE);
+            FileReplay replay = new FileReplay(channel, name, uuids, HistoryLimits.NONE);
             if (replay.failure() != null) {
                 throw replay.failure();
             }

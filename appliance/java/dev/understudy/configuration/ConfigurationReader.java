@@ -8,7 +8,7 @@ import dev.understudy.failover.CommitPolicy;
 import dev.understudy.json.JsonException;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonToken;
-import dev.understudy.schema.Members;
+import dev.understudy.schema.JsonMembers;
 import dev.understudy.schema.OvsdbException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -144,7 +144,7 @@ public final class ConfigurationReader {
             databases.put(fileNames.apply(name), InFile.ANY);
             return;
         }
-        Members members = new Members(reader, "configuration of database \"" + name + "\"");
+        JsonMembers members = new JsonMembers(reader, "configuration of database \"" + name + "\"");
         String model = members.find("service-model", JsonToken.STRING) ? reader.readString() : null;
         DatabaseSettings settings = switch (model) {
             case null -> InFile.ANY;
@@ -171,7 +171,7 @@ public final class ConfigurationReader {
     }
 
     private void readPair(String name) {
-        Members members = new Members(reader, "configuration of Understudy for database \"" + name + "\"");
+        JsonMembers members = new JsonMembers(reader, "configuration of Understudy for database \"" + name + "\"");
         Long lag = members.find("maximum-lag", JsonToken.NUMBER) ? (Long) reader.readLong() : null;
         CommitPolicy policy = members.find("commit-policy", JsonToken.STRING)
                 ? parse("commit-policy", name, reader.readString(), text -> CommitPolicies.parse(text, lag)) : null;
@@ -203,7 +203,7 @@ public final class ConfigurationReader {
         }
     }
 
-    private ActiveBackup readActiveBackup(String name, Members members) {
+    private ActiveBackup readActiveBackup(String name, JsonMembers members) {
         members.require("backup", JsonToken.BOOLEAN);
         boolean backup = reader.readBoolean();
         SourceSettings source = members.find("source", JsonToken.OBJECT) ? readSource(name) : null;
@@ -214,7 +214,7 @@ public final class ConfigurationReader {
         return new ActiveBackup(source, backup, excluded);
     }
 
-    private List<String> readStrings(Members members) {
+    private List<String> readStrings(JsonMembers members) {
         List<String> strings = new ArrayList<>();
         reader.beginArray();
         while (reader.nextElement()) {

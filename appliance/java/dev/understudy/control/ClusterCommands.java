@@ -1,7 +1,7 @@
 package dev.understudy.control;
 
+import dev.understudy.cluster.ClusterAdministration;
 import dev.understudy.cluster.ClusterState;
-import dev.understudy.cluster.Clustering;
 import dev.understudy.raft.BacklogThreshold;
 import dev.understudy.raft.FailureTest;
 import dev.understudy.server.Administration;
@@ -23,52 +23,52 @@ public final class ClusterCommands {
     }
 
     /** Adds the commands. */
-    public static void register(Commands commands, Administration administration) {
+    public static void register(CommandTable commands, Administration administration) {
         ClusterCommands self = new ClusterCommands(administration);
         commands.add(new Command("cluster/cid", "DB", 1, 1, (options, arguments) -> {
             ClusterState state = self.clustering().state(arguments.getFirst());
             if (state.clusterId() == null) {
                 throw new CommandException("cluster id not yet known");
             }
-            return Reply.text(state.clusterId().toString());
+            return CommandReply.text(state.clusterId().toString());
         }));
         commands.add(new Command("cluster/sid", "DB", 1, 1, (options, arguments) ->
-                Reply.text(self.clustering().state(arguments.getFirst()).serverId().toString())));
+                CommandReply.text(self.clustering().state(arguments.getFirst()).serverId().toString())));
         commands.add(new Command("cluster/status", "DB", 1, 1, (options, arguments) ->
-                Reply.text(ClusterReport.text(self.clustering().state(arguments.getFirst())))));
+                CommandReply.text(ClusterReport.text(self.clustering().state(arguments.getFirst())))));
         commands.add(new Command("cluster/leave", "[--force] DB", 1, 2, self::leave));
         commands.add(new Command("cluster/kick", "DB SERVER", 2, 2, (options, arguments) ->
-                Reply.text(self.clustering().remove(arguments.getFirst(), arguments.get(1)))));
+                CommandReply.text(self.clustering().remove(arguments.getFirst(), arguments.get(1)))));
         commands.add(new Command("cluster/change-election-timer", "DB TIME", 2, 2, self::changeElectionTimer));
         commands.add(new Command("cluster/set-backlog-threshold", "DB N_MSGS N_BYTES", 3, 3, self::setBacklogThreshold));
         commands.add(new Command("cluster/failure-test", "FAILURE SCENARIO", 1, 1, self::testFailure));
         commands.add(new Command("cluster/add-listener", "DB SERVER", 2, 2, (options, arguments) -> {
             self.clustering().addListener(arguments.getFirst(), arguments.get(1));
-            return Reply.empty();
+            return CommandReply.empty();
         }));
         commands.add(new Command("cluster/transfer-leadership", "DB [SERVER]", 1, 2, (options, arguments) -> {
             self.clustering().transferLeadership(arguments.getFirst(), arguments.size() == 1 ? null : arguments.get(1));
-            return Reply.empty();
+            return CommandReply.empty();
         }));
     }
 
-    private Reply leave(ReplyOptions options, List<String> arguments) {
+    private CommandReply leave(ReplyOptions options, List<String> arguments) {
         boolean isForced = arguments.size() > 1;
         if (isForced && !arguments.getFirst().equals("--force")) {
             throw new CommandException("unknown option " + arguments.getFirst());
         }
         clustering().leave(arguments.getLast(), isForced);
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
-    private Reply setBacklogThreshold(ReplyOptions options, List<String> arguments) {
+    private CommandReply setBacklogThreshold(ReplyOptions options, List<String> arguments) {
         clustering().state(arguments.getFirst());
         BacklogThreshold threshold = new BacklogThreshold(parseUnsigned(arguments.get(1)), parseUnsigned(arguments.get(2)));
         if (threshold.messages() < BacklogThreshold.MIN_MESSAGES) {
             throw new CommandException("values out of range");
         }
         clustering().setBacklogThreshold(arguments.getFirst(), threshold);
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
     /** As the peer reads it: a negative number is a very large one. */
@@ -84,21 +84,21 @@ public final class ClusterCommands {
         throw new CommandException("invalid argument");
     }
 
-    private Reply testFailure(ReplyOptions options, List<String> arguments) {
+    private CommandReply testFailure(ReplyOptions options, List<String> arguments) {
         FailureTest test = FailureTest.of(arguments.getFirst());
         if (test == null) {
             throw new CommandException("unknown test scenario");
         }
         clustering().testFailure(test);
-        return Reply.text(test == FailureTest.CLEAR ? "test dismissed" : "test engaged");
+        return CommandReply.text(test == FailureTest.CLEAR ? "test dismissed" : "test engaged");
     }
 
-    private Clustering clustering() {
+    private ClusterAdministration clustering() {
         return administration.clustering();
     }
 
-    private Reply changeElectionTimer(ReplyOptions options, List<String> arguments) {
+    private CommandReply changeElectionTimer(ReplyOptions options, List<String> arguments) {
         Matcher number = LEADING_NUMBER.matcher(arguments.get(1));
-        return Reply.text(clustering().setElectionTimer(arguments.getFirst(), number.lookingAt() ? Long.parseLong(number.group(1)) : 0));
+        return CommandReply.text(clustering().setElectionTimer(arguments.getFirst(), number.lookingAt() ? Long.parseLong(number.group(1)) : 0));
     }
 }

@@ -24,6 +24,6 @@ public record Command(String name, String usage, int fewest, int most, Handler h
          * @param options what the connection has set
          * @throws CommandException with the text of a refusal; {@link dev.understudy.configuration.AdministrationException} serves as well
          */
-        Reply run(ReplyOptions options, List<String> arguments);
+        CommandReply run(ReplyOptions options, List<String> arguments);
     }
 }

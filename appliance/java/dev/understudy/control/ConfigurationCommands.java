@@ -39,7 +39,8 @@ public final class ConfigurationCommands {
      * @param file the configuration file, or null
      * @param fileNames turns the name of a file as an operator gives it into one that this process can open
      */
-    public static void register(Commands commands, Administration server, Configurator configurator, ConfigurationFile file, UnaryOperator<String> fileNames) {
+    public static void register(CommandTable commands, Administration server, Configurator configurator, ConfigurationFile file,
+            UnaryOperator<String> fileNames) {
         ConfigurationCommands self = new ConfigurationCommands(configurator, file, fileNames);
         commands.add(new Command("ovsdb-server/add-db", "DB", 1, 1, self.changing(self::addDatabase)));
         commands.add(new Command("ovsdb-server/remove-db", "DB", 1, 1, self.changing(self::removeDatabase)));
@@ -62,7 +63,7 @@ public final class ConfigurationCommands {
         };
     }
 
-    private Reply addDatabase(ReplyOptions options, List<String> arguments) {
+    private CommandReply addDatabase(ReplyOptions options, List<String> arguments) {
         NamedDatabase given = NamedDatabase.parse(arguments.getFirst());
         boolean isFile = given.settings() instanceof InFile;
         String name = isFile ? fileNames.apply(given.name()) : given.name();
@@ -72,10 +73,10 @@ public final class ConfigurationCommands {
             }
             return configuration.withDatabase(name, given.settings());
         });
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
-    private Reply removeDatabase(ReplyOptions options, List<String> arguments) {
+    private CommandReply removeDatabase(ReplyOptions options, List<String> arguments) {
         String name = arguments.getFirst();
         if (name.startsWith("_")) {
             throw new CommandException("Cannot remove reserved database.");
@@ -87,20 +88,20 @@ public final class ConfigurationCommands {
             }
             return configuration.withoutDatabase(entry);
         });
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
-    private Reply addRemote(ReplyOptions options, List<String> arguments) {
+    private CommandReply addRemote(ReplyOptions options, List<String> arguments) {
         String remote = arguments.getFirst();
         if (Remote.isInherited(remote)) {
             throw new CommandException(MalformedRemoteException.COMMAND_LINE_ONLY);
         }
         configurator.change(configuration -> configuration.remotes().containsKey(remote) ? configuration
                 : configuration.withRemote(remote, RemoteSettings.DEFAULT));
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
-    private Reply removeRemote(ReplyOptions options, List<String> arguments) {
+    private CommandReply removeRemote(ReplyOptions options, List<String> arguments) {
         String remote = arguments.getFirst();
         configurator.change(configuration -> {
             if (!configuration.remotes().containsKey(remote)) {
@@ -108,10 +109,10 @@ public final class ConfigurationCommands {
             }
             return configuration.withoutRemote(remote);
         });
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
-    private Reply reload() {
+    private CommandReply reload() {
         if (file == null) {
             throw new CommandException("Configuration file was not specified on command line");
         }
@@ -124,6 +125,6 @@ public final class ConfigurationCommands {
         if (wanted == null || !configurator.load(wanted).isEmpty()) {
             throw new CommandException("Configuration failed.  See the log file for details.");
         }
-        return Reply.empty();
+        return CommandReply.empty();
     }
 }

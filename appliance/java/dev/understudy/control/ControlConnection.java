@@ -26,10 +26,10 @@ final class ControlConnection {
 
     private final String name;
     private final ByteChannel channel;
-    private final Commands commands;
+    private final CommandTable commands;
     private final ReplyOptions options = new ReplyOptions();
 
-    ControlConnection(String name, ByteChannel channel, Commands commands) {
+    ControlConnection(String name, ByteChannel channel, CommandTable commands) {
         this.name = name;
         this.channel = channel;
         this.commands = commands;
@@ -112,7 +112,7 @@ final class ControlConnection {
         Runnable afterwards = () -> { };
         out.beginObject().name("id").raw(request.id());
         try {
-            Reply reply = commands.run(options, request.method(), request.arguments());
+            CommandReply reply = commands.run(options, request.method(), request.arguments());
             afterwards = reply.afterwards();
             writeResult(out.name("result"), reply);
             out.name("error").nullValue();
@@ -133,7 +133,7 @@ final class ControlConnection {
         }
     }
 
-    private void writeResult(JsonWriter out, Reply reply) {
+    private void writeResult(JsonWriter out, CommandReply reply) {
         if (!options.isJson()) {
             out.value(withNewline(reply.text()));
         } else if (reply.json() != null) {

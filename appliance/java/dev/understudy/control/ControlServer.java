@@ -39,7 +39,7 @@ public final class ControlServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("unixctl");
 
     private final Path path;
-    private final Commands commands;
+    private final CommandTable commands;
     private final Tape tape;
     /** Null in a replay, which needs no socket. */
     private final ServerSocketChannel listener;
@@ -50,7 +50,7 @@ public final class ControlServer implements AutoCloseable {
     private final RateLimit acceptFailures = new RateLimit(5, 60);
     private int accepted;
 
-    private ControlServer(Path path, Commands commands, Tape tape, ServerSocketChannel listener) {
+    private ControlServer(Path path, CommandTable commands, Tape tape, ServerSocketChannel listener) {
         this.path = path;
         this.commands = commands;
         this.tape = tape;
@@ -64,7 +64,7 @@ public final class ControlServer implements AutoCloseable {
     }
 
     /** As the other, with clients that come by themselves. */
-    public static ControlServer listen(Path path, Commands commands) throws IOException {
+    public static ControlServer listen(Path path, CommandTable commands) throws IOException {
         return listen(path, commands, Tape.NONE);
     }
 
@@ -75,7 +75,7 @@ public final class ControlServer implements AutoCloseable {
      * @param tape where connections and what comes in on them come from
      * @throws IOException when the socket cannot be made
      */
-    public static ControlServer listen(Path path, Commands commands, Tape tape) throws IOException {
+    public static ControlServer listen(Path path, CommandTable commands, Tape tape) throws IOException {
         if (tape instanceof Replay replay) {
             ControlServer server = new ControlServer(path, commands, tape, null);
             replay.listen(server.name(), (name, commonName) -> server.replay(name, replay));

@@ -19,13 +19,13 @@ public final class CoverageCommands {
      *
      * @param rates knows how fast the counters grow
      */
-    public static void register(Commands commands, CoverageRates rates) {
+    public static void register(CommandTable commands, CoverageRates rates) {
         CoverageCommands self = new CoverageCommands(rates);
         commands.add(new Command("coverage/show", "", 0, 0, (options, arguments) -> self.show()));
         commands.add(new Command("coverage/read-counter", "COUNTER", 1, 1, CoverageCommands::read));
     }
 
-    private Reply show() {
+    private CommandReply show() {
         StringBuilder lines = new StringBuilder();
         int hash = 1;
         int never = 0;
@@ -41,15 +41,15 @@ public final class CoverageCommands {
             lines.append(String.format(Locale.ROOT, "%-24s %5.1f/sec %9.3f/sec %13.4f/sec   total: %d\n", name, rate.fiveSeconds(),
                     rate.minute(), rate.hour(), total));
         }
-        return Reply.text("Event coverage, avg rate over last: 5 seconds, last minute, last hour,  hash="
+        return CommandReply.text("Event coverage, avg rate over last: 5 seconds, last minute, last hour,  hash="
                 + String.format(Locale.ROOT, "%08x", hash) + ":\n" + lines + never + " events never hit\n");
     }
 
-    private static Reply read(ReplyOptions options, List<String> arguments) {
+    private static CommandReply read(ReplyOptions options, List<String> arguments) {
         Coverage.Counter counter = Coverage.counters().get(arguments.getFirst());
         if (counter == null) {
             throw new CommandException("No such counter");
         }
-        return Reply.text(Long.toString(counter.total()));
+        return CommandReply.text(Long.toString(counter.total()));
     }
 }

@@ -14,33 +14,33 @@ public final class DatabaseCommands {
     }
 
     /** Adds the commands. */
-    public static void register(Commands commands, Administration administration) {
+    public static void register(CommandTable commands, Administration administration) {
         DatabaseCommands self = new DatabaseCommands(administration);
         commands.add(new Command("ovsdb-server/list-dbs", "", 0, 0,
-                (options, arguments) -> Reply.lines(administration.listDatabases())));
+                (options, arguments) -> CommandReply.lines(administration.listDatabases())));
         commands.add(new Command("ovsdb-server/compact", "", 0, 1, self::compact));
         commands.add(new Command("ovsdb-server/memory-trim-on-compaction", "on|off", 1, 1, self::setMemoryTrim));
         commands.add(new Command("ovsdb-server/get-db-storage-status", "DB", 1, 1, (options, arguments) ->
-                Reply.text("status: " + administration.storageStatus(arguments.getFirst()))));
+                CommandReply.text("status: " + administration.storageStatus(arguments.getFirst()))));
         commands.add(new Command("ovsdb-server/tlog-set", "DB:TABLE on|off", 2, 2, self::setTransactionLog));
         commands.add(new Command("ovsdb-server/tlog-list", "", 0, 0, (options, arguments) -> self.listTransactionLog()));
     }
 
-    private Reply compact(ReplyOptions options, List<String> arguments) {
+    private CommandReply compact(ReplyOptions options, List<String> arguments) {
         administration.compact(arguments.isEmpty() ? null : arguments.getFirst());
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
-    private Reply setMemoryTrim(ReplyOptions options, List<String> arguments) {
+    private CommandReply setMemoryTrim(ReplyOptions options, List<String> arguments) {
         administration.setMemoryTrim(switch (arguments.getFirst()) {
             case "on" -> true;
             case "off" -> false;
             default -> throw new CommandException("invalid argument");
         });
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
-    private Reply setTransactionLog(ReplyOptions options, List<String> arguments) {
+    private CommandReply setTransactionLog(ReplyOptions options, List<String> arguments) {
         boolean on = isOn(arguments.get(1));
         String target = arguments.getFirst();
         int colon = target.indexOf(':');
@@ -48,7 +48,7 @@ public final class DatabaseCommands {
             throw new CommandException("invalid DB:TABLE argument");
         }
         administration.setTransactionLog(target.substring(0, colon), target.substring(colon + 1), on);
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
     private static boolean isOn(String word) {
@@ -61,7 +61,7 @@ public final class DatabaseCommands {
         throw new CommandException("invalid command argument");
     }
 
-    private Reply listTransactionLog() {
+    private CommandReply listTransactionLog() {
         StringBuilder out = new StringBuilder();
         out.append("database        table                       logging\n");
         out.append("--------        -----                       -------\n");
@@ -71,7 +71,7 @@ public final class DatabaseCommands {
                 pad(out.repeat(' ', 16), table.getKey(), 27).append(table.getValue() ? " ON\n" : " OFF\n");
             }
         }
-        return Reply.text(out.toString());
+        return CommandReply.text(out.toString());
     }
 
     private static StringBuilder pad(StringBuilder out, String word, int width) {

@@ -8,15 +8,15 @@ public final class FileCommands {
     }
 
     /** Adds the command that lets records hold differences again. */
-    public static void registerColumnDiff(Commands commands, Administration administration) {
+    public static void registerColumnDiff(CommandTable commands, Administration administration) {
         commands.add(new Command("ovsdb/file/column-diff-enable", "", 0, 0, (options, arguments) -> {
             administration.enableColumnDiffs();
-            return Reply.empty();
+            return CommandReply.empty();
         }));
     }
 
     /** Adds the command about records of schema changes. Only files of clusters have such, so there is nothing to switch. */
-    public static void registerNoDataConversion(Commands commands) {
-        commands.add(new Command("ovsdb/file/no-data-conversion-enable", "", 0, 0, (options, arguments) -> Reply.empty()));
+    public static void registerNoDataConversion(CommandTable commands) {
+        commands.add(new Command("ovsdb/file/no-data-conversion-enable", "", 0, 0, (options, arguments) -> CommandReply.empty()));
     }
 }

@@ -8,10 +8,10 @@ import java.util.List;
 public final class GeneralCommands {
     private static final int NAME_WIDTH = 23;
 
-    private final Commands commands;
+    private final CommandTable commands;
     private final Runnable exit;
 
-    private GeneralCommands(Commands commands, Runnable exit) {
+    private GeneralCommands(CommandTable commands, Runnable exit) {
         this.commands = commands;
         this.exit = exit;
     }
@@ -22,21 +22,21 @@ public final class GeneralCommands {
      * @param program the program's name
      * @param exit begins an orderly end of the program and returns at once
      */
-    public static void register(Commands commands, String program, Administration administration, Runnable exit) {
+    public static void register(CommandTable commands, String program, Administration administration, Runnable exit) {
         registerBasic(commands, program, exit);
-        commands.add(new Command("memory/show", "", 0, 0, (options, arguments) -> Reply.text(MemoryReport.usage(administration))));
+        commands.add(new Command("memory/show", "", 0, 0, (options, arguments) -> CommandReply.text(MemoryReport.usage(administration))));
     }
 
     /** Adds those that a program has even if it is no server. */
-    public static void registerBasic(Commands commands, String program, Runnable exit) {
+    public static void registerBasic(CommandTable commands, String program, Runnable exit) {
         GeneralCommands self = new GeneralCommands(commands, exit);
         commands.add(new Command("list-commands", "", 0, 0, (options, arguments) -> self.list()));
-        commands.add(new Command("version", "", 0, 0, (options, arguments) -> Reply.text(Version.line(program))));
-        commands.add(new Command("exit", "", 0, 0, (options, arguments) -> new Reply("", null, self.exit)));
+        commands.add(new Command("version", "", 0, 0, (options, arguments) -> CommandReply.text(Version.line(program))));
+        commands.add(new Command("exit", "", 0, 0, (options, arguments) -> new CommandReply("", null, self.exit)));
         commands.add(new Command("set-options", "[--format text|json]", 1, 2, GeneralCommands::setOptions));
     }
 
-    private Reply list() {
+    private CommandReply list() {
         StringBuilder text = new StringBuilder("The available commands are:\n");
         JsonWriter json = new JsonWriter().beginObject();
         for (Command command : commands.all()) {
@@ -46,10 +46,10 @@ public final class GeneralCommands {
                 json.name(command.name()).value(command.usage());
             }
         }
-        return new Reply(text.toString(), json.endObject().toByteArray(), () -> { });
+        return new CommandReply(text.toString(), json.endObject().toByteArray(), () -> { });
     }
 
-    private static Reply setOptions(ReplyOptions options, List<String> arguments) {
+    private static CommandReply setOptions(ReplyOptions options, List<String> arguments) {
         String first = arguments.getFirst();
         String format;
         if (first.startsWith("--format=") && arguments.size() == 1) {
@@ -66,6 +66,6 @@ public final class GeneralCommands {
             case "text" -> options.setJson(false);
             default -> throw new CommandException("option format has invalid value " + format);
         }
-        return Reply.empty();
+        return CommandReply.empty();
     }
 }

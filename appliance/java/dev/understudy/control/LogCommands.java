@@ -16,11 +16,11 @@ public final class LogCommands {
     }
 
     /** Adds the commands. */
-    public static void register(Commands commands, Vlog vlog) {
+    public static void register(CommandTable commands, Vlog vlog) {
         LogCommands self = new LogCommands(vlog);
         commands.add(new Command("vlog/set", "{spec | PATTERN:destination:pattern}", 0, Command.ANY_NUMBER, self::set));
-        commands.add(new Command("vlog/list", "", 0, 0, (options, arguments) -> Reply.text(vlog.list())));
-        commands.add(new Command("vlog/list-pattern", "", 0, 0, (options, arguments) -> Reply.text(vlog.listPatterns())));
+        commands.add(new Command("vlog/list", "", 0, 0, (options, arguments) -> CommandReply.text(vlog.list())));
+        commands.add(new Command("vlog/list-pattern", "", 0, 0, (options, arguments) -> CommandReply.text(vlog.listPatterns())));
         commands.add(new Command("vlog/enable-rate-limit", "[module]...", 0, Command.ANY_NUMBER,
                 (options, arguments) -> self.setRateLimited(arguments, true)));
         commands.add(new Command("vlog/disable-rate-limit", "[module]...", 0, Command.ANY_NUMBER,
@@ -30,7 +30,7 @@ public final class LogCommands {
         commands.add(new Command("vlog/message", null, 1, Command.ANY_NUMBER, LogCommands::message));
     }
 
-    private Reply set(ReplyOptions options, List<String> arguments) {
+    private CommandReply set(ReplyOptions options, List<String> arguments) {
         try {
             for (String spec : arguments.isEmpty() ? List.of("") : arguments) {
                 vlog.set(spec);
@@ -38,10 +38,10 @@ public final class LogCommands {
         } catch (IllegalArgumentException e) {
             throw new CommandException(e.getMessage());
         }
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
-    private Reply setRateLimited(List<String> modules, boolean limited) {
+    private CommandReply setRateLimited(List<String> modules, boolean limited) {
         if (modules.isEmpty()) {
             vlog.setRateLimited(null, limited);
         }
@@ -50,24 +50,24 @@ public final class LogCommands {
                 throw new CommandException("unknown module");
             }
         }
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
-    private Reply reopen(ReplyOptions options, List<String> arguments) {
+    private CommandReply reopen(ReplyOptions options, List<String> arguments) {
         String reason = vlog.reopenFile();
         if (reason != null) {
             throw new CommandException(reason);
         }
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
-    private Reply close(ReplyOptions options, List<String> arguments) {
+    private CommandReply close(ReplyOptions options, List<String> arguments) {
         vlog.closeFile();
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
-    private static Reply message(ReplyOptions options, List<String> arguments) {
+    private static CommandReply message(ReplyOptions options, List<String> arguments) {
         LOG.info("user-message: {}", String.join(" ", arguments));
-        return Reply.empty();
+        return CommandReply.empty();
     }
 }

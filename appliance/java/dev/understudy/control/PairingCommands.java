@@ -2,10 +2,10 @@ package dev.understudy.control;
 
 import dev.understudy.failover.RoleChange;
 import dev.understudy.group.Health;
-import dev.understudy.health.Judgement;
+import dev.understudy.health.HealthJudgement;
 import dev.understudy.peering.DatabaseStatus;
-import dev.understudy.peering.Outcome;
-import dev.understudy.peering.Pairing;
+import dev.understudy.peering.PairAdministration;
+import dev.understudy.peering.RequestOutcome;
 import dev.understudy.vlog.LongWork;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -35,14 +35,14 @@ public final class PairingCommands {
     private static final String CHECK = "--check";
     private static final String REASON = "operator";
     /** What is said of a database that is still being promoted when another one is refused: who asks for all, as Pacemaker does, knows enough then. */
-    private static final Outcome UNFINISHED = new Outcome(false, "not waited for, as another database was refused; see understudy/status");
+    private static final RequestOutcome UNFINISHED = new RequestOutcome(false, "not waited for, as another database was refused; see understudy/status");
 
-    private final Supplier<Pairing> pairing;
+    private final Supplier<PairAdministration> pairing;
     private final Supplier<List<DatabaseStatus>> clusters;
-    private final Supplier<SortedMap<String, Judgement>> health;
+    private final Supplier<SortedMap<String, HealthJudgement>> health;
     private final Function<String, List<RoleChange>> history;
 
-    private PairingCommands(Supplier<Pairing> pairing, Supplier<List<DatabaseStatus>> clusters, Supplier<SortedMap<String, Judgement>> health,
+    private PairingCommands(Supplier<PairAdministration> pairing, Supplier<List<DatabaseStatus>> clusters, Supplier<SortedMap<String, HealthJudgement>> health,
             Function<String, List<RoleChange>> history) {
         this.health = health;
         this.pairing = pairing;
@@ -57,8 +57,8 @@ public final class PairingCommands {
      * @param health how this server fares with each database
      * @param history what became of this server's part in a database, oldest first
      */
-    public static void register(Commands commands, Supplier<Pairing> pairing, Supplier<List<DatabaseStatus>> clusters,
-            Supplier<SortedMap<String, Judgement>> health, Function<String, List<RoleChange>> history) {
+    public static void register(CommandTable commands, Supplier<PairAdministration> pairing, Supplier<List<DatabaseStatus>> clusters,
+            Supplier<SortedMap<String, HealthJudgement>> health, Function<String, List<RoleChange>> history) {
         PairingCommands self = new PairingCommands(pairing, clusters, health, history);
         commands.add(new Command("understudy/status", "[--check] [--json] [DB]", 0, 3, self::status));
         commands.add(new Command("understudy/health", "[DB]", 0, 1, self::health));
@@ -69,46 +69,47 @@ public final class PairingCommands {
         commands.add(new Command("understudy/rejoin", "[--dry-run|--replace] [DB]", 0, 2, self::rejoin));
     }
 
-    private Reply status(ReplyOptions options, List<String> arguments) {
+    private CommandReply status(ReplyOptions options, List<String> arguments) {
         Words words = new Words(arguments, List.of(CHECK, JSON));
         List<DatabaseStatus> all = withClusters(pairing.get().overview());
-        SortedMap<String, Judgement> judgements = judgements(words.word());
+        SortedMap<String, HealthJudgement> judgements = judgements(words.word());
         List<DatabaseStatus> databases = words.word() != null && judgements.containsKey(words.word())
                 ? all.stream().filter(status -> status.database().equals(words.word())).toList() : meant(words.word(), all);
         PairingReport report = new PairingReport(pairing.get().server(), databases, judgements);
         if (words.has(CHECK)) {
-            return Reply.text(worst(judgements) + "\n" + (words.has(JSON) ? report.json() : report.text() + underWay()));
+            return CommandReply.text(worst(judgements) + "\n" + (words.has(JSON) ? report.json() : report.text() + underWay()));
         }
         if (words.has(JSON)) {
-            return Reply.text(report.json());
+            return CommandReply.text(report.json());
         }
-        return options.isJson() ? new Reply("", report.json().getBytes(StandardCharsets.UTF_8), () -> { }) : Reply.text(report.text() + underWay());
+        return options.isJson() ? new CommandReply("", report.json().getBytes(StandardCharsets.UTF_8), () -> { })
+                : CommandReply.text(report.text() + underWay());
     }
 
     private List<DatabaseStatus> withClusters(List<DatabaseStatus> databases) {
         return Stream.concat(databases.stream(), clusters.get().stream()).sorted(Comparator.comparing(DatabaseStatus::database)).toList();
     }
 
-    private SortedMap<String, Judgement> judgements(String name) {
-        SortedMap<String, Judgement> all = new TreeMap<>(health.get());
+    private SortedMap<String, HealthJudgement> judgements(String name) {
+        SortedMap<String, HealthJudgement> all = new TreeMap<>(health.get());
         all.keySet().removeIf(database -> name != null && !database.equals(name));
         return all;
     }
 
     /** One word for several databases. */
-    private static String worst(SortedMap<String, Judgement> judgements) {
-        return judgements.values().stream().map(Judgement::health).max(Comparator.naturalOrder()).orElse(Health.GOOD).word();
+    private static String worst(SortedMap<String, HealthJudgement> judgements) {
+        return judgements.values().stream().map(HealthJudgement::health).max(Comparator.naturalOrder()).orElse(Health.GOOD).word();
     }
 
     /** One word for all databases that are meant, and a line for each thing that is the matter. */
-    private Reply health(ReplyOptions options, List<String> arguments) {
-        SortedMap<String, Judgement> judgements = judgements(arguments.isEmpty() ? null : arguments.getFirst());
+    private CommandReply health(ReplyOptions options, List<String> arguments) {
+        SortedMap<String, HealthJudgement> judgements = judgements(arguments.isEmpty() ? null : arguments.getFirst());
         if (judgements.isEmpty() && !arguments.isEmpty()) {
             throw new CommandException(arguments.getFirst() + ": there is no such database here");
         }
         StringBuilder out = new StringBuilder(worst(judgements));
         judgements.forEach((database, judgement) -> judgement.findings().forEach(finding -> out.append('\n').append(database).append(": ").append(finding)));
-        return Reply.text(out.append('\n').toString());
+        return CommandReply.text(out.append('\n').toString());
     }
 
     /** What takes long and is not done yet, a line for each. */
@@ -116,7 +117,7 @@ public final class PairingCommands {
         return String.join("", LongWork.all().stream().map(work -> work + "\n").toList());
     }
 
-    private Reply history(ReplyOptions options, List<String> arguments) {
+    private CommandReply history(ReplyOptions options, List<String> arguments) {
         StringBuilder out = new StringBuilder();
         for (DatabaseStatus database : meant(arguments.isEmpty() ? null : arguments.getFirst(), withClusters(pairing.get().status()))) {
             out.append("database ").append(database.database()).append(" on ").append(pairing.get().server()).append('\n');
@@ -130,14 +131,14 @@ public final class PairingCommands {
                         .append("  epoch ").append(PairingReport.epoch(change.epoch())).append("  ").append(change.reason()).append('\n');
             }
         }
-        return Reply.text(out.toString());
+        return CommandReply.text(out.toString());
     }
 
-    private Reply promote(ReplyOptions options, List<String> arguments) {
+    private CommandReply promote(ReplyOptions options, List<String> arguments) {
         Words words = new Words(arguments, List.of("--force"));
         CompletableFuture<Void> refusal = new CompletableFuture<>();
         return each(words.word(), (group, database) -> {
-            CompletableFuture<Outcome> promotion = group.promote(database, words.has("--force"), REASON);
+            CompletableFuture<RequestOutcome> promotion = group.promote(database, words.has("--force"), REASON);
             promotion.thenAccept(outcome -> {
                 if (!outcome.done()) {
                     refusal.complete(null);
@@ -147,12 +148,12 @@ public final class PairingCommands {
         });
     }
 
-    private Reply demote(ReplyOptions options, List<String> arguments) {
-        return each(arguments.isEmpty() ? null : arguments.getFirst(), Pairing::demote);
+    private CommandReply demote(ReplyOptions options, List<String> arguments) {
+        return each(arguments.isEmpty() ? null : arguments.getFirst(), PairAdministration::demote);
     }
 
     /** One word is a database's name if there is one of that name, and else that of a server. */
-    private Reply switchOver(ReplyOptions options, List<String> arguments) {
+    private CommandReply switchOver(ReplyOptions options, List<String> arguments) {
         boolean isDatabase = arguments.size() > 1 || arguments.size() == 1
                 && pairing.get().status().stream().anyMatch(status -> status.database().equals(arguments.getFirst()));
         String database = isDatabase ? arguments.getFirst() : null;
@@ -160,12 +161,13 @@ public final class PairingCommands {
         return each(database, (group, name) -> group.switchOver(name, target));
     }
 
-    private Reply rejoin(ReplyOptions options, List<String> arguments) {
+    private CommandReply rejoin(ReplyOptions options, List<String> arguments) {
         Words words = new Words(arguments, List.of("--dry-run", "--replace"));
         if (words.has("--dry-run") && words.has("--replace")) {
             throw new CommandException("not together: --dry-run and --replace");
         }
-        Pairing.Rejoin how = words.has("--dry-run") ? Pairing.Rejoin.DRY_RUN : words.has("--replace") ? Pairing.Rejoin.REPLACE : Pairing.Rejoin.KEEP;
+        PairAdministration.Rejoin how = words.has("--dry-run") ? PairAdministration.Rejoin.DRY_RUN : words.has("--replace") ? PairAdministration.Rejoin.REPLACE
+                : PairAdministration.Rejoin.KEEP;
         return each(words.word(), (group, database) -> group.rejoin(database, how));
     }
 
@@ -181,18 +183,18 @@ public final class PairingCommands {
         return meant;
     }
 
-    private Reply each(String name, BiFunction<Pairing, String, CompletableFuture<Outcome>> order) {
-        Pairing group = pairing.get();
+    private CommandReply each(String name, BiFunction<PairAdministration, String, CompletableFuture<RequestOutcome>> order) {
+        PairAdministration group = pairing.get();
         List<String> databases = name != null ? List.of(name) : group.status().stream().map(DatabaseStatus::database).toList();
         if (databases.isEmpty()) {
             throw new CommandException("no other server has a copy of a database of this one");
         }
-        List<CompletableFuture<Outcome>> futures = databases.stream().map(database -> order.apply(group, database)).toList();
+        List<CompletableFuture<RequestOutcome>> futures = databases.stream().map(database -> order.apply(group, database)).toList();
         List<String> lines = new ArrayList<>();
         boolean done = true;
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ANSWER_LIMIT_MS);
         for (int i = 0; i < futures.size(); i++) {
-            Outcome outcome = await(futures.get(i), endNs - System.nanoTime());
+            RequestOutcome outcome = await(futures.get(i), endNs - System.nanoTime());
             done &= outcome.done();
             lines.add(databases.get(i) + ": " + outcome.text());
         }
@@ -200,19 +202,19 @@ public final class PairingCommands {
         if (!done) {
             throw new CommandException(text);
         }
-        return Reply.text(text);
+        return CommandReply.text(text);
     }
 
-    private static Outcome await(CompletableFuture<Outcome> future, long limitNs) {
+    private static RequestOutcome await(CompletableFuture<RequestOutcome> future, long limitNs) {
         try {
             return future.get(Math.max(0, limitNs), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            return new Outcome(false, "not done within " + ANSWER_LIMIT_MS / 1_000 + " s; it may still be: see understudy/status");
+            return new RequestOutcome(false, "not done within " + ANSWER_LIMIT_MS / 1_000 + " s; it may still be: see understudy/status");
         } catch (ExecutionException e) {
-            return new Outcome(false, String.valueOf(e.getCause().getMessage()));
+            return new RequestOutcome(false, String.valueOf(e.getCause().getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new Outcome(false, "interrupted");
+            return new RequestOutcome(false, "interrupted");
         }
     }
 

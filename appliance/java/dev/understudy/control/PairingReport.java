@@ -8,7 +8,7 @@ import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
 import dev.understudy.group.Health;
 import dev.understudy.health.Finding;
-import dev.understudy.health.Judgement;
+import dev.understudy.health.HealthJudgement;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.peering.DatabaseStatus;
 import dev.understudy.peering.MemberReport;
@@ -31,25 +31,25 @@ final class PairingReport {
 
     private final ServerId server;
     private final List<DatabaseStatus> databases;
-    private final SortedMap<String, Judgement> health;
+    private final SortedMap<String, HealthJudgement> health;
 
     /**
      * @param databases those of which other servers can have copies
      * @param health how this server fares with these, and with databases that it only hands on
      */
-    PairingReport(ServerId server, List<DatabaseStatus> databases, SortedMap<String, Judgement> health) {
+    PairingReport(ServerId server, List<DatabaseStatus> databases, SortedMap<String, HealthJudgement> health) {
         this.server = server;
         this.databases = databases;
         this.health = health;
     }
 
-    private Judgement judgement(DatabaseStatus status) {
-        return health.getOrDefault(status.database(), Judgement.NOTHING_KNOWN);
+    private HealthJudgement judgement(DatabaseStatus status) {
+        return health.getOrDefault(status.database(), HealthJudgement.NOTHING_KNOWN);
     }
 
     /** The databases that this server only hands on. */
-    private SortedMap<String, Judgement> relays() {
-        SortedMap<String, Judgement> relays = new TreeMap<>(health);
+    private SortedMap<String, HealthJudgement> relays() {
+        SortedMap<String, HealthJudgement> relays = new TreeMap<>(health);
         databases.forEach(status -> relays.remove(status.database()));
         return relays;
     }
@@ -78,7 +78,7 @@ final class PairingReport {
     }
 
     /** What there is to know, and below each what to do about it. */
-    private static void findings(StringBuilder out, Judgement judgement) {
+    private static void findings(StringBuilder out, HealthJudgement judgement) {
         for (Finding finding : judgement.findings()) {
             out.append("  ").append(finding.health() == Health.GOOD ? "note" : finding.health().word()).append(": ").append(finding.dated()).append('\n');
             if (!finding.remedy().isEmpty()) {
@@ -174,7 +174,7 @@ final class PairingReport {
         return new String(out.endArray().endObject().toByteArray(), StandardCharsets.UTF_8);
     }
 
-    private static void findings(JsonWriter out, Judgement judgement) {
+    private static void findings(JsonWriter out, HealthJudgement judgement) {
         out.name("findings").beginArray();
         for (Finding finding : judgement.findings()) {
             out.beginObject().name("health").value(finding.health().word()).name("reason").value(finding.reason()).name("remedy").value(finding.remedy())

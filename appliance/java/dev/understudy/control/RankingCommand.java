@@ -1,6 +1,6 @@
 package dev.understudy.control;
 
-import dev.understudy.pair.Ranking;
+import dev.understudy.pair.PromotionRanking;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
@@ -17,26 +17,26 @@ final class RankingCommand {
     private RankingCommand() {}
 
     /** Adds the command. */
-    static void register(Commands commands, Supplier<List<Ranking>> rankings) {
-        commands.add(new Command("understudy/ranking", "[DB]", 0, 1, (options, arguments) -> Reply.text(text(rankings.get().stream()
+    static void register(CommandTable commands, Supplier<List<PromotionRanking>> rankings) {
+        commands.add(new Command("understudy/ranking", "[DB]", 0, 1, (options, arguments) -> CommandReply.text(text(rankings.get().stream()
                 .filter(ranking -> arguments.isEmpty() || ranking.database().equals(arguments.getFirst())).toList()))));
     }
 
-    private static String text(List<Ranking> rankings) {
+    private static String text(List<PromotionRanking> rankings) {
         if (rankings.isEmpty()) {
             throw new CommandException("no other server has a copy of it");
         }
-        Ranking first = rankings.getFirst();
+        PromotionRanking first = rankings.getFirst();
         TreeSet<String> roles = new TreeSet<>();
         boolean isActiveTheSame = true;
-        for (Ranking ranking : rankings) {
+        for (PromotionRanking ranking : rankings) {
             roles.add(ranking.role());
             isActiveTheSame &= Objects.equals(ranking.active(), first.active());
         }
         StringJoiner line = new StringJoiner(" ");
         line.add(roles.size() == 1 ? roles.getFirst() : roles.contains("broken") ? "broken" : "mixed");
         line.add(first.active() == null || !isActiveTheSame ? NOBODY : first.active().name());
-        Ranking.together(rankings).forEach(candidate -> line.add(candidate.name()));
+        PromotionRanking.together(rankings).forEach(candidate -> line.add(candidate.name()));
         return line.toString();
     }
 }

@@ -14,21 +14,21 @@ public final class RemoteCommands {
     }
 
     /** Adds the commands. */
-    public static void register(Commands commands, Administration administration) {
+    public static void register(CommandTable commands, Administration administration) {
         RemoteCommands self = new RemoteCommands(administration);
         commands.add(new Command("ovsdb-server/list-remotes", "", 0, 0,
-                (options, arguments) -> Reply.lines(administration.listRemotes())));
+                (options, arguments) -> CommandReply.lines(administration.listRemotes())));
         commands.add(new Command("ovsdb-server/reconnect", "", 0, 0, self::reconnect));
         commands.add(new Command("ovsdb-server/disable-monitor-cond", "", 0, 0, self::disableMonitorCond));
     }
 
-    private Reply reconnect(ReplyOptions options, List<String> arguments) {
+    private CommandReply reconnect(ReplyOptions options, List<String> arguments) {
         administration.reconnectAll(RECONNECT_REASON);
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
-    private Reply disableMonitorCond(ReplyOptions options, List<String> arguments) {
+    private CommandReply disableMonitorCond(ReplyOptions options, List<String> arguments) {
         administration.disableMonitorCond();
-        return Reply.empty();
+        return CommandReply.empty();
     }
 }

@@ -23,13 +23,13 @@ final class SyncCommands {
      *
      * @param changing makes of a handler that changes the configuration one that knows when this is not allowed
      */
-    static void register(Commands commands, Administration server, Configurator configurator, UnaryOperator<Command.Handler> changing) {
+    static void register(CommandTable commands, Administration server, Configurator configurator, UnaryOperator<Command.Handler> changing) {
         SyncCommands self = new SyncCommands(configurator);
         SyncStatus status = new SyncStatus(server, configurator);
         commands.add(new Command("ovsdb-server/set-active-ovsdb-server", "", 1, 1, changing.apply((options, arguments) ->
                 self.change(sync -> sync.withSource(arguments.getFirst().isEmpty() ? null : arguments.getFirst())))));
         commands.add(new Command("ovsdb-server/get-active-ovsdb-server", "", 0, 0, (options, arguments) ->
-                Reply.text(self.sync().source() == null ? "" : self.sync().source())));
+                CommandReply.text(self.sync().source() == null ? "" : self.sync().source())));
         commands.add(new Command("ovsdb-server/connect-active-ovsdb-server", "", 0, 0, changing.apply((options, arguments) -> self.connect())));
         commands.add(new Command("ovsdb-server/disconnect-active-ovsdb-server", "", 0, 0, changing.apply((options, arguments) ->
                 self.setBackup(false))));
@@ -40,42 +40,42 @@ final class SyncCommands {
         commands.add(new Command("ovsdb-server/set-sync-exclude-tables", "", 0, 1, changing.apply((options, arguments) ->
                 self.exclude(arguments.isEmpty() ? "" : arguments.getFirst()))));
         commands.add(new Command("ovsdb-server/get-sync-exclude-tables", "", 0, 0, (options, arguments) ->
-                Reply.text(self.sync().excludedTables().toString())));
-        commands.add(new Command("ovsdb-server/sync-status", "", 0, 0, (options, arguments) -> Reply.text(status.text())));
+                CommandReply.text(self.sync().excludedTables().toString())));
+        commands.add(new Command("ovsdb-server/sync-status", "", 0, 0, (options, arguments) -> CommandReply.text(status.text())));
     }
 
     private SyncSettings sync() {
         return configurator.present().sync();
     }
 
-    private Reply changeAll(UnaryOperator<Configuration> change) {
+    private CommandReply changeAll(UnaryOperator<Configuration> change) {
         configurator.change(change);
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
-    private Reply change(Function<SyncSettings, SyncSettings> change) {
+    private CommandReply change(Function<SyncSettings, SyncSettings> change) {
         return changeAll(configuration -> configuration.withSync(change.apply(configuration.sync())));
     }
 
-    private Reply connect() {
+    private CommandReply connect() {
         if (sync().source() == null) {
-            return Reply.text("Unable to connect: active server is not specified.\n");
+            return CommandReply.text("Unable to connect: active server is not specified.\n");
         }
         return setBackup(true);
     }
 
-    private Reply setBackup(boolean backup) {
+    private CommandReply setBackup(boolean backup) {
         configurator.setBackup(backup);
-        return Reply.empty();
+        return CommandReply.empty();
     }
 
     /** As the peer does it, a mistake is answered as if it were none. */
-    private Reply exclude(String text) {
+    private CommandReply exclude(String text) {
         try {
             ExcludedTables tables = ExcludedTables.parse(text);
             return change(sync -> sync.withExcludedTables(tables));
         } catch (AdministrationException e) {
-            return Reply.text(e.getMessage());
+            return CommandReply.text(e.getMessage());
         }
     }
 

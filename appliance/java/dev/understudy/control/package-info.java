@@ -2,7 +2,7 @@
  * The control socket: how a running server is asked and told things by {@code ovs-appctl}.
  *
  * <p>{@link dev.understudy.control.ControlServer} listens on a Unix socket and answers JSON-RPC 1.0 requests whose method is a command and whose
- * parameters are its arguments, all strings. {@link dev.understudy.control.Commands} knows the commands; each family of them has a class of its own
+ * parameters are its arguments, all strings. {@link dev.understudy.control.CommandTable} knows the commands; each family of them has a class of its own
  * that turns arguments into calls of {@link dev.understudy.server.Configurator}, {@link dev.understudy.server.Administration},
  * {@link dev.understudy.vlog.Vlog} or {@link dev.understudy.vlog.Coverage}, and what comes back into the peer's text.
  *

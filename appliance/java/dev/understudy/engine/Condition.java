@@ -34,7 +34,7 @@ public record Condition(List<Clause> clauses) {
     }
 
     /** A comparison of a column. */
-    public record Comparison(ColumnSchema column, Function function, Datum argument) implements Clause {
+    public record Comparison(ColumnSchema column, ConditionFunction function, Datum argument) implements Clause {
         @Override
         public boolean holds(Row row) {
             return function.holds(row.get(column), argument);
@@ -66,7 +66,7 @@ public record Condition(List<Clause> clauses) {
         }
         ColumnSchema column = ClauseReader.readColumn(reader, start, table, "condition");
         reader.nextElement();
-        Function function = reader.readStringIn(Function.BY_WORD);
+        ConditionFunction function = reader.readStringIn(ConditionFunction.BY_WORD);
         if (function == null) {
             throw new OvsdbException(ErrorTag.UNKNOWN_FUNCTION, "No function named " + reader.spanText() + ".");
         }
@@ -103,9 +103,9 @@ public record Condition(List<Clause> clauses) {
     /** What a column must be equal to for all clauses to hold, or null when none says so. */
     Datum requiredValue(int columnIndex) {
         for (Clause clause : clauses) {
-            if (clause instanceof Comparison(ColumnSchema column, Function function, Datum argument)
+            if (clause instanceof Comparison(ColumnSchema column, ConditionFunction function, Datum argument)
                     && column.index() == columnIndex
-                    && (function == Function.EQUAL || function == Function.INCLUDES && column.type().isScalar())) {
+                    && (function == ConditionFunction.EQUAL || function == ConditionFunction.INCLUDES && column.type().isScalar())) {
                 return argument;
             }
         }

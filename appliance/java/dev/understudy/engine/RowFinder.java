@@ -24,7 +24,7 @@ final class RowFinder {
             return;
         }
         if (table.slotLimit() > scanLimitRows) {
-            throw new TooLong();
+            throw new EffortExceeded();
         }
         for (int slot = 0; slot < table.slotLimit(); slot++) {
             Row row = table.row(slot);

@@ -57,7 +57,7 @@ public final class TransactRequest {
     /** How long the text of a part of the results may be; 0 when they are written in one piece. */
     private int partBytes;
     /** What is written in parts and not yet completely, or null. */
-    private Selection selection;
+    private SelectResult selection;
     /** How much more the results of "select" may take when they are written in one piece. */
     private int selectableBytes;
     /** The place of the current operation in the request, from 1. */
@@ -84,7 +84,7 @@ public final class TransactRequest {
      * @param reader stands at the parameters: an array of the database's name and the operations
      * @param results where the array of results is written; untouched when the outcome is to try again
      */
-    public static Outcome execute(Database database, TransactionContext context, JsonReader reader, JsonWriter results) {
+    public static TransactOutcome execute(Database database, TransactionContext context, JsonReader reader, JsonWriter results) {
         int resultsStart = results.length();
         TransactRequest request = new TransactRequest(database, context, reader, results);
         try {
@@ -92,11 +92,11 @@ public final class TransactRequest {
         } catch (Unsatisfied wait) {
             request.transaction.abort();
             results.truncate(resultsStart);
-            return new Outcome.Waiting(wait.timeoutMillis);
-        } catch (TooLong e) {
+            return new TransactOutcome.Waiting(wait.timeoutMillis);
+        } catch (EffortExceeded e) {
             request.transaction.abort();
             results.truncate(resultsStart);
-            return new Outcome.TooLong();
+            return new TransactOutcome.TooLong();
         } catch (RuntimeException | Error fault) {
             request.transaction.abort();
             results.truncate(resultsStart);
@@ -121,7 +121,7 @@ public final class TransactRequest {
         return (number == 0 ? execute() : goOn()) != null;
     }
 
-    private Outcome execute() {
+    private TransactOutcome execute() {
         results.beginArray();
         reader.beginArray();
         reader.nextElement();
@@ -130,7 +130,7 @@ public final class TransactRequest {
     }
 
     /** Returns null when a part is full before the end. */
-    private Outcome goOn() {
+    private TransactOutcome goOn() {
         if (selection != null && !selection.write(results, partBytes)) {
             return null;
         }
@@ -151,7 +151,7 @@ public final class TransactRequest {
                     results.nullValue();
                 }
                 results.endArray();
-                return new Outcome.Failed();
+                return new TransactOutcome.Failed();
             }
             if (selection != null || partBytes > 0 && results.length() >= partBytes) {
                 return null;
@@ -160,15 +160,15 @@ public final class TransactRequest {
         return commit();
     }
 
-    private Outcome commit() {
+    private TransactOutcome commit() {
         try {
             Changes changes = transaction.commit();
             results.endArray();
-            return new Outcome.Committed(changes, comment, durable);
+            return new TransactOutcome.Committed(changes, comment, durable);
         } catch (OvsdbException e) {
             e.write(results);
             results.endArray();
-            return new Outcome.Failed();
+            return new TransactOutcome.Failed();
         }
     }
 
@@ -314,17 +314,17 @@ public final class TransactRequest {
         if (!sort.isEmpty()) {
             found.sort((a, b) -> compare(a, b, sort));
         }
-        write(new Selection(found, columns));
+        write(new SelectResult(found, columns));
     }
 
-    private void write(Selection selected) {
+    private void write(SelectResult selected) {
         if (partBytes > 0) {
             selection = selected.write(results, partBytes) ? null : selected;
             return;
         }
         int from = results.length();
         if (!selected.write(results, (int) Math.min((long) from + selectableBytes, Integer.MAX_VALUE))) {
-            throw new TooLong();
+            throw new EffortExceeded();
         }
         selectableBytes -= Math.min(results.length() - from, selectableBytes);
     }

@@ -20,7 +20,7 @@ public final class Transaction {
     private final TableEdits[] tables;
     /** The tables that were touched, in the order in which they were. */
     private final List<TableEdits> touched = new ArrayList<>(4);
-    private final References references;
+    private final ReferenceIntegrity references;
     /** Whether versions of rows come back that were there before, rather than new ones. */
     private boolean restoring;
 
@@ -62,7 +62,7 @@ public final class Transaction {
     public Transaction(Database database) {
         this.database = database;
         this.tables = new TableEdits[database.tableCount()];
-        this.references = new References(this);
+        this.references = new ReferenceIntegrity(this);
     }
 
     Database database() {

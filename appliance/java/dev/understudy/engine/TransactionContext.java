@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * @param effort how much the execution may take
  */
 public record TransactionContext(
-        boolean readOnly, boolean reserved, Predicate<String> lockHeld, AccessControl access, long elapsedMillis, Effort effort) {
+        boolean readOnly, boolean reserved, Predicate<String> lockHeld, AccessControl access, long elapsedMillis, EffortLimit effort) {
     /** A "wait" that is not satisfied and has time left is not supported. */
     public static final long NO_WAITING = -1;
 

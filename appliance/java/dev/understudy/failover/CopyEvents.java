@@ -14,7 +14,7 @@ public interface CopyEvents {
     /** As {@link Event.Durable}. */
     void durable(Position upTo);
 
-    /** From the writer, since it was told to serve as {@link Service.Draining}: nothing comes behind this position any more until it serves otherwise. */
+    /** From the writer, since it was told to serve as {@link ClientService.Draining}: nothing comes behind this position any more until it serves otherwise. */
     void drained(Position last);
 
     /** As {@link Event.Cut}. */

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Finds the last position that a follower's log has in common with its source's: a search by equal ids, some positions at a time. */
 final class DivergenceSearch {
-    private final Self self;
+    private final ParticipantState self;
     private List<Position> probes = List.of();
     /** The number of the last question. */
     private long question;
@@ -25,13 +25,13 @@ final class DivergenceSearch {
         record Outdated() implements Finding {}
     }
 
-    DivergenceSearch(Self self) {
+    DivergenceSearch(ParticipantState self) {
         this.self = self;
     }
 
     /** The question which positions of a part of the log the source has too: all if they are few, else some, evenly spread, with the ends. */
     Message.Follow ask(long from, long to) {
-        probes = Probes.of(self.log, from, to);
+        probes = DivergenceProbes.of(self.log, from, to);
         question = self.nextQuestion();
         return new Message.Follow(self.seen(), question, probes, self.settings.isReplica(), self.vouched());
     }

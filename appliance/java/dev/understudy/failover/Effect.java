@@ -38,10 +38,10 @@ public sealed interface Effect {
     record Seek(SortedSet<String> remotes) implements Effect {}
 
     /** Remembers something across restarts, before the next effect. */
-    record SaveFacts(Facts facts) implements Effect {}
+    record SaveFacts(PersistentFacts facts) implements Effect {}
 
     /** From now on clients are served so. */
-    record Serve(Service service) implements Effect {}
+    record Serve(ClientService service) implements Effect {}
 
     /** Tells the people who run this server. */
     record Say(boolean isWarning, String text) implements Effect {}

@@ -39,7 +39,7 @@ public sealed interface Event {
     record Unanswered(String reason) implements Event {}
 
     /**
-     * After {@link Service.Draining}: no write is under way any more, and none begins until clients are served otherwise.
+     * After {@link ClientService.Draining}: no write is under way any more, and none begins until clients are served otherwise.
      *
      * @param last the end of the log, with all that was written
      */

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** What a follower knows of the records that its source sends: how far they are committed, and what it has told the source to be on disk here. */
 final class FollowerReports {
-    private final Self self;
+    private final ParticipantState self;
     /** What the source has committed, as far as known. */
     private long committed;
     /** What the source had committed when it began to send records; or never. */
@@ -15,7 +15,7 @@ final class FollowerReports {
     private Position reported;
     private long reportedMs;
 
-    FollowerReports(Self self) {
+    FollowerReports(ParticipantState self) {
         this.self = self;
     }
 

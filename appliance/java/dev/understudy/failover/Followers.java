@@ -16,7 +16,7 @@ final class Followers {
     /** For how long a follower is remembered that is gone and does not count: replicas may have another name each time they start. */
     private static final long GONE_LIMIT_MS = 3_600_000;
 
-    private final Self self;
+    private final ParticipantState self;
     private final boolean isActive;
     /** Whether what is committed here is so in the latest epoch that this server knows of, and all that was committed before. */
     private boolean isSure;
@@ -24,7 +24,7 @@ final class Followers {
     private final LagClock lagClock = new LagClock();
 
     /** @param isActive whether this server is active, and so has backups */
-    Followers(Self self, boolean isActive) {
+    Followers(ParticipantState self, boolean isActive) {
         this.self = self;
         this.isActive = isActive;
     }

@@ -1,7 +1,7 @@
 package dev.understudy.failover;
 
 import dev.understudy.engine.Database;
-import dev.understudy.monitor.Moment;
+import dev.understudy.monitor.HistorySnapshot;
 import dev.understudy.record.LogEntry;
 import dev.understudy.record.Position;
 import java.util.List;
@@ -32,13 +32,13 @@ public interface LocalCopy {
     void install(Position at, Database contents);
 
     /** Calls, on any thread, with the database as it was at the last release, and its position: what a copy of it is made of. */
-    void withReleased(BiConsumer<Position, Moment> reader);
+    void withReleased(BiConsumer<Position, HistorySnapshot> reader);
 
     /** As {@link Effect.Release}. */
     void release(long index);
 
     /** As {@link Effect.Serve}. */
-    void serve(Service service);
+    void serve(ClientService service);
 
     /** Calls, on any thread, when everything is done in memory and in the file that was asked before. */
     void settle(Runnable then);
@@ -47,5 +47,5 @@ public interface LocalCopy {
     boolean hasRecovered();
 
     /** As {@link Effect.SaveFacts}: returns when the facts are on disk, or fails. */
-    void save(Facts facts);
+    void save(PersistentFacts facts);
 }

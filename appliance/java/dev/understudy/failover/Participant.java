@@ -12,10 +12,10 @@ import java.util.TreeSet;
  * <table>
  * <caption>What it is, and what becomes of that</caption>
  * <tr><th>is</th><th>becomes</th><th>when</th></tr>
- * <tr><td>{@link Following}</td><td>{@link Promoting}</td><td>it is promoted, handed over to, or goes on with its epoch after a restart</td></tr>
- * <tr><td>{@link Promoting}</td><td>{@link Active}</td><td>the register has it, and its fork is on disk</td></tr>
- * <tr><td>{@link Promoting}</td><td>{@link Following}</td><td>it is refused, called off, or fails, or there is a later epoch</td></tr>
- * <tr><td>{@link Active}</td><td>{@link Following}</td><td>it has handed over or was demoted, its copy fails, or there is a later epoch</td></tr>
+ * <tr><td>{@link FollowingRole}</td><td>{@link PromotingRole}</td><td>it is promoted, handed over to, or goes on with its epoch after a restart</td></tr>
+ * <tr><td>{@link PromotingRole}</td><td>{@link ActiveRole}</td><td>the register has it, and its fork is on disk</td></tr>
+ * <tr><td>{@link PromotingRole}</td><td>{@link FollowingRole}</td><td>it is refused, called off, or fails, or there is a later epoch</td></tr>
+ * <tr><td>{@link ActiveRole}</td><td>{@link FollowingRole}</td><td>it has handed over or was demoted, its copy fails, or there is a later epoch</td></tr>
  * </table>
  */
 public final class Participant {
@@ -26,7 +26,7 @@ public final class Participant {
     /** For how long it is shown that another server was active at the same time. */
     private static final long RIVAL_SHOWN_MS = 60_000;
 
-    private final Self self;
+    private final ParticipantState self;
     private final TreeSet<ServerId> connected = new TreeSet<>();
     private Role role;
     /** A server that was active in an earlier epoch while this one was already; or null. */
@@ -43,26 +43,26 @@ public final class Participant {
      * @param facts what it remembers
      * @param nowMs a time that never goes back
      */
-    public Participant(Settings settings, RecordLog log, Facts facts, long nowMs) {
-        this.self = new Self(settings, log, facts, nowMs);
+    public Participant(Settings settings, RecordLog log, PersistentFacts facts, long nowMs) {
+        this.self = new ParticipantState(settings, log, facts, nowMs);
         this.role = begin(nowMs);
-        if (role instanceof Following) {
+        if (role instanceof FollowingRole) {
             self.add(new Effect.ReadRegister());
         }
     }
 
     /** What this server is when it starts; docs/failover.md has the table of it. */
     private Role begin(long nowMs) {
-        Beginning told = self.settings.beginning();
+        InitialRole told = self.settings.beginning();
         if (!told.isAlone() || self.settings.isReplica()) {
-            return new Following(self, null, connected, nowMs);
+            return new FollowingRole(self, null, connected, nowMs);
         }
         boolean isFirst = self.seen().equals(Epoch.NONE);
         boolean isLast = self.isOwnEpoch();
-        if (self.hasLost() && told == Beginning.STANDALONE && (isFirst || isLast) && self.register().backups() <= 0) {
-            return Promoting.start(self, connected, "started as active", nowMs);
+        if (self.hasLost() && told == InitialRole.STANDALONE && (isFirst || isLast) && self.register().backups() <= 0) {
+            return PromotingRole.start(self, connected, "started as active", nowMs);
         }
-        String obstacle = self.hasLost() ? Self.LOSS
+        String obstacle = self.hasLost() ? ParticipantState.LOSS
                 : self.isDemoted() ? "it was demoted"
                 : !isFirst && !isLast ? self.seen().active() + " was promoted in epoch " + self.seen()
                 : null;
@@ -71,13 +71,13 @@ public final class Participant {
                 self.warn("stays a backup although it is to be active: " + obstacle + "; if that is not wanted, make it active: understudy promote");
             }
         } else if (isFirst && told.begins()) {
-            return Promoting.start(self, connected, "started as active", nowMs);
+            return PromotingRole.start(self, connected, "started as active", nowMs);
         } else if (isLast && told.isSureOfItself()) {
-            return Promoting.goOn(self, connected, self.members(), "goes on after a restart", nowMs);
+            return PromotingRole.goOn(self, connected, self.members(), "goes on after a restart", nowMs);
         } else {
-            isReturning = isLast && told == Beginning.FOLLOWER;
+            isReturning = isLast && told == InitialRole.FOLLOWER;
         }
-        return new Following(self, null, connected, nowMs);
+        return new FollowingRole(self, null, connected, nowMs);
     }
 
     /**
@@ -101,7 +101,7 @@ public final class Participant {
             case Event.Rejoin rejoin -> isReturning = false;
             case Event.Demote demote -> {
                 isReturning = false;
-                if (role instanceof Following && self.isOwnEpoch()) {
+                if (role instanceof FollowingRole && self.isOwnEpoch()) {
                     self.setDemoted(true);
                 }
             }
@@ -130,7 +130,7 @@ public final class Participant {
 
     /** What holds after every step. */
     private boolean isSound() {
-        boolean isActive = role instanceof Active;
+        boolean isActive = role instanceof ActiveRole;
         return !self.register().epoch().isAfter(self.seen())
                 && self.released() <= self.log.last().index()
                 && (!isActive || self.isOwnEpoch() && self.hasBegun() && !self.hasLost());
@@ -138,10 +138,10 @@ public final class Participant {
 
     /** Has a backup that was active last be so again once it has met the server that it is told to follow, unless somebody objects. */
     private void goOn(long nowMs) {
-        if (isReturning && role instanceof Following && self.isReturning() && nowMs >= metMs
-                && (self.isAgreed(self.members()) || nowMs - metMs >= Promoting.ASKING_LIMIT_MS)) {
+        if (isReturning && role instanceof FollowingRole && self.isReturning() && nowMs >= metMs
+                && (self.isAgreed(self.members()) || nowMs - metMs >= PromotingRole.ASKING_LIMIT_MS)) {
             isReturning = false;
-            role = Promoting.goOn(self, connected, self.members(), "goes on after a restart: no other server was active since", nowMs);
+            role = PromotingRole.goOn(self, connected, self.members(), "goes on after a restart: no other server was active since", nowMs);
         }
     }
 
@@ -166,7 +166,7 @@ public final class Participant {
             if (!(message instanceof Message.Superseded)) {
                 self.send(from, new Message.Superseded(self.seen()));
             }
-            if (role instanceof Active active && active.isSettled(nowMs) && message instanceof Message.Committed && epoch.active().equals(from)) {
+            if (role instanceof ActiveRole active && active.isSettled(nowMs) && message instanceof Message.Committed && epoch.active().equals(from)) {
                 meet(epoch, nowMs);
             }
             return true;
@@ -192,44 +192,44 @@ public final class Participant {
 
     private void giveWay(Epoch epoch, long nowMs) {
         switch (role) {
-            case Following following -> { }
-            case Promoting promoting -> self.say("promotion given up: " + epoch.active() + " is active in epoch " + epoch);
-            case Active active -> self.warn("not active any more: " + epoch.active() + " was promoted in epoch " + epoch
+            case FollowingRole following -> { }
+            case PromotingRole promoting -> self.say("promotion given up: " + epoch.active() + " is active in epoch " + epoch);
+            case ActiveRole active -> self.warn("not active any more: " + epoch.active() + " was promoted in epoch " + epoch
                     + " while this server was active in epoch " + self.register().epoch() + "; what only this one has will be put aside");
         }
         ServerId source = epoch.active().equals(self.id) ? null : epoch.active();
-        if (role instanceof Following following) {
+        if (role instanceof FollowingRole following) {
             following.giveWay(source, nowMs);
         } else {
-            role = new Following(self, source, connected, nowMs);
+            role = new FollowingRole(self, source, connected, nowMs);
         }
     }
 
     /** How things stand. */
     public RoleStatus standing(long nowMs) {
-        boolean hasRival = rival != null && role instanceof Active && nowMs - rivalMs < RIVAL_SHOWN_MS;
+        boolean hasRival = rival != null && role instanceof ActiveRole && nowMs - rivalMs < RIVAL_SHOWN_MS;
         Activity activity = switch (role) {
-            case Following following -> following.activity();
-            case Promoting promoting -> new Activity(RoleStatus.Condition.WAITING, promoting.state());
-            case Active active -> active.activity(nowMs);
+            case FollowingRole following -> following.activity();
+            case PromotingRole promoting -> new Activity(RoleStatus.Condition.WAITING, promoting.state());
+            case ActiveRole active -> active.activity(nowMs);
         };
         String text = activity.text() + (hasRival ? "; two active servers: " + rival.active() + " was too, in epoch " + rival : "");
         List<FollowerStatus> followers = switch (role) {
-            case Following following -> following.followers().standings(nowMs);
-            case Promoting promoting -> List.of();
-            case Active active -> active.followers().standings(nowMs);
+            case FollowingRole following -> following.followers().standings(nowMs);
+            case PromotingRole promoting -> List.of();
+            case ActiveRole active -> active.followers().standings(nowMs);
         };
         return new RoleStatus(role(), activity.condition(), text, self.seen(), self.register(), self.policy(),
-                role instanceof Following following ? following.source() : null,
+                role instanceof FollowingRole following ? following.source() : null,
                 self.log.last(), self.durable(), self.released(), self.hasLost(), followers);
     }
 
     /** The role, for those who show it. */
     public RoleStatus.Role role() {
         return switch (role) {
-            case Following following -> self.settings.isReplica() ? RoleStatus.Role.REPLICA : RoleStatus.Role.BACKUP;
-            case Promoting promoting -> RoleStatus.Role.PROMOTING;
-            case Active active -> RoleStatus.Role.ACTIVE;
+            case FollowingRole following -> self.settings.isReplica() ? RoleStatus.Role.REPLICA : RoleStatus.Role.BACKUP;
+            case PromotingRole promoting -> RoleStatus.Role.PROMOTING;
+            case ActiveRole active -> RoleStatus.Role.ACTIVE;
         };
     }
 
@@ -239,7 +239,7 @@ public final class Participant {
     }
 
     /** What is to be remembered when this server stops: as new as can be. */
-    public Facts remembered() {
+    public PersistentFacts remembered() {
         return self.remembered();
     }
 

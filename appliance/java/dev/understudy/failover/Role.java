@@ -1,7 +1,7 @@
 package dev.understudy.failover;
 
 /** What a server is at the moment. */
-sealed interface Role permits Following, Promoting, Active {
+sealed interface Role permits FollowingRole, PromotingRole, ActiveRole {
     /** Takes an event that is not out of date; returns the role after it. */
     Role step(Event event, long nowMs);
 

@@ -9,4 +9,4 @@ package dev.understudy.failover;
  * @param isReplica whether it is only read from and never promoted
  * @param beginning what it is when it starts
  */
-public record Settings(ServerId id, CommitPolicy policy, Timing timing, boolean isReplica, Beginning beginning) {}
+public record Settings(ServerId id, CommitPolicy policy, Timeouts timing, boolean isReplica, InitialRole beginning) {}

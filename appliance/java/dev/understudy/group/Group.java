@@ -55,16 +55,16 @@ public final class Group implements GroupView, AutoCloseable {
     private final Roster roster;
     private final Links links;
     private final GroupPort door;
-    private final Probe probe;
+    private final LivenessProbe probe;
     private final InetSocketAddress own;
     private final Set<Incarnation> asked = ConcurrentHashMap.newKeySet();
     /** When runs answered last that were asked, by {@link System#nanoTime}. */
     private final Map<Incarnation, Long> answered = new ConcurrentHashMap<>();
     private final Map<Incarnation, byte[]> inbox = new ConcurrentHashMap<>();
-    private final Outbox outbox = new Outbox();
+    private final PublicationSender outbox = new PublicationSender();
     private final AtomicBoolean isPublishPlanned = new AtomicBoolean();
     private final AtomicBoolean isClosed = new AtomicBoolean();
-    private volatile Channel channel;
+    private volatile JGroupsChannel channel;
     private Publication published = Publication.NONE;
 
     private Group(GroupSettings settings, Supplier<TlsContext> tls, Supplier<Publication> source) throws GroupException {
@@ -73,15 +73,15 @@ public final class Group implements GroupView, AutoCloseable {
         this.self = Incarnation.of(settings.name(), new SecureRandom());
         this.secret = Secret.read(settings.secret());
         Handshake handshake = new Handshake(secret, tls);
-        Complaints complaints = new Complaints();
+        RepeatedWarnings complaints = new RepeatedWarnings();
         this.roster = new Roster(settings, self, System::currentTimeMillis);
         this.own = ownPlace();
         this.worker = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name("group").daemon().factory());
         worker.setRemoveOnCancelPolicy(true);
         Greeting greeting = new Greeting(Greeting.Purpose.CHANNEL, settings.name(), self, settings.list(), "");
         this.links = new Links(handshake, greeting, worker, complaints, run -> ask(run, Suspicion.Cause.CLOSED));
-        this.probe = new Probe(links, places, own.getAddress(), greeting);
-        Reception reception = new Reception(settings, self, links, this::suspects, complaints);
+        this.probe = new LivenessProbe(links, places, own.getAddress(), greeting);
+        GreetingResponder reception = new GreetingResponder(settings, self, links, this::suspects, complaints);
         this.door = door(handshake, reception, complaints);
     }
 
@@ -118,7 +118,7 @@ public final class Group implements GroupView, AutoCloseable {
         }
     }
 
-    private GroupPort door(Handshake handshake, Reception reception, Complaints complaints) throws GroupException {
+    private GroupPort door(Handshake handshake, GreetingResponder reception, RepeatedWarnings complaints) throws GroupException {
         try {
             return new GroupPort(own, handshake, reception::answer, worker, complaints);
         } catch (IOException problem) {
@@ -136,7 +136,7 @@ public final class Group implements GroupView, AutoCloseable {
                     others.add(placeOf(member));
                 }
             }
-            Channel made = new Channel(self, settings.name(), own, others, new MemberSockets(door, links), new Ear(),
+            JGroupsChannel made = new JGroupsChannel(self, settings.name(), own, others, new MemberSockets(door, links), new Ear(),
                     run -> ask(run, Suspicion.Cause.SILENT), run -> later(() -> roster.heard(run)));
             channel = made;
             made.join();
@@ -162,7 +162,7 @@ public final class Group implements GroupView, AutoCloseable {
     }
 
     /** Takes what JGroups tells to the group's own thread; of what a member says only the last counts, unless it says goodbye. */
-    private final class Ear implements Channel.Ear {
+    private final class Ear implements JGroupsChannel.Ear {
         @Override
         public void viewed(Set<Incarnation> runs) {
             later(() -> {
@@ -220,7 +220,7 @@ public final class Group implements GroupView, AutoCloseable {
         for (Incarnation run : present) {
             Long last = answered.get(run);
             long silent = Math.min(links.silentNanos(run, now), last == null ? Long.MAX_VALUE : now - last);
-            if (silent > TimeUnit.MILLISECONDS.toNanos(Channel.SILENCE_LIMIT_MS)) {
+            if (silent > TimeUnit.MILLISECONDS.toNanos(JGroupsChannel.SILENCE_LIMIT_MS)) {
                 ask(run, Suspicion.Cause.SILENT);
             }
         }
@@ -262,7 +262,7 @@ public final class Group implements GroupView, AutoCloseable {
         Thread.ofVirtual().name("group-probe").start(() -> {
             try {
                 MemberAddress member = memberOf(run);
-                Probe.Outcome outcome = member == null ? new Probe.Outcome.NobodyThere() : probe.reach(member, PROBE_LIMIT_MS);
+                LivenessProbe.Outcome outcome = member == null ? new LivenessProbe.Outcome.NobodyThere() : probe.reach(member, PROBE_LIMIT_MS);
                 conclude(run, member, cause, outcome, noticed);
             } finally {
                 asked.remove(run);
@@ -270,14 +270,14 @@ public final class Group implements GroupView, AutoCloseable {
         });
     }
 
-    private void conclude(Incarnation run, MemberAddress member, Suspicion.Cause noticed, Probe.Outcome outcome, long noticedNanos) {
+    private void conclude(Incarnation run, MemberAddress member, Suspicion.Cause noticed, LivenessProbe.Outcome outcome, long noticedNanos) {
         if (isClosed.get()) {
             return;
         }
         Suspicion.Cause cause = switch (outcome) {
-            case Probe.Outcome.Reached(Answer answer) -> answer.incarnation().equals(run) ? null : Suspicion.Cause.RESTARTED;
-            case Probe.Outcome.NobodyThere nobody -> Suspicion.Cause.CLOSED;
-            case Probe.Outcome.Silence silence -> noticed;
+            case LivenessProbe.Outcome.Reached(GreetingAnswer answer) -> answer.incarnation().equals(run) ? null : Suspicion.Cause.RESTARTED;
+            case LivenessProbe.Outcome.NobodyThere nobody -> Suspicion.Cause.CLOSED;
+            case LivenessProbe.Outcome.Silence silence -> noticed;
         };
         if (cause == null) {
             answered.put(run, System.nanoTime());
@@ -362,7 +362,7 @@ public final class Group implements GroupView, AutoCloseable {
     private void askOne(MemberAddress member, String subject, int limitMs, Map<String, Boolean> answers) {
         if (member.equals(settings.own())) {
             answers.put(member.name(), suspects(subject));
-        } else if (probe.ask(member, subject, limitMs) instanceof Probe.Outcome.Reached(Answer answer)) {
+        } else if (probe.ask(member, subject, limitMs) instanceof LivenessProbe.Outcome.Reached(GreetingAnswer answer)) {
             answers.put(member.name(), answer.isSuspected());
         }
     }
@@ -373,7 +373,7 @@ public final class Group implements GroupView, AutoCloseable {
         if (member == null || member.isSelf()) {
             return false;
         }
-        return member.presence() == Presence.SUSPECTED || !(probe.reach(member.address(), PROBE_LIMIT_MS) instanceof Probe.Outcome.Reached);
+        return member.presence() == Presence.SUSPECTED || !(probe.reach(member.address(), PROBE_LIMIT_MS) instanceof LivenessProbe.Outcome.Reached);
     }
 
     /** Takes leave, for at most {@link #LEAVE_LIMIT_MS}. */
@@ -398,7 +398,7 @@ public final class Group implements GroupView, AutoCloseable {
     }
 
     private void leave() {
-        Channel joined = channel;
+        JGroupsChannel joined = channel;
         if (joined == null) {
             return;
         }

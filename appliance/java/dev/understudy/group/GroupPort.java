@@ -35,9 +35,9 @@ final class GroupPort extends ServerSocket {
     private static final long ACCEPT_RETRY_MS = 100;
 
     private final Handshake handshake;
-    private final BiFunction<Greeting, InetSocketAddress, Answer> reception;
+    private final BiFunction<Greeting, InetSocketAddress, GreetingAnswer> reception;
     private final ScheduledExecutorService timer;
-    private final Complaints complaints;
+    private final RepeatedWarnings complaints;
     private final BlockingQueue<LinkSocket> admitted = new LinkedBlockingQueue<>(ADMITTED_LIMIT);
     private final Map<InetAddress, Integer> knocking = new HashMap<>();
     private int knockers;
@@ -48,8 +48,8 @@ final class GroupPort extends ServerSocket {
      *
      * @param reception answers a member, on a thread that may wait
      */
-    GroupPort(InetSocketAddress own, Handshake handshake, BiFunction<Greeting, InetSocketAddress, Answer> reception, ScheduledExecutorService timer,
-            Complaints complaints) throws IOException {
+    GroupPort(InetSocketAddress own, Handshake handshake, BiFunction<Greeting, InetSocketAddress, GreetingAnswer> reception, ScheduledExecutorService timer,
+            RepeatedWarnings complaints) throws IOException {
         this.handshake = handshake;
         this.reception = reception;
         this.timer = timer;
@@ -128,7 +128,7 @@ final class GroupPort extends ServerSocket {
         try {
             socket.setTcpNoDelay(true);
             Greeting[] greeting = new Greeting[1];
-            Answer[] answer = new Answer[1];
+            GreetingAnswer[] answer = new GreetingAnswer[1];
             var secured = handshake.accept(socket, said -> {
                 greeting[0] = said;
                 answer[0] = reception.apply(said, from);

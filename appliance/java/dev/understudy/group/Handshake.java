@@ -43,7 +43,7 @@ final class Handshake {
     }
 
     /** A connection whose other side is a member. */
-    record Opened(SSLSocket socket, Answer answer) {
+    record Opened(SSLSocket socket, GreetingAnswer answer) {
     }
 
     /** As the side that connected. Blocks until it is done; whoever closes the socket ends it. */
@@ -54,19 +54,19 @@ final class Handshake {
         write(out, greeting.encode(), GREETS, binding);
         byte[] text;
         try {
-            text = read(new DataInputStream(secured.getInputStream()), Answer.LIMIT_BYTES, ANSWERS, binding);
+            text = read(new DataInputStream(secured.getInputStream()), GreetingAnswer.LIMIT_BYTES, ANSWERS, binding);
         } catch (EOFException closed) {
             throw new StrangerException("does not accept this server's proof: its secret is another");
         }
-        return new Opened(secured, Answer.decode(text));
+        return new Opened(secured, GreetingAnswer.decode(text));
     }
 
     /** As the side that was connected to; {@code answering} is asked only when the other side has proved that it is a member. */
-    SSLSocket accept(Socket socket, Function<Greeting, Answer> answering) throws IOException {
+    SSLSocket accept(Socket socket, Function<Greeting, GreetingAnswer> answering) throws IOException {
         SSLSocket secured = context().socket(socket, null);
         byte[] binding = shake(secured);
         byte[] text = read(new DataInputStream(secured.getInputStream()), Greeting.LIMIT_BYTES, GREETS, binding);
-        Answer answer = answering.apply(Greeting.decode(text));
+        GreetingAnswer answer = answering.apply(Greeting.decode(text));
         write(new DataOutputStream(secured.getOutputStream()), answer.encode(), ANSWERS, binding);
         return secured;
     }

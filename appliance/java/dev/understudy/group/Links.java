@@ -22,7 +22,7 @@ final class Links {
     private final Handshake handshake;
     private final Greeting greeting;
     private final ScheduledExecutorService timer;
-    private final Complaints complaints;
+    private final RepeatedWarnings complaints;
     private final Consumer<Incarnation> onEnd;
     private final Set<LinkSocket> open = new HashSet<>();
     private boolean isClosed;
@@ -31,7 +31,7 @@ final class Links {
      * @param greeting what this member says on such a connection
      * @param onEnd hears which run of a member has ended a connection; must not wait
      */
-    Links(Handshake handshake, Greeting greeting, ScheduledExecutorService timer, Complaints complaints, Consumer<Incarnation> onEnd) {
+    Links(Handshake handshake, Greeting greeting, ScheduledExecutorService timer, RepeatedWarnings complaints, Consumer<Incarnation> onEnd) {
         this.handshake = handshake;
         this.greeting = greeting;
         this.timer = timer;

@@ -13,7 +13,7 @@
  * only then is it handed on. So nobody else reaches JGroups' parsers, its object streams or its memory. What members send each other through JGroups
  * are byte arrays of a format of ours ({@link dev.understudy.group.PublicationCodec}); objects are never deserialized.
  *
- * <p>The same connections serve for asking a member directly whether it lives ({@link dev.understudy.group.Probe}), beside JGroups and its views.
+ * <p>The same connections serve for asking a member directly whether it lives ({@link dev.understudy.group.LivenessProbe}), beside JGroups and its views.
  * That confirms a suspicion before anybody is told, and answers another member that asks.
  *
  * <p>The package knows connections' TLS from {@code wire}; it knows neither OVSDB's messages, nor logs and registers, nor who should be active.

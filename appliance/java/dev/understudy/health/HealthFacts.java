@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a server knows of how it fares with one database: all that {@link Judgement#of} goes by.
+ * What a server knows of how it fares with one database: all that {@link HealthJudgement#of} goes by.
  *
  * @param part what it does for the database
  * @param deaf the remotes on which no client can connect although one should

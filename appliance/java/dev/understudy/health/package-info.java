@@ -1,7 +1,7 @@
 /**
  * How a server fares with each of its databases, decided in one place for everybody who shows it, counts it or acts on it.
  *
- * <p>A {@link dev.understudy.health.Judgement} is made of {@link dev.understudy.health.HealthFacts}, and says what is the matter in
+ * <p>A {@link dev.understudy.health.HealthJudgement} is made of {@link dev.understudy.health.HealthFacts}, and says what is the matter in
  * {@link dev.understudy.health.Finding findings}: the reason, and what to do about it, with a command.
  *
  * <p>Invariants: the same facts give the same judgement; a finding keeps its subject for as long as it lasts, while its reason may change; nothing here asks

@@ -5,7 +5,7 @@ import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonText;
 import dev.understudy.json.JsonToken;
 import dev.understudy.schema.DatumReader;
-import dev.understudy.schema.Members;
+import dev.understudy.schema.JsonMembers;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.schema.TableSchema;
 import dev.understudy.value.Interner;
@@ -67,7 +67,7 @@ public final class ConditionChange {
     }
 
     /** The conditions of a monitor after the change; those of tables that are not mentioned stay. */
-    List<RowFilter> filters(ViewKey key) {
+    List<RowFilter> filters(SharedViewKey key) {
         reader.seek(requests);
         if (reader.peek() != JsonToken.OBJECT) {
             throw MonitorParameters.error("monitor-cond-change-requests must be object");
@@ -99,7 +99,7 @@ public final class ConditionChange {
         while (reader.nextElement()) {
             reader.peek();
             int start = reader.position();
-            Members members = new Members(reader, "table " + table.name());
+            JsonMembers members = new JsonMembers(reader, "table " + table.name());
             boolean columns = members.find("columns", JsonToken.ARRAY);
             int where = members.find("where", JsonToken.ARRAY) ? reader.position() : -1;
             members.finish();

@@ -15,16 +15,16 @@ public final class ConditionSwitch {
 
     private final Monitor monitor;
     private final ConditionChange change;
-    private final ViewKey next;
-    private final View view;
-    private Moment moment;
+    private final SharedViewKey next;
+    private final SharedView view;
+    private HistorySnapshot moment;
     private byte[] body;
 
     ConditionSwitch(Monitor monitor, ConditionChange change, List<RowFilter> filters) {
         this.monitor = monitor;
         this.change = change;
         this.view = monitor.view();
-        this.next = new ViewKey(view.spec(), filters, view.key().format());
+        this.next = new SharedViewKey(view.spec(), filters, view.key().format());
     }
 
     /** Whether no condition changes, so that {@link #finish} may follow at once, without a moment. */
@@ -37,7 +37,7 @@ public final class ConditionSwitch {
      *
      * @return what the client is to be told first, or null when that is nothing
      */
-    public Update catchUp(Moment atMoment) {
+    public Update catchUp(HistorySnapshot atMoment) {
         moment = atMoment;
         return monitor.catchUp(atMoment);
     }

@@ -17,8 +17,8 @@ public final class Dump {
     /** After how much text other dumps get a turn, in bytes. */
     private static final int TURN_BYTES = 1 << 20;
 
-    private final View view;
-    private final Moment moment;
+    private final SharedView view;
+    private final HistorySnapshot moment;
     private final DumpSink sink;
     private final PacedWork work;
 
@@ -31,7 +31,7 @@ public final class Dump {
     private boolean inTable;
     private boolean anyTable;
 
-    Dump(View view, Moment moment, Encoders encoders, DumpSink sink) {
+    Dump(SharedView view, HistorySnapshot moment, EncoderThreads encoders, DumpSink sink) {
         this.view = view;
         this.moment = moment;
         this.sink = sink;
@@ -65,7 +65,7 @@ public final class Dump {
                 return PacedWork.Next.END;
             }
             TableSnapshot table = table();
-            if (page == table.pageCount() || !view.spec().get(position).tells(Select.INITIAL)) {
+            if (page == table.pageCount() || !view.spec().get(position).tells(MonitorSelect.INITIAL)) {
                 closeTable();
                 return PacedWork.Next.STEP;
             }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The encoded pages of one {@link View}. A page is recognised by its array, which is the same one as long as no row in it changed, so that a later dump
+ * The encoded pages of one {@link SharedView}. A page is recognised by its array, which is the same one as long as no row in it changed, so that a later dump
  * encodes only what changed since. A page that two dumps want at once is encoded by one of them. Any thread may use it.
  */
 final class DumpCache {
@@ -16,7 +16,7 @@ final class DumpCache {
     static final long ALONE_LIMIT_BYTES = 40L << 20;
     private static final ByteBuffer NO_ROWS = ByteBuffer.allocate(0);
 
-    private final View view;
+    private final SharedView view;
     private final DumpBudget budget;
     private final MonitorStatistics statistics;
     /** By position in the spec, then by page. */
@@ -41,7 +41,7 @@ final class DumpCache {
         }
     }
 
-    DumpCache(View view, DumpBudget budget, MonitorStatistics statistics) {
+    DumpCache(SharedView view, DumpBudget budget, MonitorStatistics statistics) {
         this.view = view;
         this.budget = budget;
         this.statistics = statistics;

@@ -2,7 +2,7 @@ package dev.understudy.monitor;
 
 import java.nio.ByteBuffer;
 
-/** Who takes a long text, such as that of a {@link Dump}, in parts. Called by the threads of {@link Encoders}, by one at a time. */
+/** Who takes a long text, such as that of a {@link Dump}, in parts. Called by the threads of {@link EncoderThreads}, by one at a time. */
 public interface DumpSink {
     /**
      * Takes the next part of the text; nobody changes its bytes, which others may share.

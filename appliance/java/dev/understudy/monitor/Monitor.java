@@ -20,9 +20,9 @@ public final class Monitor {
     private final UuidAtom requestedId;
     private final boolean tellsIds;
     private byte[] id;
-    private View view;
+    private SharedView view;
     private Commit place;
-    private Backlog backlog;
+    private MergedChanges backlog;
     /** The transaction id that the client was told last. */
     private UuidAtom toldId;
     /** Up to which commit the client was told everything. */
@@ -73,7 +73,7 @@ public final class Monitor {
      * Finds out what the client needs to know as much as a moment tells. For a client that continues from a transaction id this takes a time that
      * grows with what happened since; any one thread may then do it, before the monitor is used otherwise.
      */
-    public Beginning begin(Moment moment) {
+    public Beginning begin(HistorySnapshot moment) {
         place = moment.commit();
         toldSequence = place.sequence();
         phase = Phase.FOLLOWING;
@@ -95,7 +95,7 @@ public final class Monitor {
      * What ephemeral columns held before the server started is unknown, so a client that was told about them cannot continue from there, unless
      * their tables are empty.
      */
-    private boolean canContinueFrom(Commit known, Moment moment) {
+    private boolean canContinueFrom(Commit known, HistorySnapshot moment) {
         for (int i = 0; i < view.spec().size() && !known.isLive(); i++) {
             if (view.dependsOnEphemeral(i) && moment.snapshot().tables().get(view.spec().get(i).table().index()).rowCount() > 0) {
                 return false;
@@ -116,7 +116,7 @@ public final class Monitor {
     }
 
     /** The contents at the moment with which this began, to be started by the caller. */
-    public Dump dump(Moment moment, DumpSink sink) {
+    public Dump dump(HistorySnapshot moment, DumpSink sink) {
         return new Dump(view, moment, monitors.encoders(), sink);
     }
 
@@ -157,7 +157,7 @@ public final class Monitor {
         if (backlog == null) {
             return told(monitors.limits().isFar(from, head) ? view.updateApart(from, head) : view.update(from, head));
         }
-        Backlog merged = backlog;
+        MergedChanges merged = backlog;
         backlog = null;
         merged.addRange(from, head);
         return told(view.encode(merged, head));
@@ -191,7 +191,7 @@ public final class Monitor {
             return true;
         }
         if (backlog == null) {
-            backlog = new Backlog(view.spec());
+            backlog = new MergedChanges(view.spec());
             monitors.statistics().backlogs.increment();
         }
         backlog.addRange(place, head);
@@ -214,12 +214,12 @@ public final class Monitor {
     }
 
     /** The last update of before a change of conditions: the client then knows as much as the moment tells. */
-    Update catchUp(Moment moment) {
+    Update catchUp(HistorySnapshot moment) {
         phase = Phase.CHANGING;
         return advance(moment.commit());
     }
 
-    View view() {
+    SharedView view() {
         return view;
     }
 
@@ -230,7 +230,7 @@ public final class Monitor {
      * @param body the rows that come into sight or go, or null when there are none
      * @return what the client is to be told
      */
-    Update change(ConditionChange change, ViewKey key, Commit at, byte[] body) {
+    Update change(ConditionChange change, SharedViewKey key, Commit at, byte[] body) {
         if (phase == Phase.CLOSED) {
             return null;
         }
@@ -239,7 +239,7 @@ public final class Monitor {
         if (key.equals(view.key())) {
             return null;
         }
-        View old = view;
+        SharedView old = view;
         view = monitors.acquire(key);
         monitors.release(old);
         UuidAtom lastId = view.lastId(at);

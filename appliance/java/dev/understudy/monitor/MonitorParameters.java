@@ -100,7 +100,7 @@ public final class MonitorParameters {
      */
     public MonitorRequest request(DatabaseSchema schema) {
         reader.seek(positions.get(REQUESTS));
-        ViewKey key = new RequestReader(reader, schema, method).readRequests();
+        SharedViewKey key = new RequestReader(reader, schema, method).readRequests();
         return new MonitorRequest(method, id, key, method.hasTransactionIds() ? readLastId() : UuidAtom.ZERO, method.hasTransactionIds());
     }
 

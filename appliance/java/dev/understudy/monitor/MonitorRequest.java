@@ -10,7 +10,7 @@ import java.util.Arrays;
  * @param lastId the transaction up to which the client knows the contents, or the zero UUID
  * @param tellsIds whether the client is told transaction ids; the zero UUID otherwise
  */
-public record MonitorRequest(MonitorMethod method, byte[] id, ViewKey key, UuidAtom lastId, boolean tellsIds) {
+public record MonitorRequest(MonitorMethod method, byte[] id, SharedViewKey key, UuidAtom lastId, boolean tellsIds) {
     private static final byte[] NO_NAME = {'n', 'u', 'l', 'l'};
 
     /**

@@ -11,27 +11,27 @@ public final class Monitors {
     public static final long DUMP_CACHE_IDLE_MS = 10_000;
 
     private final History history;
-    private final Encoders encoders;
+    private final EncoderThreads encoders;
     private final MonitorLimits limits;
     private final DumpBudget budget;
     private final MonitorStatistics statistics = new MonitorStatistics();
-    private final Map<ViewKey, Shared> views = new ConcurrentHashMap<>();
+    private final Map<SharedViewKey, Shared> views = new ConcurrentHashMap<>();
 
     /** A view and how many monitors have it. */
     private static final class Shared {
-        final View view;
+        final SharedView view;
         final AtomicInteger monitors = new AtomicInteger();
 
-        Shared(View view) {
+        Shared(SharedView view) {
             this.view = view;
         }
     }
 
-    public Monitors(History history, Encoders encoders) {
+    public Monitors(History history, EncoderThreads encoders) {
         this(history, encoders, MonitorLimits.DEFAULT);
     }
 
-    public Monitors(History history, Encoders encoders, MonitorLimits limits) {
+    public Monitors(History history, EncoderThreads encoders, MonitorLimits limits) {
         this.history = history;
         this.encoders = encoders;
         this.limits = limits;
@@ -84,25 +84,25 @@ public final class Monitors {
         return limits;
     }
 
-    Encoders encoders() {
+    EncoderThreads encoders() {
         return encoders;
     }
 
-    View acquire(ViewKey key) {
+    SharedView acquire(SharedViewKey key) {
         return views.compute(key, (same, shared) -> {
-            Shared result = shared != null ? shared : new Shared(new View(key, statistics, budget));
+            Shared result = shared != null ? shared : new Shared(new SharedView(key, statistics, budget));
             result.monitors.incrementAndGet();
             return result;
         }).view;
     }
 
-    void release(View view) {
+    void release(SharedView view) {
         views.computeIfPresent(view.key(), (key, shared) -> shared.monitors.decrementAndGet() == 0 && !view.dumps().isWarm() ? null : shared);
     }
 
     /** Releases the encoded pages that no dump used for {@link #DUMP_CACHE_IDLE_MS}. To be called every few seconds. */
     public void releaseIdle(long nowMs) {
-        for (ViewKey key : views.keySet()) {
+        for (SharedViewKey key : views.keySet()) {
             views.computeIfPresent(key, (same, shared) -> {
                 shared.view.dumps().releaseIdle(nowMs, DUMP_CACHE_IDLE_MS);
                 return shared.monitors.get() == 0 && !shared.view.dumps().isWarm() ? null : shared;

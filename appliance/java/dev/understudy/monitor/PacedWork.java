@@ -5,7 +5,7 @@ package dev.understudy.monitor;
  * call {@link #start}, {@link #resume} and {@link #cancel}.
  */
 public final class PacedWork {
-    /** What is to be done. Called by the threads of {@link Encoders}, by one at a time. */
+    /** What is to be done. Called by the threads of {@link EncoderThreads}, by one at a time. */
     public interface Steps {
         /** Does the next step. */
         Next step();
@@ -43,12 +43,12 @@ public final class PacedWork {
         DONE
     }
 
-    private final Encoders encoders;
+    private final EncoderThreads encoders;
     private final Steps steps;
     private State state = State.NEW;
     private volatile boolean canceled;
 
-    public PacedWork(Encoders encoders, Steps steps) {
+    public PacedWork(EncoderThreads encoders, Steps steps) {
         this.encoders = encoders;
         this.steps = steps;
     }

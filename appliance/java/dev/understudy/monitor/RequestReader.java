@@ -7,7 +7,7 @@ import dev.understudy.monitor.WatchedTable.WatchedColumn;
 import dev.understudy.schema.ColumnSchema;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.DatumReader;
-import dev.understudy.schema.Members;
+import dev.understudy.schema.JsonMembers;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.schema.TableSchema;
 import dev.understudy.value.Interner;
@@ -63,7 +63,7 @@ final class RequestReader {
     }
 
     /** Reads the object that comes next: for each table a request or an array of them. */
-    ViewKey readRequests() {
+    SharedViewKey readRequests() {
         Map<TableSchema, WatchedTable> tables = new HashMap<>();
         Map<TableSchema, RowFilter> filters = new HashMap<>();
         tablePositions(reader).forEach((name, position) -> {
@@ -74,7 +74,7 @@ final class RequestReader {
         });
         List<TableSchema> order = tables.keySet().stream().sorted(Comparator.comparingInt(TableSchema::referenceRank)).toList();
         MonitorSpec spec = new MonitorSpec(schema, order.stream().map(tables::get).toList());
-        return new ViewKey(spec, order.stream().map(filters::get).toList(), method.format());
+        return new SharedViewKey(spec, order.stream().map(filters::get).toList(), method.format());
     }
 
     /** Where the member of each table begins in the object that comes next; of two with one name the last counts. */
@@ -111,14 +111,14 @@ final class RequestReader {
     }
 
     private void readRequest(Table table) {
-        Members members = new Members(reader, "table " + table.schema.name());
+        JsonMembers members = new JsonMembers(reader, "table " + table.schema.name());
         int columns = position(members, "columns", JsonToken.ARRAY);
         int where = method.hasConditions() ? position(members, "where", JsonToken.ARRAY) : NOWHERE;
         int select = position(members, "select", JsonToken.OBJECT);
         members.finish();
         int end = reader.position();
 
-        int selects = select == NOWHERE ? Select.ALL : readSelects(table, select);
+        int selects = select == NOWHERE ? MonitorSelect.ALL : readSelects(table, select);
         table.selects |= selects;
         if (columns == NOWHERE) {
             addAllColumns(table, selects);
@@ -135,15 +135,15 @@ final class RequestReader {
         return RowFilter.of(Condition.read(reader, table.schema, datums));
     }
 
-    private int position(Members members, String name, JsonToken kind) {
+    private int position(JsonMembers members, String name, JsonToken kind) {
         return members.find(name, kind) ? reader.position() : NOWHERE;
     }
 
     private int readSelects(Table table, int position) {
         reader.seek(position);
-        Members members = new Members(reader, "table " + table.schema.name() + " select");
-        int selects = Select.NONE;
-        for (Select select : Select.values()) {
+        JsonMembers members = new JsonMembers(reader, "table " + table.schema.name() + " select");
+        int selects = MonitorSelect.NONE;
+        for (MonitorSelect select : MonitorSelect.values()) {
             if (!members.find(select.word(), JsonToken.BOOLEAN) || reader.readBoolean()) {
                 selects |= select.bit();
             }

@@ -3,7 +3,7 @@ package dev.understudy.monitor;
 import dev.understudy.engine.Condition;
 import dev.understudy.engine.Condition.Clause;
 import dev.understudy.engine.Condition.Comparison;
-import dev.understudy.engine.Function;
+import dev.understudy.engine.ConditionFunction;
 import dev.understudy.engine.Row;
 import dev.understudy.schema.ColumnSchema;
 import dev.understudy.value.Datum;
@@ -40,10 +40,10 @@ final class RowFilter {
         long mask = 0;
         boolean anyEphemeral = false;
         for (Clause clause : clauses) {
-            if (clause instanceof Comparison(ColumnSchema column, Function function, Datum argument)) {
+            if (clause instanceof Comparison(ColumnSchema column, ConditionFunction function, Datum argument)) {
                 mask |= column == ColumnSchema.UUID ? 0 : Commit.bit(column.index());
                 anyEphemeral |= column.isEphemeral();
-                if (function == Function.EQUAL || function == Function.INCLUDES && column.type().isScalar()) {
+                if (function == ConditionFunction.EQUAL || function == ConditionFunction.INCLUDES && column.type().isScalar()) {
                     equalities.computeIfAbsent(column, any -> new HashSet<>()).add(argument);
                     continue;
                 }

@@ -30,7 +30,7 @@ final class RowWriter {
 
     /** Writes a row that is there from the start. */
     void writeInitial(JsonWriter writer, Row row) {
-        writeWhole(writer, row, Select.INITIAL, INITIAL);
+        writeWhole(writer, row, MonitorSelect.INITIAL, INITIAL);
     }
 
     /**
@@ -41,19 +41,19 @@ final class RowWriter {
      */
     void writeChange(JsonWriter writer, Row before, Row after) {
         if (before == null) {
-            if (after != null && watched.tells(Select.INSERT)) {
-                writeWhole(writer, after, Select.INSERT, INSERT);
+            if (after != null && watched.tells(MonitorSelect.INSERT)) {
+                writeWhole(writer, after, MonitorSelect.INSERT, INSERT);
             }
         } else if (after == null) {
-            if (watched.tells(Select.DELETE)) {
+            if (watched.tells(MonitorSelect.DELETE)) {
                 writeDelete(writer, before);
             }
-        } else if (watched.tells(Select.MODIFY) && before != after) {
+        } else if (watched.tells(MonitorSelect.MODIFY) && before != after) {
             writeModify(writer, before, after);
         }
     }
 
-    private void writeWhole(JsonWriter writer, Row row, Select select, byte[] name) {
+    private void writeWhole(JsonWriter writer, Row row, MonitorSelect select, byte[] name) {
         writer.uuidName(row.uuid().high(), row.uuid().low()).put('{');
         switch (format) {
             case OLD_AND_NEW -> {
@@ -75,7 +75,7 @@ final class RowWriter {
         writer.endObject();
     }
 
-    private void writeColumns(JsonWriter writer, Row row, Select select) {
+    private void writeColumns(JsonWriter writer, Row row, MonitorSelect select) {
         writer.put('{');
         for (ColumnSchema column : watched.columns(select)) {
             write(writer, column, row.get(column));
@@ -88,7 +88,7 @@ final class RowWriter {
         switch (format) {
             case OLD_AND_NEW -> {
                 writer.put('{').name(OLD);
-                writeColumns(writer, row, Select.DELETE);
+                writeColumns(writer, row, MonitorSelect.DELETE);
                 writer.endObject();
             }
             case DIFFERENCES -> writer.raw(DELETE);
@@ -100,7 +100,7 @@ final class RowWriter {
         writer.uuidName(after.uuid().high(), after.uuid().low()).put('{');
         writer.name(format == UpdateFormat.DIFFERENCES ? MODIFY : OLD).put('{');
         boolean changed = false;
-        for (ColumnSchema column : watched.columns(Select.MODIFY)) {
+        for (ColumnSchema column : watched.columns(MonitorSelect.MODIFY)) {
             if (Commit.differ(column, before, after)) {
                 changed |= writeDifference(writer, column, before.get(column), after.get(column));
             }
@@ -112,7 +112,7 @@ final class RowWriter {
         writer.endObject();
         if (format == UpdateFormat.OLD_AND_NEW) {
             writer.name(NEW);
-            writeColumns(writer, after, Select.MODIFY);
+            writeColumns(writer, after, MonitorSelect.MODIFY);
         }
         writer.endObject();
     }

@@ -9,7 +9,7 @@ final class WatchedTable {
     private final TableSchema table;
     private final int selects;
     private final List<WatchedColumn> columns;
-    private final ColumnSchema[][] bySelect = new ColumnSchema[Select.values().length][];
+    private final ColumnSchema[][] bySelect = new ColumnSchema[MonitorSelect.values().length][];
     private final long columnMask;
     private final boolean ephemeral;
 
@@ -24,7 +24,7 @@ final class WatchedTable {
         this.table = table;
         this.selects = selects;
         this.columns = List.copyOf(columns);
-        for (Select select : Select.values()) {
+        for (MonitorSelect select : MonitorSelect.values()) {
             bySelect[select.ordinal()] =
                     columns.stream().filter(c -> select.isIn(c.selects())).map(WatchedColumn::column).toArray(ColumnSchema[]::new);
         }
@@ -40,17 +40,17 @@ final class WatchedTable {
         return table;
     }
 
-    boolean tells(Select select) {
+    boolean tells(MonitorSelect select) {
         return select.isIn(selects);
     }
 
     /** Whether anything is told after the initial contents. */
     boolean tellsChanges() {
-        return tells(Select.INSERT) || tells(Select.DELETE) || tells(Select.MODIFY);
+        return tells(MonitorSelect.INSERT) || tells(MonitorSelect.DELETE) || tells(MonitorSelect.MODIFY);
     }
 
     /** The columns that are written when a thing of this kind is told. */
-    ColumnSchema[] columns(Select select) {
+    ColumnSchema[] columns(MonitorSelect select) {
         return bySelect[select.ordinal()];
     }
 

@@ -22,39 +22,40 @@ final class ContentPages {
     }
 
     Map<String, Route> routes() {
-        return Map.of("/tables", new Route(Access.Audience.AUTHORIZED, true, this::tables), "/rows", new Route(Access.Audience.AUTHORIZED, true, this::rows));
+        return Map.of("/tables", new Route(Authorization.Audience.AUTHORIZED, true, this::tables), "/rows",
+                new Route(Authorization.Audience.AUTHORIZED, true, this::rows));
     }
 
-    private Answer tables(Question question) {
+    private HttpAnswer tables(PageQuery question) {
         String database = question.get("db");
         DatabaseSnapshot contents = contents(database);
         if (contents == null) {
-            return Answer.text(Answer.NOT_FOUND, "there is no such database, or it has no time now");
+            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such database, or it has no time now");
         }
-        return Pages.page(database, question, (asked, to) -> {
+        return PageLayout.page(database, question, (asked, to) -> {
             writePath(database, "", to);
             to.add("<section id=\"tables\"><h2>%s <small>schema version %s</small></h2><ul class=\"tables\">", database, contents.schema().version());
             for (TableSnapshot table : contents.tables()) {
                 to.add("<li id=\"t-%s\" class=\"%s\"><a href=\"%s\">%s</a> <b>%s</b>", table.schema().name(), table.rowCount() == 0 ? "empty" : "",
-                        Values.address(database, table.schema().name()), table.schema().name(), Figure.number(table.rowCount()));
+                        ValueHtml.address(database, table.schema().name()), table.schema().name(), NumberText.number(table.rowCount()));
             }
             to.add("</ul></section>");
         });
     }
 
-    private Answer rows(Question question) {
+    private HttpAnswer rows(PageQuery question) {
         DatabaseSnapshot contents = contents(question.get("db"));
         TableSchema schema = contents == null || question.get("table") == null ? null : contents.schema().table(question.get("table"));
         if (schema == null) {
-            return Answer.text(Answer.NOT_FOUND, "there is no such table, or its database has no time now");
+            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such table, or its database has no time now");
         }
         TableSnapshot table = contents.tables().get(schema.index());
         if (question.get("row") == null) {
-            return Pages.page(schema.name(), question, (asked, to) -> new RowsPage(contents, table, asked).write(to));
+            return PageLayout.page(schema.name(), question, (asked, to) -> new RowsPage(contents, table, asked).write(to));
         }
         Row row = row(table, question.get("row"));
-        return row == null ? Answer.text(Answer.NOT_FOUND, "there is no such row, or no more")
-                : Pages.page(RowNames.of(schema, row), question, (asked, to) -> new RowPage(contents, schema, row).write(to));
+        return row == null ? HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such row, or no more")
+                : PageLayout.page(RowNames.of(schema, row), question, (asked, to) -> new RowPage(contents, schema, row).write(to));
     }
 
     private static Row row(TableSnapshot table, String text) {
@@ -71,9 +72,9 @@ final class ContentPages {
 
     /** The head of each of these pages, with links to what is above it. */
     static void writePath(String database, String table, Html to) {
-        to.add("<header id=\"top\"><h1><a href=\"/\">Understudy</a> <small><a href=\"/tables?db=%s\">%s</a>", Values.encoded(database), database);
+        to.add("<header id=\"top\"><h1><a href=\"/\">Understudy</a> <small><a href=\"/tables?db=%s\">%s</a>", ValueHtml.encoded(database), database);
         if (!table.isEmpty()) {
-            to.add(" / <a href=\"%s\">%s</a>", Values.address(database, table), table);
+            to.add(" / <a href=\"%s\">%s</a>", ValueHtml.address(database, table), table);
         }
         to.add("</small></h1></header>");
     }

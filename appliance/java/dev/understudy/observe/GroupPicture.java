@@ -7,6 +7,7 @@ import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.GroupView;
 import dev.understudy.group.Member;
 import dev.understudy.group.Presence;
+import dev.understudy.metrics.CopyStatus;
 import dev.understudy.peering.DatabaseStatus;
 import dev.understudy.peering.PeerStatus;
 import java.util.List;
@@ -32,11 +33,11 @@ final class GroupPicture {
     }
 
     /** Draws what this server, which has a copy itself, knows of a database. */
-    static void draw(DatabaseStatus status, Copy copy, ServerId self, GroupView group, Html to) {
+    static void draw(DatabaseStatus status, CopyStatus copy, ServerId self, GroupView group, Html to) {
         GroupPicture picture = new GroupPicture();
         RoleStatus own = status.standing();
         picture.add(new Node(self.name(), own.role().toString(), own.state(), true, true, copy.follows() && own.source() != null ? own.source().name() : null,
-                copy.lagRecords() == Copy.UNKNOWN ? "" : copy.lagRecords() == 0 ? NO_LAG : Figure.number(copy.lagRecords()) + " records behind"));
+                copy.lagRecords() == CopyStatus.UNKNOWN ? "" : copy.lagRecords() == 0 ? NO_LAG : NumberText.number(copy.lagRecords()) + " records behind"));
         status.peers().forEach(peer -> picture.add(node(peer, own, self)));
         if (group != null) {
             group.members().stream().filter(member -> !member.isSelf()).forEach(member -> picture.add(member, status.database()));
@@ -45,7 +46,7 @@ final class GroupPicture {
     }
 
     /** Draws a server that has a database by itself. */
-    static void drawAlone(Copy copy, String name, Html to) {
+    static void drawAlone(CopyStatus copy, String name, Html to) {
         GroupPicture picture = new GroupPicture();
         picture.add(new Node(name, copy.role(), !copy.trouble().isEmpty() ? copy.trouble() : copy.isActive() ? "nobody follows" : "", true, true, null, ""));
         picture.draw(to);
@@ -60,8 +61,8 @@ final class GroupPicture {
         String role = isActive ? "active" : peer.role().equals("replica") ? "replica" : "backup";
         FollowerStatus following = peer.following();
         boolean follows = following != null && following.isStreaming();
-        String lag = !follows ? "" : following.lagRecords() == 0 ? NO_LAG : Figure.number(following.lagRecords()) + " records, "
-                + Figure.seconds(following.lagMs() / 1e3) + " behind";
+        String lag = !follows ? "" : following.lagRecords() == 0 ? NO_LAG : NumberText.number(following.lagRecords()) + " records, "
+                + NumberText.seconds(following.lagMs() / 1e3) + " behind";
         // A member of a cluster says whom it follows, whoever is asked; its name tells people less than its address.
         boolean isMember = peer.member() != null;
         String state = peer.trouble() != null ? peer.trouble() : peer.address() == null ? "not connected" : isMember ? peer.address()

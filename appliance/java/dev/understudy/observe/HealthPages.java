@@ -1,6 +1,7 @@
 package dev.understudy.observe;
 
 import dev.understudy.group.Health;
+import dev.understudy.metrics.CopyStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -12,9 +13,9 @@ import java.util.function.Supplier;
  * the answer is yes when it is for each of them. The text says of each what it is.
  */
 final class HealthPages {
-    private final Supplier<List<Copy>> server;
+    private final Supplier<List<CopyStatus>> server;
 
-    private HealthPages(Supplier<List<Copy>> server) {
+    private HealthPages(Supplier<List<CopyStatus>> server) {
         this.server = server;
     }
 
@@ -23,22 +24,22 @@ final class HealthPages {
      *
      * @param server what it is for each database; null as long as some are missing that shall be there: then every answer but that to {@code /livez} is no
      */
-    static Map<String, Function<Question, Answer>> all(Supplier<List<Copy>> server) {
+    static Map<String, Function<PageQuery, HttpAnswer>> all(Supplier<List<CopyStatus>> server) {
         HealthPages pages = new HealthPages(server);
         return Map.of(
-                "/livez", question -> Answer.text(Answer.OK, "alive"),
-                "/readyz", pages.about(question -> Copy::isReady, true),
+                "/livez", question -> HttpAnswer.text(HttpAnswer.OK, "alive"),
+                "/readyz", pages.about(question -> CopyStatus::isReady, true),
                 "/health", pages.about(question -> copy -> copy.health() != Health.BROKEN, true),
-                "/primary", pages.about(question -> Copy::isActive, false),
+                "/primary", pages.about(question -> CopyStatus::isActive, false),
                 "/replica", pages.about(HealthPages::replica, false),
                 "/sync", pages.about(question -> copy -> !copy.isActive() && copy.follows() && copy.isInSync(), false));
     }
 
     /** Whether a copy may be read from: it follows, and lacks no more than the parameter {@code lag} says, in records. */
-    private static Predicate<Copy> replica(Question question) {
+    private static Predicate<CopyStatus> replica(PageQuery question) {
         String lag = question.get("lag");
         long limit = lag == null ? Long.MAX_VALUE : Long.parseLong(lag);
-        return copy -> !copy.isActive() && copy.follows() && (lag == null || copy.lagRecords() != Copy.UNKNOWN && copy.lagRecords() <= limit);
+        return copy -> !copy.isActive() && copy.follows() && (lag == null || copy.lagRecords() != CopyStatus.UNKNOWN && copy.lagRecords() <= limit);
     }
 
     /**
@@ -47,30 +48,30 @@ final class HealthPages {
      * @param condition makes of the question what is asked of each; a number that is none is a bad request
      * @param ofNone the answer of a server without databases
      */
-    private Function<Question, Answer> about(Function<Question, Predicate<Copy>> condition, boolean ofNone) {
+    private Function<PageQuery, HttpAnswer> about(Function<PageQuery, Predicate<CopyStatus>> condition, boolean ofNone) {
         return question -> {
-            List<Copy> all = server.get();
+            List<CopyStatus> all = server.get();
             if (all == null) {
-                return Answer.text(Answer.UNAVAILABLE, "starting");
+                return HttpAnswer.text(HttpAnswer.UNAVAILABLE, "starting");
             }
-            Predicate<Copy> asked;
+            Predicate<CopyStatus> asked;
             try {
                 asked = condition.apply(question);
             } catch (NumberFormatException e) {
-                return Answer.text(Answer.BAD_REQUEST, "lag must be a number of records");
+                return HttpAnswer.text(HttpAnswer.BAD_REQUEST, "lag must be a number of records");
             }
             String name = question.get("db");
-            List<Copy> copies = all.stream().filter(copy -> name == null || copy.database().equals(name)).toList();
+            List<CopyStatus> copies = all.stream().filter(copy -> name == null || copy.database().equals(name)).toList();
             if (name != null && copies.isEmpty()) {
-                return Answer.text(Answer.NOT_FOUND, "there is no such database");
+                return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such database");
             }
             boolean isYes = copies.isEmpty() ? ofNone : copies.stream().allMatch(asked);
-            return Answer.text(isYes ? Answer.OK : Answer.UNAVAILABLE, String.join("\n", copies.stream().map(HealthPages::describe).toList()));
+            return HttpAnswer.text(isYes ? HttpAnswer.OK : HttpAnswer.UNAVAILABLE, String.join("\n", copies.stream().map(HealthPages::describe).toList()));
         };
     }
 
     /** No more than everybody may know. */
-    private static String describe(Copy copy) {
+    private static String describe(CopyStatus copy) {
         String state = copy.health() == Health.BROKEN ? ", in trouble" : copy.isActive() ? "" : copy.follows() ? ", following" : ", not following";
         return copy.database() + ": " + copy.role() + state + (copy.health() == Health.DEGRADED ? ", degraded" : "");
     }

@@ -1,6 +1,6 @@
 package dev.understudy.observe;
 
-import dev.understudy.wire.LateWriter;
+import dev.understudy.wire.HalfCloseWriter;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -40,15 +40,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final Set<HttpMethod> METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
     private static final Logger LOG = LoggerFactory.getLogger("http");
 
-    private final Connections connections;
-    private final BiConsumer<Request, Consumer<Answer>> answers;
+    private final HttpConnections connections;
+    private final BiConsumer<EndpointRequest, Consumer<HttpAnswer>> answers;
     private ChannelHandlerContext context;
     private long sinceNs;
     /** Whether the client will ask for nothing more. */
     private boolean inputEnded;
 
     /** @param answers is told what is asked and who takes the answer; both on the I/O thread */
-    HttpConnection(Connections connections, BiConsumer<Request, Consumer<Answer>> answers) {
+    HttpConnection(HttpConnections connections, BiConsumer<EndpointRequest, Consumer<HttpAnswer>> answers) {
         this.connections = connections;
         this.answers = answers;
     }
@@ -75,7 +75,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void userEventTriggered(ChannelHandlerContext told, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            LateWriter.takeOver(context.channel());
+            HalfCloseWriter.takeOver(context.channel());
         } else if (!(event instanceof SslCloseCompletionEvent)) {
             return;
         }
@@ -110,11 +110,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         connections.setBusy(this);
         context.channel().config().setAutoRead(false);
         if (request.decoderResult().isFailure()) {
-            send(Answer.text(Answer.BAD_REQUEST, "bad request"), false);
+            send(HttpAnswer.text(HttpAnswer.BAD_REQUEST, "bad request"), false);
         } else if (!METHODS.contains(request.method())) {
-            send(Answer.text(Answer.METHOD_NOT_ALLOWED, "nothing can be changed here: GET, HEAD and OPTIONS are understood"), false);
+            send(HttpAnswer.text(HttpAnswer.METHOD_NOT_ALLOWED, "nothing can be changed here: GET, HEAD and OPTIONS are understood"), false);
         } else if (HttpUtil.isTransferEncodingChunked(request) || HttpUtil.isContentLengthSet(request) && HttpUtil.getContentLength(request) > 0) {
-            send(Answer.text(Answer.TOO_LARGE, "a request has no contents here"), false);
+            send(HttpAnswer.text(HttpAnswer.TOO_LARGE, "a request has no contents here"), false);
         } else {
             answer(request);
         }
@@ -127,12 +127,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         try {
             parameters = uri.parameters();
         } catch (IllegalArgumentException malformed) {
-            send(Answer.text(Answer.BAD_REQUEST, "two hexadecimal digits must follow each % of a query"), staysOpen);
+            send(HttpAnswer.text(HttpAnswer.BAD_REQUEST, "two hexadecimal digits must follow each % of a query"), staysOpen);
             return;
         }
-        Access.Credentials credentials = new Access.Credentials(request.headers().get(HttpHeaderNames.AUTHORIZATION),
+        Authorization.Credentials credentials = new Authorization.Credentials(request.headers().get(HttpHeaderNames.AUTHORIZATION),
                 request.headers().get(HttpHeaderNames.HOST), hasCertificate());
-        answers.accept(new Request(uri.rawPath(), parameters, credentials), answer -> send(answer, staysOpen));
+        answers.accept(new EndpointRequest(uri.rawPath(), parameters, credentials), answer -> send(answer, staysOpen));
     }
 
     private boolean hasCertificate() {
@@ -144,16 +144,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    private void send(Answer answer, boolean staysOpen) {
+    private void send(HttpAnswer answer, boolean staysOpen) {
         DefaultFullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()),
                 Unpooled.wrappedBuffer(answer.body()));
         response.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.type()).set(HttpHeaderNames.CONTENT_LENGTH, answer.body().length)
                 .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE).set("x-content-type-options", "nosniff")
                 .set("content-security-policy", POLICY);
-        if (answer.status() == Answer.UNAUTHORIZED) {
+        if (answer.status() == HttpAnswer.UNAUTHORIZED) {
             response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"Understudy\", charset=\"UTF-8\"");
         }
-        if (answer.status() == Answer.METHOD_NOT_ALLOWED) {
+        if (answer.status() == HttpAnswer.METHOD_NOT_ALLOWED) {
             response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD, OPTIONS");
         }
         if (!staysOpen) {

@@ -1,6 +1,7 @@
 package dev.understudy.observe;
 
 import dev.understudy.health.HealthFacts;
+import dev.understudy.metrics.ProgramFacts;
 import dev.understudy.server.Administration;
 import dev.understudy.server.Observation;
 import dev.understudy.tls.Tls;
@@ -33,7 +34,7 @@ public final class HttpEndpoint implements AutoCloseable {
     private final HttpSettings settings;
     private final Observation server;
     private final Tls tls;
-    private final Answers answers;
+    private final Router answers;
     private final Thread reader = Thread.ofPlatform().daemon().name("http").unstarted(this::listen);
     private final ScheduledExecutorService looker = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("http-health", true));
     private final CountDownLatch begun = new CountDownLatch(1);
@@ -41,7 +42,7 @@ public final class HttpEndpoint implements AutoCloseable {
     private volatile int port;
     private volatile boolean isClosed;
 
-    private HttpEndpoint(HttpSettings settings, Observation server, Answers answers) {
+    private HttpEndpoint(HttpSettings settings, Observation server, Router answers) {
         this.settings = settings;
         this.server = server;
         this.tls = settings.isLocal() ? null : server.tls();
@@ -53,8 +54,8 @@ public final class HttpEndpoint implements AutoCloseable {
      *
      * @param program around this
      */
-    public static HttpEndpoint open(HttpSettings settings, Administration server, Program program) {
-        HttpEndpoint endpoint = new HttpEndpoint(settings, server.observation(), new Answers(settings, server, program));
+    public static HttpEndpoint open(HttpSettings settings, Administration server, ProgramFacts program) {
+        HttpEndpoint endpoint = new HttpEndpoint(settings, server.observation(), new Router(settings, server, program));
         endpoint.reader.start();
         endpoint.looker.scheduleWithFixedDelay(endpoint::look, 0, LOOK_MS, TimeUnit.MILLISECONDS);
         return endpoint;
@@ -101,7 +102,7 @@ public final class HttpEndpoint implements AutoCloseable {
             try (HttpProcess started = HttpProcess.start(settings)) {
                 process = started;
                 while (!isClosed) {
-                    Message message = started.receive();
+                    ProcessMessage message = started.receive();
                     if (!isClosed) {
                         take(message, started);
                     }
@@ -125,17 +126,17 @@ public final class HttpEndpoint implements AutoCloseable {
         }
     }
 
-    private void take(Message message, HttpProcess from) {
+    private void take(ProcessMessage message, HttpProcess from) {
         switch (message) {
-            case Message.Asked asked -> answers.make(asked.request(), answer -> from.send(new Message.Reply(asked.number(), answer)));
-            case Message.Listening now -> {
+            case ProcessMessage.Asked asked -> answers.make(asked.request(), answer -> from.send(new ProcessMessage.Reply(asked.number(), answer)));
+            case ProcessMessage.Listening now -> {
                 server.setDeafHttp(List.of());
                 LOG.info("listening on {}://{}", settings.isLocal() ? "http" : "https",
                         NetUtil.toSocketAddressString(new InetSocketAddress(settings.address().getAddress(), now.port())));
                 port = now.port();
                 begun.countDown();
             }
-            case Message.NotListening not -> {
+            case ProcessMessage.NotListening not -> {
                 LOG.warn("cannot listen on {}, trying again: {}", NetUtil.toSocketAddressString(settings.address()), not.reason());
                 deaf(HealthFacts.DeafRemote.Cause.ADDRESS, not.reason());
                 begun.countDown();

@@ -1,5 +1,6 @@
 package dev.understudy.observe;
 
+import dev.understudy.metrics.CopyStatus;
 import dev.understudy.tls.TlsContext;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -48,14 +49,14 @@ final class HttpListener {
 
     private final InetSocketAddress address;
     private final MessageStream server;
-    private final Connections connections = new Connections();
-    private final Map<String, Function<Question, Answer>> healthPages = HealthPages.all(() -> this.copies);
+    private final HttpConnections connections = new HttpConnections();
+    private final Map<String, Function<PageQuery, HttpAnswer>> healthPages = HealthPages.all(() -> this.copies);
     /** Who waits for the server's replies, by their numbers. */
-    private final Map<Long, Consumer<Answer>> waiting = new HashMap<>();
+    private final Map<Long, Consumer<HttpAnswer>> waiting = new HashMap<>();
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("http", true), EpollIoHandler.newFactory());
     private final ExecutorService sender = Executors.newSingleThreadExecutor(new DefaultThreadFactory("http-sender", true));
     private final ExecutorService handshakes = Executors.newSingleThreadExecutor(new DefaultThreadFactory("http-tls", true));
-    private List<Copy> copies;
+    private List<CopyStatus> copies;
     private boolean isInformed;
     private long heardNs;
     private long asked;
@@ -89,10 +90,10 @@ final class HttpListener {
             InetSocketAddress own = (InetSocketAddress) bound.channel().localAddress();
             TlsContext tls = isLocal() ? null : certificates;
             sender.execute(() -> rehearse(own, tls));
-            send(new Message.Listening(own.getPort()));
+            send(new ProcessMessage.Listening(own.getPort()));
         } else if (!bound.cause().getMessage().equals(complaint)) {
             complaint = bound.cause().getMessage();
-            send(new Message.NotListening(complaint));
+            send(new ProcessMessage.NotListening(complaint));
         }
     }
 
@@ -113,7 +114,7 @@ final class HttpListener {
         return address.getAddress().isLoopbackAddress();
     }
 
-    private void send(Message message) {
+    private void send(ProcessMessage message) {
         sender.execute(() -> {
             try {
                 server.send(message);
@@ -124,22 +125,22 @@ final class HttpListener {
     }
 
     /** What the server has said. Not on the I/O thread: reads files. */
-    void take(Message message) {
-        TlsContext loaded = message instanceof Message.Certificates news && news.settings() != null ? load(news) : null;
+    void take(ProcessMessage message) {
+        TlsContext loaded = message instanceof ProcessMessage.Certificates news && news.settings() != null ? load(news) : null;
         loop.execute(() -> {
             heardNs = System.nanoTime();
             switch (message) {
-                case Message.Health health -> learn(health.copies());
+                case ProcessMessage.Health health -> learn(health.copies());
                 // Files that are being replaced may not do now: what was read before stays in use, and the server tells when they have changed again.
-                case Message.Certificates news -> certificates = loaded == null && news.settings() != null ? certificates : loaded;
-                case Message.Reply reply -> waiting.remove(reply.number()).accept(reply.answer());
+                case ProcessMessage.Certificates news -> certificates = loaded == null && news.settings() != null ? certificates : loaded;
+                case ProcessMessage.Reply reply -> waiting.remove(reply.number()).accept(reply.answer());
                 default -> throw new IllegalStateException(message.toString());
             }
         });
     }
 
     /** The first time, this begins to listen: what the server told before was how to speak with clients. */
-    private void learn(List<Copy> news) {
+    private void learn(List<CopyStatus> news) {
         copies = news;
         if (!isInformed) {
             isInformed = true;
@@ -147,7 +148,7 @@ final class HttpListener {
         }
     }
 
-    private static TlsContext load(Message.Certificates news) {
+    private static TlsContext load(ProcessMessage.Certificates news) {
         try {
             return TlsContext.load(news.settings());
         } catch (TlsContext.UnusableException e) {
@@ -157,17 +158,17 @@ final class HttpListener {
     }
 
     /** Answers now or later. */
-    private void answer(Request request, Consumer<Answer> taker) {
-        Function<Question, Answer> page = healthPages.get(request.path());
+    private void answer(EndpointRequest request, Consumer<HttpAnswer> taker) {
+        Function<PageQuery, HttpAnswer> page = healthPages.get(request.path());
         if (System.nanoTime() - heardNs > TimeUnit.MILLISECONDS.toNanos(SILENCE_LIMIT_MS)) {
-            taker.accept(Answer.text(Answer.UNAVAILABLE, "the server says nothing"));
+            taker.accept(HttpAnswer.text(HttpAnswer.UNAVAILABLE, "the server says nothing"));
         } else if (page != null) {
-            taker.accept(page.apply(new Question(request.parameters(), false)));
-        } else if (waiting.size() >= Connections.LIMIT) {
-            taker.accept(Answer.text(Answer.UNAVAILABLE, "too much has been asked"));
+            taker.accept(page.apply(new PageQuery(request.parameters(), false)));
+        } else if (waiting.size() >= HttpConnections.LIMIT) {
+            taker.accept(HttpAnswer.text(HttpAnswer.UNAVAILABLE, "too much has been asked"));
         } else {
             waiting.put(++asked, taker);
-            send(new Message.Asked(asked, request));
+            send(new ProcessMessage.Asked(asked, request));
         }
     }
 

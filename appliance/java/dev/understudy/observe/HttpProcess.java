@@ -1,5 +1,6 @@
 package dev.understudy.observe;
 
+import dev.understudy.metrics.CopyStatus;
 import dev.understudy.tls.Tls;
 import dev.understudy.tls.TlsContext;
 import io.netty.util.NetUtil;
@@ -34,7 +35,7 @@ final class HttpProcess implements AutoCloseable {
 
     private final Process process;
     private final MessageStream stream;
-    private List<Copy> toldCopies;
+    private List<CopyStatus> toldCopies;
     private long toldNs = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MS);
     private TlsContext toldCertificates;
 
@@ -62,12 +63,12 @@ final class HttpProcess implements AutoCloseable {
     }
 
     /** The next message. Blocks; one thread. */
-    Message receive() throws IOException {
+    ProcessMessage receive() throws IOException {
         return stream.receive();
     }
 
     /** Any thread; may block. A process that has ended is told nothing: its end is noticed by who receives. */
-    void send(Message message) {
+    void send(ProcessMessage message) {
         try {
             stream.send(message);
         } catch (IOException ended) {
@@ -80,17 +81,17 @@ final class HttpProcess implements AutoCloseable {
      *
      * @param tls what handshakes are to use, or null for no handshakes
      */
-    void tell(List<Copy> copies, Tls tls) {
+    void tell(List<CopyStatus> copies, Tls tls) {
         TlsContext certificates = tls == null ? null : tls.current();
         if (certificates != toldCertificates) {
             toldCertificates = certificates;
-            send(new Message.Certificates(certificates == null ? null : certificates.settings()));
+            send(new ProcessMessage.Certificates(certificates == null ? null : certificates.settings()));
         }
         boolean isDue = System.nanoTime() - toldNs >= TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MS);
         if (isDue || !Objects.equals(copies, toldCopies)) {
             toldCopies = copies;
             toldNs = System.nanoTime();
-            send(new Message.Health(copies));
+            send(new ProcessMessage.Health(copies));
         }
     }
 

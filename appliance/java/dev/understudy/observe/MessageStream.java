@@ -25,19 +25,19 @@ final class MessageStream {
         writer = new Writer(new BufferedOutputStream(out));
     }
 
-    synchronized void send(Message message) throws IOException {
+    synchronized void send(ProcessMessage message) throws IOException {
         writer.writeObject(message);
         writer.reset();
         writer.flush();
     }
 
     /** @throws java.io.EOFException when the other process has ended */
-    Message receive() throws IOException {
+    ProcessMessage receive() throws IOException {
         if (reader == null) {
             reader = new Reader(source);
         }
         try {
-            return (Message) reader.readObject();
+            return (ProcessMessage) reader.readObject();
         } catch (ClassNotFoundException e) {
             throw new IOException(e);
         }

@@ -2,7 +2,10 @@ package dev.understudy.observe;
 
 import dev.understudy.group.Health;
 import dev.understudy.health.Finding;
-import dev.understudy.health.Judgement;
+import dev.understudy.health.HealthJudgement;
+import dev.understudy.metrics.CopyStatus;
+import dev.understudy.metrics.Sampler;
+import dev.understudy.metrics.Trend;
 import dev.understudy.peering.DatabaseStatus;
 import dev.understudy.server.Administration;
 import dev.understudy.server.Observation;
@@ -21,24 +24,24 @@ final class OverviewPage {
     private static final int SESSIONS_SHOWN = 20;
 
     private final Administration server;
-    private final Samples samples;
+    private final Sampler samples;
     private final String host;
 
-    OverviewPage(Administration server, Samples samples, String host) {
+    OverviewPage(Administration server, Sampler samples, String host) {
         this.server = server;
         this.samples = samples;
         this.host = host;
     }
 
-    Answer answer(Question question) {
-        return Pages.page("Understudy on " + host, question, (asked, html) -> write(html));
+    HttpAnswer answer(PageQuery question) {
+        return PageLayout.page("Understudy on " + host, question, (asked, html) -> write(html));
     }
 
     private void write(Html to) {
         Map<String, DatabaseStatus> together = server.shared().stream().collect(Collectors.toMap(DatabaseStatus::database, Function.identity()));
-        Map<String, Copy> copies = Copy.all(server).stream().collect(Collectors.toMap(Copy::database, Function.identity()));
-        Map<String, Judgement> judgements = server.health();
-        Health worst = copies.values().stream().map(Copy::health).max(Comparator.naturalOrder()).orElse(Health.GOOD);
+        Map<String, CopyStatus> copies = CopyStatus.all(server).stream().collect(Collectors.toMap(CopyStatus::database, Function.identity()));
+        Map<String, HealthJudgement> judgements = server.health();
+        Health worst = copies.values().stream().map(CopyStatus::health).max(Comparator.naturalOrder()).orElse(Health.GOOD);
         to.add("<header id=\"top\"><h1>Understudy <small>on %s</small></h1><p class=\"verdict %s\">%s</p></header>", host, classOf(worst),
                 copies.isEmpty() ? "no databases" : worst == Health.GOOD ? "all is well" : worst.word());
         List<LongWork.Standing> works = LongWork.all();
@@ -49,7 +52,7 @@ final class OverviewPage {
         }
         Observation observation = server.observation();
         for (ObservedDatabase database : observation.databases()) {
-            Copy copy = copies.get(database.name());
+            CopyStatus copy = copies.get(database.name());
             if (copy != null) {
                 write(database, copy, together.get(database.name()), judgements.get(database.name()), to);
             }
@@ -65,7 +68,7 @@ final class OverviewPage {
         };
     }
 
-    private void write(ObservedDatabase database, Copy copy, DatabaseStatus status, Judgement judgement, Html to) {
+    private void write(ObservedDatabase database, CopyStatus copy, DatabaseStatus status, HealthJudgement judgement, Html to) {
         to.add("<section id=\"db-%s\"><h2>%s <small class=\"%s\">%s</small></h2>", database.name(), database.name(), copy.role(), copy.role());
         for (Finding finding : judgement == null ? List.<Finding>of() : judgement.findings()) {
             write(finding, to);
@@ -78,12 +81,12 @@ final class OverviewPage {
         writeFacts(database, status, to);
         List<Trend.Point> trend = samples.trend(database.name());
         to.add("<div class=\"charts\">");
-        Chart.draw("Changes a second", List.of(new Chart.Curve("one", "", trend.stream().map(Trend.Point::commits).toList())), Figure::number, to);
+        Chart.draw("Changes a second", List.of(new Chart.Curve("one", "", trend.stream().map(Trend.Point::commits).toList())), NumberText::number, to);
         Chart.draw("Time to answer", List.of(new Chart.Curve("one", "half within ", trend.stream().map(Trend.Point::medianSeconds).toList()),
                 new Chart.Curve("two", "99 % within ", trend.stream().map(Trend.Point::slowSeconds).toList())),
-                seconds -> seconds == 0 ? "–" : Figure.seconds(seconds), to);
+                seconds -> seconds == 0 ? "–" : NumberText.seconds(seconds), to);
         to.add("</div>");
-        Timeline.draw(server.roleHistory(database.name()), System.currentTimeMillis(), to);
+        RoleTimeline.draw(server.roleHistory(database.name()), System.currentTimeMillis(), to);
         to.add("</section>");
     }
 
@@ -91,7 +94,7 @@ final class OverviewPage {
     private static void write(Finding finding, Html to) {
         to.add("<p class=\"finding %s\">%s", classOf(finding.health()), finding.reason());
         if (finding.sinceMs() != 0) {
-            to.add(" <small>since %s, for %s</small>", Figure.time(finding.sinceMs()), Figure.age(System.currentTimeMillis() - finding.sinceMs()));
+            to.add(" <small>since %s, for %s</small>", NumberText.time(finding.sinceMs()), NumberText.age(System.currentTimeMillis() - finding.sinceMs()));
         }
         int command = finding.remedy().indexOf(": ") + 1;
         if (command > 0) {
@@ -106,12 +109,12 @@ final class OverviewPage {
         to.add("<dl>");
         fact("schema version", database.version(), to);
         if (database.file() != null) {
-            fact("file", Figure.bytes(database.file().sizeBytes()) + (database.file().isCompacting() ? ", being compacted" : ""), to);
+            fact("file", NumberText.bytes(database.file().sizeBytes()) + (database.file().isCompacting() ? ", being compacted" : ""), to);
         }
         if (status != null) {
             fact(database.cluster() == null ? "epoch" : "term", Long.toString(status.standing().epoch().number()), to);
             fact(database.cluster() == null ? "records" : "committed entries",
-                    Figure.number(database.cluster() == null ? status.standing().last().index() : status.standing().released()), to);
+                    NumberText.number(database.cluster() == null ? status.standing().last().index() : status.standing().released()), to);
             if (status.knowsOthers()) {
                 fact("backups in sync", Integer.toString(Math.max(0, status.standing().register().inSync().size() - 1)), to);
             }
@@ -131,8 +134,8 @@ final class OverviewPage {
             sessions.stream().sorted(Comparator.comparingLong(ObservedSession::queuedBytes).thenComparingLong(ObservedSession::sentBytes).reversed())
                     .limit(SESSIONS_SHOWN).forEach(session -> to.add("<tr><td data-column=\"connection\">%s<td data-column=\"for\">%s"
                             + "<td data-column=\"monitors\">%s<td data-column=\"sent\">%s<td data-column=\"waits to be read\" class=\"%s\">%s", session.name(),
-                            Figure.age(session.ageMs()), session.monitors(), Figure.bytes(session.sentBytes()),
-                            session.queuedBytes() > WireLimits.SEND_QUEUE_HIGH_BYTES ? "slow" : "", Figure.bytes(session.queuedBytes())));
+                            NumberText.age(session.ageMs()), session.monitors(), NumberText.bytes(session.sentBytes()),
+                            session.queuedBytes() > WireLimits.SEND_QUEUE_HIGH_BYTES ? "slow" : "", NumberText.bytes(session.queuedBytes())));
             to.add("</tbody></table>");
         }
         if (sessions.size() > SESSIONS_SHOWN) {

@@ -8,4 +8,4 @@ import java.util.function.Function;
  * @param audience who may ask
  * @param isForPeople whether the answer is a page, so that a refusal is one, too
  */
-record Route(Access.Audience audience, boolean isForPeople, Function<Question, Answer> page) {}
+record Route(Authorization.Audience audience, boolean isForPeople, Function<PageQuery, HttpAnswer> page) {}

@@ -15,7 +15,7 @@ import java.util.List;
 
 /** One row: all that its columns hold, and the rows that refer to it. */
 final class RowPage {
-    private static final Values.Limit LIMIT = new Values.Limit(1_000, 64 << 10);
+    private static final ValueHtml.Limit LIMIT = new ValueHtml.Limit(1_000, 64 << 10);
     /** Of each column that refers to the row. */
     private static final int REFERRERS_SHOWN = 50;
 
@@ -34,10 +34,10 @@ final class RowPage {
         ContentPages.writePath(database, schema.name(), to);
         to.add("<section id=\"row\"><h2>%s <small>%s</small></h2><table class=\"row\"><tbody><tr id=\"c-_uuid\"><th>_uuid<td class=\"id\">%s",
                 RowNames.of(schema, row), schema.name(), row.uuid());
-        Values values = new Values(database, new RowNames(contents, schema, List.of(row)));
+        ValueHtml values = new ValueHtml(database, new RowNames(contents, schema, List.of(row)));
         List<String> empty = new ArrayList<>();
         for (ColumnSchema column : schema.columns()) {
-            if (Values.isBlank(column.type(), row.get(column))) {
+            if (ValueHtml.isBlank(column.type(), row.get(column))) {
                 empty.add(column.name());
             } else {
                 to.add("<tr id=\"c-%s\"><th>%s<td>", column.name(), column.name());
@@ -80,11 +80,11 @@ final class RowPage {
         String name = table.schema().name();
         to.add("<tr id=\"by-%s-%s\"><th>%s<br>%s<td>", name, column.name(), name, column.name());
         referrers.stream().limit(REFERRERS_SHOWN).forEach(other ->
-                to.add("<span><a href=\"%s\" title=\"%s\">%s</a></span> ", Values.address(database, name, "row", other.uuid().toString()), other.uuid(),
+                to.add("<span><a href=\"%s\" title=\"%s\">%s</a></span> ", ValueHtml.address(database, name, "row", other.uuid().toString()), other.uuid(),
                         RowNames.of(table.schema(), other)));
         if (referrers.size() > REFERRERS_SHOWN) {
-            to.add("<span><a href=\"%s\">all %s</a></span>", Values.address(database, name, "in", column.name(), "find", row.uuid().toString()),
-                    Figure.number(referrers.size()));
+            to.add("<span><a href=\"%s\">all %s</a></span>", ValueHtml.address(database, name, "in", column.name(), "find", row.uuid().toString()),
+                    NumberText.number(referrers.size()));
         }
     }
 

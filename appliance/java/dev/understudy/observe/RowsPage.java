@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 /** The rows of a table, a hundred at a time: all, or those that hold a text. */
 final class RowsPage {
     private static final int ROWS_SHOWN = 100;
-    private static final Values.Limit LIMIT = new Values.Limit(20, 300);
+    private static final ValueHtml.Limit LIMIT = new ValueHtml.Limit(20, 300);
 
     private final DatabaseSnapshot contents;
     private final TableSnapshot table;
-    private final Question question;
+    private final PageQuery question;
     private final String text;
     /** All that a row has and people read. */
     private final List<ColumnSchema> columns;
@@ -27,7 +27,7 @@ final class RowsPage {
     private final List<Row> shown;
     private boolean isLast = true;
 
-    RowsPage(DatabaseSnapshot contents, TableSnapshot table, Question question) {
+    RowsPage(DatabaseSnapshot contents, TableSnapshot table, PageQuery question) {
         this.contents = contents;
         this.table = table;
         this.question = question;
@@ -71,7 +71,7 @@ final class RowsPage {
         List<ColumnSchema> chosen = choose();
         ContentPages.writePath(database, name, to);
         writeForm(database, chosen, to);
-        to.add("<section id=\"rows\"><h2>%s <small>%s rows", name, Figure.number(table.rowCount()));
+        to.add("<section id=\"rows\"><h2>%s <small>%s rows", name, NumberText.number(table.rowCount()));
         if (shown.isEmpty() && table.rowCount() > 0) {
             to.add(", none found");
         } else if (shown.size() < table.rowCount()) {
@@ -80,10 +80,10 @@ final class RowsPage {
         to.add("</small></h2><div class=\"wide\"><table class=\"cards\"><thead><tr><th data-column=\"_uuid\">_uuid");
         chosen.forEach(column -> to.add("<th data-column=\"%s\">%s", column.name(), column.name()));
         to.add("</thead><tbody>");
-        Values values = new Values(database, new RowNames(contents, table.schema(), shown));
+        ValueHtml values = new ValueHtml(database, new RowNames(contents, table.schema(), shown));
         for (Row row : shown) {
             to.add("<tr id=\"r%s\"><td class=\"id\" data-column=\"_uuid\"><a href=\"%s\" title=\"%s\">%s</a>", row.uuid(),
-                    Values.address(database, name, "row", row.uuid().toString()), row.uuid(), RowNames.brief(row.uuid()));
+                    ValueHtml.address(database, name, "row", row.uuid().toString()), row.uuid(), RowNames.brief(row.uuid()));
             for (ColumnSchema column : chosen) {
                 to.add("<td data-column=\"%s\">", column.name());
                 values.writeFolded(column.type(), row.get(column), LIMIT, to);
@@ -102,7 +102,7 @@ final class RowsPage {
     }
 
     private boolean isUsed(ColumnSchema column) {
-        return shown.stream().anyMatch(row -> !Values.isBlank(column.type(), row.get(column)));
+        return shown.stream().anyMatch(row -> !ValueHtml.isBlank(column.type(), row.get(column)));
     }
 
     private void writeForm(String database, List<ColumnSchema> chosen, Html to) {
@@ -135,7 +135,7 @@ final class RowsPage {
             StringBuilder address = new StringBuilder("/rows?from=").append(start);
             question.parameters().forEach((name, values) -> {
                 if (!name.equals("from") && !name.equals("part")) {
-                    values.forEach(value -> address.append('&').append(Values.encoded(name)).append('=').append(Values.encoded(value)));
+                    values.forEach(value -> address.append('&').append(ValueHtml.encoded(name)).append('=').append(ValueHtml.encoded(value)));
                 }
             });
             to.add("<a href=\"%s\">%s</a> ", address, word);

@@ -3,15 +3,15 @@
  *
  * <p>A process of its own speaks HTTP ({@link dev.understudy.observe.HttpMain}): a server that collects garbage stops as a whole, and whoever asks whether it
  * is well does not wait for that. {@link dev.understudy.observe.HttpEndpoint} keeps that process, and tells it how the databases fare; by this it answers
- * load balancers and probes at once ({@link dev.understudy.observe.HealthPages}). All else it asks of the server ({@link dev.understudy.observe.Answers}).
+ * load balancers and probes at once ({@link dev.understudy.observe.HealthPages}). All else it asks of the server ({@link dev.understudy.observe.Router}).
  *
  * <p>What holds always:
  * <ul>
  * <li>Nobody here waits for a database, its writer or an I/O loop of its clients, and none of them ever waits for anybody here.
  * <li>Nothing can be changed over HTTP.
  * <li>Whether a server is up, and what it is, everybody may know who can connect. Figures need authorization unless they stay on this host. Contents of
- * databases always need it ({@link dev.understudy.observe.Access}).
- * <li>A client takes no more than a place among {@link dev.understudy.observe.Connections#LIMIT}, for a limited time, and one answer's memory.
+ * databases always need it ({@link dev.understudy.observe.Authorization}).
+ * <li>A client takes no more than a place among {@link dev.understudy.observe.HttpConnections#LIMIT}, for a limited time, and one answer's memory.
  * </ul>
  *
  * <p>Status codes are those of Patroni, whose recipes for load balancers so carry over. This package must not know command lines nor the control socket; it

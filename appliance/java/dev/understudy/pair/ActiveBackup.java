@@ -2,8 +2,8 @@ package dev.understudy.pair;
 
 import dev.understudy.configuration.PairModel;
 import dev.understudy.engine.Database;
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.Service;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.transact.CommitListener;
 import dev.understudy.transact.Execution;
@@ -25,7 +25,7 @@ final class ActiveBackup implements ServiceModel {
     private final Execution.Means means;
     private final Execution execution;
     private final DatabaseHost host;
-    private volatile Service service = new Service.Active(Epoch.NONE);
+    private volatile ClientService service = new ClientService.Active(Epoch.NONE);
     private volatile long serviceSinceMs;
 
     /** @param alwaysDurable whether every transaction is answered only when it is on stable storage */
@@ -48,7 +48,7 @@ final class ActiveBackup implements ServiceModel {
 
     @Override
     public boolean isLeader() {
-        return !copy().isShownAsClustered() || !(service instanceof Service.Backup);
+        return !copy().isShownAsClustered() || !(service instanceof ClientService.Backup);
     }
 
     @Override
@@ -62,16 +62,16 @@ final class ActiveBackup implements ServiceModel {
     }
 
     @Override
-    public Service service() {
+    public ClientService service() {
         return service;
     }
 
     @Override
     public boolean isCatchingUp() {
         return switch (service) {
-            case Service.Draining _ -> true;
-            case Service.Backup _ -> means.nowMs() - serviceSinceMs < CATCH_UP_MS;
-            case Service.Active _, Service.Refusing _ -> false;
+            case ClientService.Draining _ -> true;
+            case ClientService.Backup _ -> means.nowMs() - serviceSinceMs < CATCH_UP_MS;
+            case ClientService.Active _, ClientService.Refusing _ -> false;
         };
     }
 
@@ -91,18 +91,18 @@ final class ActiveBackup implements ServiceModel {
     }
 
     /** Serves clients so, from the transactions on that come after this. */
-    void serve(Service next) {
+    void serve(ClientService next) {
         note(next);
         execution.serve(next);
     }
 
     /** The same at once, on the writer. */
-    void serveNow(Service next) {
+    void serveNow(ClientService next) {
         note(next);
         execution.transactor().serve(next);
     }
 
-    private void note(Service next) {
+    private void note(ClientService next) {
         if (!next.equals(service)) {
             serviceSinceMs = means.nowMs();
             service = next;

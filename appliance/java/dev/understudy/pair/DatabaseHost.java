@@ -8,7 +8,7 @@ import dev.understudy.disk.LocalDisk;
 import dev.understudy.engine.Conversion;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.UuidSource;
-import dev.understudy.failover.Service;
+import dev.understudy.failover.ClientService;
 import dev.understudy.health.HealthFacts;
 import dev.understudy.monitor.History;
 import dev.understudy.record.HistoryLimits;
@@ -27,8 +27,8 @@ import dev.understudy.transact.Execution;
 import dev.understudy.transact.Journal;
 import dev.understudy.transact.RandomUuids;
 import dev.understudy.transact.ServedDatabase;
-import dev.understudy.transact.Threads;
 import dev.understudy.transact.Transactor;
+import dev.understudy.transact.WorkerThreads;
 import dev.understudy.transact.Writer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +62,7 @@ public final class DatabaseHost implements AutoCloseable {
     private final DatabaseFile file;
     private volatile ServedDatabase served;
     private volatile ActiveBackup model;
-    private volatile Intake intake;
+    private volatile SourceIntake intake;
     /** Whether the file is being closed; used on the writer. */
     private boolean closed;
     private final Writer writer;
@@ -72,7 +72,7 @@ public final class DatabaseHost implements AutoCloseable {
     private final CompactionPolicy policy;
     private final ServerOptions options;
     private final UuidSource uuids;
-    private final Threads threads;
+    private final WorkerThreads threads;
     private final LongSupplier clockMs;
     private final Runnable onCompacted;
     private final DatabaseOwner owner;
@@ -85,7 +85,7 @@ public final class DatabaseHost implements AutoCloseable {
     private volatile CutTail damage;
     private final List<ScheduledFuture<?>> looks = new CopyOnWriteArrayList<>();
 
-    private DatabaseHost(Path path, ServerOptions options, FileLocks locks, Threads threads, LongSupplier clockMs, Runnable onCompacted,
+    private DatabaseHost(Path path, ServerOptions options, FileLocks locks, WorkerThreads threads, LongSupplier clockMs, Runnable onCompacted,
             DatabaseOwner owner) {
         this.path = path;
         this.onCompacted = onCompacted;
@@ -127,7 +127,7 @@ public final class DatabaseHost implements AutoCloseable {
      * @param onCompacted called, on any thread, after each compaction of the file
      * @throws OvsdbException when the file cannot be used, or what is remembered of its part among copies
      */
-    public static DatabaseHost open(Path path, ServerOptions options, FileLocks locks, Threads threads, LongSupplier clockMs,
+    public static DatabaseHost open(Path path, ServerOptions options, FileLocks locks, WorkerThreads threads, LongSupplier clockMs,
             Runnable onCompacted, DatabaseOwner owner) {
         return new DatabaseHost(path, options, locks, threads, clockMs, onCompacted, owner);
     }
@@ -139,7 +139,7 @@ public final class DatabaseHost implements AutoCloseable {
         model = new ActiveBackup(file.database(), this, journal, served,
                 options.durability() == Durability.ALWAYS, new Execution.Means(writer, threads.encoders(), threads.timer(), clockMs));
         served.serve(model);
-        intake = new Intake(file, journal, model.execution().transactor(), served);
+        intake = new SourceIntake(file, journal, model.execution().transactor(), served);
     }
 
     private History history() {
@@ -233,16 +233,16 @@ public final class DatabaseHost implements AutoCloseable {
     }
 
     /** Serves clients so, from the transactions on that come after this. Any thread. */
-    void serve(Service service) {
+    void serve(ClientService service) {
         model.serve(service);
         tellOfService();
     }
 
     /** The same at once, on the writer. */
-    void serveNow(Service service) {
+    void serveNow(ClientService service) {
         model.serveNow(service);
         tellOfService();
-        if (service instanceof Service.Active) {
+        if (service instanceof ClientService.Active) {
             offline.redo(this, owner);
         }
     }
@@ -274,7 +274,7 @@ public final class DatabaseHost implements AutoCloseable {
     }
 
     /** What takes in what a source decided; for as long as the database has this schema. */
-    Intake intake() {
+    SourceIntake intake() {
         return intake;
     }
 
@@ -348,7 +348,7 @@ public final class DatabaseHost implements AutoCloseable {
                 throw new OvsdbException(ErrorTag.NOT_ALLOWED, "conversion is not allowed for read-only database " + name);
             } else if (isRewriting()) {
                 later(() -> model.execution().executeLong(() -> convert(expected, schema, clockMs.getAsLong() + CONVERSION_WAIT_LIMIT_MS, done)));
-            } else if (!transactor.gate().isEmpty() || !settled().isDone() || model.service() instanceof Service.Draining) {
+            } else if (!transactor.gate().isEmpty() || !settled().isDone() || model.service() instanceof ClientService.Draining) {
                 if (clockMs.getAsLong() >= deadlineMs) {
                     throw new OvsdbException(ErrorTag.TIMED_OUT, "transactions that came before are not committed yet");
                 }

@@ -3,8 +3,8 @@ package dev.understudy.pair;
 import dev.understudy.disk.Disk;
 import dev.understudy.disk.SmallFile;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.Facts;
-import dev.understudy.failover.FactsText;
+import dev.understudy.failover.PersistentFacts;
+import dev.understudy.failover.PersistentFactsText;
 import dev.understudy.failover.RoleChange;
 import dev.understudy.json.JsonException;
 import dev.understudy.json.JsonReader;
@@ -38,7 +38,7 @@ public final class FactsFile {
     private final ArrayDeque<RoleChange> history = new ArrayDeque<>();
     private String server;
     private String key;
-    private Facts facts;
+    private PersistentFacts facts;
     private volatile boolean mirror;
     private boolean wasMirror;
     private Stopped stopped;
@@ -69,7 +69,7 @@ public final class FactsFile {
                 switch (reader.name()) {
                     case "server" -> server = reader.readString();
                     case "key" -> key = reader.readString();
-                    case "facts" -> facts = FactsText.read(reader);
+                    case "facts" -> facts = PersistentFactsText.read(reader);
                     case "mirror" -> {
                         wasMirror = reader.readBoolean();
                         mirror = wasMirror;
@@ -111,7 +111,7 @@ public final class FactsFile {
                 switch (reader.name()) {
                     case "time" -> time = reader.readLong();
                     case "role" -> role = reader.readString();
-                    case "epoch" -> epoch = FactsText.readEpoch(reader);
+                    case "epoch" -> epoch = PersistentFactsText.readEpoch(reader);
                     case "reason" -> reason = reader.readString();
                     default -> reader.skipValue();
                 }
@@ -143,7 +143,7 @@ public final class FactsFile {
     }
 
     /** What is remembered, or null when nothing was ever written down: the database was never one of several copies. */
-    public synchronized Facts facts() {
+    public synchronized PersistentFacts facts() {
         return facts;
     }
 
@@ -200,7 +200,7 @@ public final class FactsFile {
      *
      * @throws OvsdbException "I/O error" when that cannot be done
      */
-    public synchronized void save(Facts present) {
+    public synchronized void save(PersistentFacts present) {
         facts = present;
         save();
     }
@@ -253,7 +253,7 @@ public final class FactsFile {
             writer.name("key").value(key);
         }
         if (facts != null) {
-            FactsText.write(writer.name("facts"), facts);
+            PersistentFactsText.write(writer.name("facts"), facts);
         }
         boolean isMirror = mirror;
         if (isMirror) {
@@ -267,7 +267,7 @@ public final class FactsFile {
         for (RoleChange change : history) {
             writer.beginObject();
             writer.name("time").value(change.timeMs()).name("role").value(change.role());
-            FactsText.write(writer.name("epoch"), change.epoch());
+            PersistentFactsText.write(writer.name("epoch"), change.epoch());
             writer.name("reason").value(change.reason());
             writer.endObject();
         }

@@ -1,8 +1,8 @@
 package dev.understudy.pair;
 
-import dev.understudy.failover.Beginning;
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.Service;
+import dev.understudy.failover.InitialRole;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,7 +40,7 @@ final class FirstEpoch {
 
     /** Takes a database that nobody is served yet. */
     void ask(DatabaseHost host) {
-        host.serve(new Service.Draining(Epoch.NONE));
+        host.serve(new ClientService.Draining(Epoch.NONE));
         asking.put(host.served().name(), open.thenApply(done -> System.nanoTime()));
         look(host);
     }
@@ -52,7 +52,7 @@ final class FirstEpoch {
             if (since == null) {
                 return;
             } else if (hasAnswered.test(name)
-                    || since.isDone() && System.nanoTime() - since.join() >= TimeUnit.MILLISECONDS.toNanos(Beginning.ASKING_LIMIT_MS)) {
+                    || since.isDone() && System.nanoTime() - since.join() >= TimeUnit.MILLISECONDS.toNanos(InitialRole.ASKING_LIMIT_MS)) {
                 asking.remove(name);
                 unopposed.accept(host);
             } else {

@@ -9,7 +9,7 @@ import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.Health;
 import dev.understudy.group.MemberAddress;
 import dev.understudy.group.Publication;
-import dev.understudy.health.Judgement;
+import dev.understudy.health.HealthJudgement;
 import dev.understudy.peering.DatabaseStatus;
 import dev.understudy.record.Position;
 import java.util.List;
@@ -30,12 +30,12 @@ final class GroupReports {
     }
 
     /** Of a database that this server serves alone, and that others are to find here. */
-    static DatabaseReport alone(String self, String database, Position last, CommitPolicy policy, Judgement judgement) {
+    static DatabaseReport alone(String self, String database, Position last, CommitPolicy policy, HealthJudgement judgement) {
         return new DatabaseReport(database, DatabaseReport.Role.ACTIVE, last.lineage().toString(), NO_EPOCH, self, last.index(), last.index(), true,
                 CommitPolicies.text(policy), judgement.health(), state(judgement, "read and write"), 0, "", "", judgement.isFit());
     }
 
-    static DatabaseReport report(ServerId self, DatabaseStatus status, Judgement judgement) {
+    static DatabaseReport report(ServerId self, DatabaseStatus status, HealthJudgement judgement) {
         RoleStatus standing = status.standing();
         boolean isInSync = standing.isInSync(self);
         String source = standing.isFollowing() && standing.source() != null ? standing.source().name() : "";
@@ -44,7 +44,7 @@ final class GroupReports {
                 judgement.health(), state(judgement, standing.state()), status.changedMs(), status.reason(), source, judgement.isFit());
     }
 
-    private static String state(Judgement judgement, String whenWell) {
+    private static String state(HealthJudgement judgement, String whenWell) {
         return judgement.health() == Health.GOOD ? whenWell : judgement.findings().getFirst().reason();
     }
 

@@ -29,7 +29,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Who has to do with the databases in files, as far as this server can know ({@link dev.understudy.peering.Pairing#overview}). */
+/** Who has to do with the databases in files, as far as this server can know ({@link dev.understudy.peering.PairAdministration#overview}). */
 final class PairingOverview {
     /** For how long a session is asked how far its client has come. */
     private static final int ANSWER_LIMIT_MS = 500;

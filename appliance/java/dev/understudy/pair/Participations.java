@@ -6,32 +6,32 @@ import dev.understudy.configuration.FailoverMode;
 import dev.understudy.configuration.PairSettings;
 import dev.understudy.configuration.ServerOptions;
 import dev.understudy.engine.UuidSource;
-import dev.understudy.failover.Beginning;
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.Event;
-import dev.understudy.failover.Facts;
+import dev.understudy.failover.InitialRole;
 import dev.understudy.failover.OwnRegister;
+import dev.understudy.failover.PersistentFacts;
 import dev.understudy.failover.RoleChange;
 import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Service;
 import dev.understudy.failover.Settings;
-import dev.understudy.failover.Timing;
+import dev.understudy.failover.Timeouts;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.GroupView;
 import dev.understudy.group.MemberAddress;
-import dev.understudy.health.Judgement;
+import dev.understudy.health.HealthJudgement;
 import dev.understudy.peering.DatabaseStatus;
-import dev.understudy.peering.Identity;
 import dev.understudy.peering.LocalServer;
 import dev.understudy.peering.Membership;
-import dev.understudy.peering.Outcome;
-import dev.understudy.peering.PairingOfPeers;
 import dev.understudy.peering.Participation;
+import dev.understudy.peering.PeerIdentity;
 import dev.understudy.peering.Peers;
+import dev.understudy.peering.PeersAdministration;
+import dev.understudy.peering.RequestOutcome;
 import dev.understudy.tls.Tls;
 import dev.understudy.transact.RandomUuids;
-import dev.understudy.transact.Threads;
+import dev.understudy.transact.WorkerThreads;
 import dev.understudy.value.UuidAtom;
 import dev.understudy.vlog.EventLog;
 import dev.understudy.wire.Connection;
@@ -68,15 +68,15 @@ public final class Participations implements LocalServer, Participants, AutoClos
 
     private final Map<String, DatabaseHost> hosts;
     private final ServerOptions options;
-    private final Threads threads;
+    private final WorkerThreads threads;
     private final Peers peers;
-    private final PairingOfPeers pairing;
+    private final PeersAdministration pairing;
     private final PairingOverview overview;
     private final Map<String, PairSettings> settings = new ConcurrentHashMap<>();
     private final Map<String, Participation> all = new ConcurrentHashMap<>();
     /** Where the sources of databases were found, as their participations were told. */
     private final Map<String, SortedSet<String>> found = new ConcurrentHashMap<>();
-    private final Supplier<SortedMap<String, Judgement>> health;
+    private final Supplier<SortedMap<String, HealthJudgement>> health;
     private final FirstEpoch first;
     /** Done when others can connect. */
     private final CompletableFuture<Void> open = new CompletableFuture<>();
@@ -95,8 +95,8 @@ public final class Participations implements LocalServer, Participants, AutoClos
      * @param states what they are to those that they follow
      * @param health how this server fares with them; not asked before it {@linkplain #join joins} its group
      */
-    public Participations(String instance, ServerOptions options, Threads threads, Map<String, DatabaseHost> hosts,
-            Supplier<SortedMap<String, SyncState>> states, Supplier<SortedMap<String, Judgement>> health) {
+    public Participations(String instance, ServerOptions options, WorkerThreads threads, Map<String, DatabaseHost> hosts,
+            Supplier<SortedMap<String, SyncState>> states, Supplier<SortedMap<String, HealthJudgement>> health) {
         this.health = health;
         this.options = options;
         this.threads = threads;
@@ -105,7 +105,7 @@ public final class Participations implements LocalServer, Participants, AutoClos
         this.first = new FirstEpoch(threads.timer(), this::hasPartnerAnswered, this::serveFirst, open);
         threads.timer().scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
         this.overview = new PairingOverview(hosts, this::pair, states, this::group, peers::troubled);
-        this.pairing = new PairingOfPeers(peers, hosts::keySet, this::promote, overview::complete);
+        this.pairing = new PeersAdministration(peers, hosts::keySet, this::promote, overview::complete);
     }
 
     private static long nowMs() {
@@ -133,14 +133,14 @@ public final class Participations implements LocalServer, Participants, AutoClos
 
     private List<DatabaseReport> reports() {
         List<DatabaseReport> reports = new ArrayList<>();
-        SortedMap<String, Judgement> judgements = health.get();
+        SortedMap<String, HealthJudgement> judgements = health.get();
         pairing.status().forEach(status -> reports.add(GroupReports.report(self(), status,
-                judgements.getOrDefault(status.database(), Judgement.NOTHING_KNOWN))));
+                judgements.getOrDefault(status.database(), HealthJudgement.NOTHING_KNOWN))));
         settings.forEach((database, pair) -> {
             Kept kept = find(database);
             if (kept != null && kept.participation() == null && !pair.backup()) {
                 reports.add(GroupReports.alone(options.failover().serverName(), database, kept.last(), pair.policy(),
-                        judgements.getOrDefault(database, Judgement.NOTHING_KNOWN)));
+                        judgements.getOrDefault(database, HealthJudgement.NOTHING_KNOWN)));
             }
         });
         return reports;
@@ -160,7 +160,7 @@ public final class Participations implements LocalServer, Participants, AutoClos
         return peers;
     }
 
-    public PairingOfPeers pairing() {
+    public PeersAdministration pairing() {
         return pairing;
     }
 
@@ -196,7 +196,7 @@ public final class Participations implements LocalServer, Participants, AutoClos
     private Participation make(DatabaseHost host, String database) {
         PairSettings pair = pair(database);
         found.remove(database);
-        Timing timing = registers == null ? Timing.DEFAULT : registers.timing();
+        Timeouts timing = registers == null ? Timeouts.DEFAULT : registers.timing();
         Settings own = new Settings(self(), pair.policy(), timing, pair.replica(), beginning(pair, host.facts().facts()));
         return new Participation(database, own, peers, new Participation.Means(threads.timer(), threads.database("facts-" + database),
                 Participations::nowMs, options.tape()::dateMs, (standing, why) -> remember(host, standing, why)));
@@ -211,16 +211,16 @@ public final class Participations implements LocalServer, Participants, AutoClos
      *
      * @param known what this server remembers, or null: where it has found others before
      */
-    private Beginning beginning(PairSettings pair, Facts known) {
+    private InitialRole beginning(PairSettings pair, PersistentFacts known) {
         if (registers != null) {
             return registers.beginning();
         } else if (options.failover().mode() == FailoverMode.EXTERNAL) {
-            return Beginning.BACKUP;
+            return InitialRole.BACKUP;
         } else if (pair.backup()) {
             boolean isMet = pair.followsGroup() || known != null && remotes(pair).stream().anyMatch(known.reached()::contains);
-            return isMet ? Beginning.PARTNER : Beginning.FOLLOWER;
+            return isMet ? InitialRole.PARTNER : InitialRole.FOLLOWER;
         }
-        return pair.source() == null ? Beginning.STANDALONE : Beginning.ACTIVE;
+        return pair.source() == null ? InitialRole.STANDALONE : InitialRole.ACTIVE;
     }
 
     /** The remotes at which the source of a database may be. */
@@ -240,7 +240,7 @@ public final class Participations implements LocalServer, Participants, AutoClos
     }
 
     /** What is remembered of a database; earlier versions have noted a demotion in the history alone. */
-    private static Facts remembered(FactsFile file) {
+    private static PersistentFacts remembered(FactsFile file) {
         List<RoleChange> history = file.history();
         RoleChange last = history.isEmpty() ? null : history.getLast();
         boolean isDemoted = last != null && last.role().equals(RoleStatus.Role.BACKUP.toString()) && last.reason().equals(Participation.DEMOTED)
@@ -251,11 +251,12 @@ public final class Participations implements LocalServer, Participants, AutoClos
     /** Lets a participation begin once nothing is shown of the database any more that is not released. */
     private void begin(Participation participation, DatabaseHost host) {
         host.copy().tell(participation);
-        Facts known = remembered(host.facts());
-        CompletableFuture<Facts> facts = known != null ? CompletableFuture.completedFuture(known) : host.copy().begin().thenApply(Facts::alone);
+        PersistentFacts known = remembered(host.facts());
+        CompletableFuture<PersistentFacts> facts = known != null ? CompletableFuture.completedFuture(known)
+                : host.copy().begin().thenApply(PersistentFacts::alone);
         if (known != null && beginning(pair(participation.database()), known).isSureOfItself()) {
             // Writers who are early wait for a moment, rather than being told that this is a backup. Whoever may object must be able to connect.
-            host.serve(new Service.Draining(Epoch.NONE));
+            host.serve(new ClientService.Draining(Epoch.NONE));
             facts = open.thenApply(done -> known);
         }
         facts.thenAcceptAsync(remembered -> {
@@ -284,7 +285,7 @@ public final class Participations implements LocalServer, Participants, AutoClos
     @Override
     public synchronized String key() {
         if (key == null) {
-            key = new TreeMap<>(hosts).values().stream().map(host -> host.facts().key()).filter(Objects::nonNull).findFirst().orElseGet(Identity::random);
+            key = new TreeMap<>(hosts).values().stream().map(host -> host.facts().key()).filter(Objects::nonNull).findFirst().orElseGet(PeerIdentity::random);
         }
         return key;
     }
@@ -303,7 +304,7 @@ public final class Participations implements LocalServer, Participants, AutoClos
     private void remember(DatabaseHost host, RoleStatus standing, String why) {
         peers.announce();
         group.changed();
-        RoleEvents.changed(host.served().name(), host.facts().history(), standing, why);
+        RoleEventLog.changed(host.served().name(), host.facts().history(), standing, why);
         host.facts().setMirror(host.facts().isMirror() && !standing.isActive());
         try {
             host.facts().save(new RoleChange(options.tape().dateMs(), standing.role().toString(), standing.epoch(), why));
@@ -320,7 +321,7 @@ public final class Participations implements LocalServer, Participants, AutoClos
     private void serveFirst(DatabaseHost host) {
         all.compute(host.served().name(), (name, there) -> {
             if (there == null && !pair(name).backup()) {
-                host.serve(new Service.Active(Epoch.NONE));
+                host.serve(new ClientService.Active(Epoch.NONE));
             }
             return there;
         });
@@ -389,7 +390,7 @@ public final class Participations implements LocalServer, Participants, AutoClos
             leave(database, host, "it leaves tables out");
         }
         if (host == null || wanted.isPartial() || !all.containsKey(database) && host.facts().facts() == null && registers == null) {
-            if (before == null && host != null && options.tape().isLive() && beginning(wanted, null) == Beginning.ACTIVE) {
+            if (before == null && host != null && options.tape().isLive() && beginning(wanted, null) == InitialRole.ACTIVE) {
                 first.ask(host);
             }
             return false;
@@ -465,7 +466,7 @@ public final class Participations implements LocalServer, Participants, AutoClos
             return;
         }
         String successor = standing == null || wanted.source() == null ? null : wanted.source().target(); // Nobody's before it has begun.
-        Outcome outcome = (wanted.backup() ? pairing.giveWay(participation, successor)
+        RequestOutcome outcome = (wanted.backup() ? pairing.giveWay(participation, successor)
                 : pairing.takeOver(participation, "told by a command")).join();
         if (!outcome.done()) {
             throw new AdministrationException(participation.database() + ": " + outcome.text()
@@ -473,19 +474,19 @@ public final class Participations implements LocalServer, Participants, AutoClos
         }
     }
 
-    private CompletableFuture<Outcome> promote(Participation participation, boolean force, String reason) {
+    private CompletableFuture<RequestOutcome> promote(Participation participation, boolean force, String reason) {
         return registers == null ? participation.promote(force, reason) : registers.promote(participation, force, reason);
     }
 
     /** Who may be active, for each database that takes part. */
-    public List<Ranking> rankings() {
-        List<Ranking> rankings = new ArrayList<>();
-        SortedMap<String, Judgement> judgements = health.get();
+    public List<PromotionRanking> rankings() {
+        List<PromotionRanking> rankings = new ArrayList<>();
+        SortedMap<String, HealthJudgement> judgements = health.get();
         new TreeMap<>(all).forEach((database, participation) -> {
             RoleStatus standing = participation.standing();
             if (standing != null) {
-                rankings.add(Ranking.of(database, self(), standing, judgements.getOrDefault(database, Judgement.NOTHING_KNOWN).isFit(),
-                        group.view() == null ? null : new ToldCopies(group.view(), database)));
+                rankings.add(PromotionRanking.of(database, self(), standing, judgements.getOrDefault(database, HealthJudgement.NOTHING_KNOWN).isFit(),
+                        group.view() == null ? null : new ReportedCopies(group.view(), database)));
             }
         });
         return rankings;

@@ -6,12 +6,12 @@ import dev.understudy.engine.Changes;
 import dev.understudy.engine.DatabaseSnapshot;
 import dev.understudy.monitor.ChangeDigest;
 import dev.understudy.relay.SourceLink;
+import dev.understudy.replication.CopyTerms;
 import dev.understudy.replication.Effect;
 import dev.understudy.replication.Event;
 import dev.understudy.replication.Follower;
-import dev.understudy.replication.Increment;
+import dev.understudy.replication.SourceTransaction;
 import dev.understudy.replication.Staging;
-import dev.understudy.replication.Terms;
 import dev.understudy.transact.RandomUuids;
 import dev.understudy.wire.CloseReason;
 import dev.understudy.wire.Connection;
@@ -37,7 +37,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
     private final DatabaseHost host;
     private final Executor readers;
     private final String source;
-    private final Terms.Backup terms;
+    private final CopyTerms.Backup terms;
     private final SortedSet<String> excludedTables;
     private final SourceLink link;
     private final Participants participants;
@@ -67,7 +67,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
         this.readers = readers;
         this.source = settings.source().target();
         this.excludedTables = settings.excludedTables();
-        this.terms = new Terms.Backup(serverId, host.served().schema(), excludedTables);
+        this.terms = new CopyTerms.Backup(serverId, host.served().schema(), excludedTables);
         this.state = new SyncState.Connecting(source);
         AtomicLong requestIds = new AtomicLong();
         String name = host.served().name();
@@ -243,7 +243,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
             return;
         }
         try {
-            host.intake().commit(database -> Increment.apply(database, change.updates()));
+            host.intake().commit(database -> SourceTransaction.apply(database, change.updates()));
         } catch (RuntimeException | Error e) {
             broken = true;
             link.step(new Event.ApplyFailed(String.valueOf(e.getMessage())));

@@ -3,13 +3,13 @@ package dev.understudy.pair;
 import dev.understudy.configuration.PairModel;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.CopyEvents;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.Facts;
 import dev.understudy.failover.LocalCopy;
+import dev.understudy.failover.PersistentFacts;
 import dev.understudy.failover.RecordLog;
-import dev.understudy.failover.Service;
-import dev.understudy.monitor.Moment;
+import dev.understudy.monitor.HistorySnapshot;
 import dev.understudy.record.HistoryEntry;
 import dev.understudy.record.LogEntry;
 import dev.understudy.record.LogRecord;
@@ -47,7 +47,7 @@ final class ServedCopy implements LocalCopy {
     private final DatabaseHost host;
     private final DatabaseFile file;
     private final CopyLog log;
-    private final Rewriting rewriting;
+    private final CopyRewriting rewriting;
     private final SyncedPositions synced;
     private volatile CopyEvents events;
     private volatile PairModel model = PairModel.STANDALONE;
@@ -105,7 +105,7 @@ final class ServedCopy implements LocalCopy {
         this.host = host;
         this.file = file;
         this.log = new CopyLog(file.records().view());
-        this.rewriting = new Rewriting(host, file, this);
+        this.rewriting = new CopyRewriting(host, file, this);
         this.synced = new SyncedPositions(host.syncer(), position -> events.durable(position), this::fail);
     }
 
@@ -117,7 +117,7 @@ final class ServedCopy implements LocalCopy {
         CompletableFuture<Position> begun = new CompletableFuture<>();
         host.execution().executeInOrder(() -> {
             Position shown = file.position();
-            beginNow(new Service.Draining(Epoch.NONE));
+            beginNow(new ClientService.Draining(Epoch.NONE));
             host.syncer().sync(failure -> begun.complete(shown));
         });
         return begun;
@@ -126,10 +126,10 @@ final class ServedCopy implements LocalCopy {
     /** The same for a file whose last records may not be committed: clients are served as by a backup. Before anybody is served. */
     void beginAsBackup() {
         executes = false;
-        beginNow(new Service.Backup("starting"));
+        beginNow(new ClientService.Backup("starting"));
     }
 
-    private void beginNow(Service service) {
+    private void beginNow(ClientService service) {
         served(file.applied(), service);
         if (!isPatient) {
             isPatient = true;
@@ -336,22 +336,22 @@ final class ServedCopy implements LocalCopy {
     }
 
     @Override
-    public void serve(Service service) {
+    public void serve(ClientService service) {
         boolean led = leads;
-        leads = !(service instanceof Service.Backup);
+        leads = !(service instanceof ClientService.Backup);
         releases = new Releases();
         onWriter(leads && !led, () -> serveNow(service));
     }
 
-    private void serveNow(Service service) {
-        boolean isBackup = service instanceof Service.Backup;
+    private void serveNow(ClientService service) {
+        boolean isBackup = service instanceof ClientService.Backup;
         if (!isBackup) {
             catchUp();
         }
         host.serveNow(service);
         if (isBackup && (executes || !transactor().gate().isEmpty())) {
             stepDown();
-        } else if (service instanceof Service.Draining) {
+        } else if (service instanceof ClientService.Draining) {
             events.drained(file.position());
         }
     }
@@ -383,9 +383,9 @@ final class ServedCopy implements LocalCopy {
     }
 
     @Override
-    public void withReleased(BiConsumer<Position, Moment> reader) {
+    public void withReleased(BiConsumer<Position, HistorySnapshot> reader) {
         onWriter(false, () -> reader.accept(file.records().view().at(transactor().gate().shown()),
-                new Moment(transactor().releasedContents(), host.served().history().head())));
+                new HistorySnapshot(transactor().releasedContents(), host.served().history().head())));
     }
 
     @Override
@@ -404,7 +404,7 @@ final class ServedCopy implements LocalCopy {
     }
 
     @Override
-    public void save(Facts facts) {
+    public void save(PersistentFacts facts) {
         host.facts().save(facts);
     }
 
@@ -440,7 +440,7 @@ final class ServedCopy implements LocalCopy {
     }
 
     /** Something else executes the database's transactions from now on, which holds it as it is at a position. */
-    void served(Position at, Service service) {
+    void served(Position at, ClientService service) {
         transactor().closeGate(at.index(), executed -> written());
         cameTo(at);
         host.serveNow(service);

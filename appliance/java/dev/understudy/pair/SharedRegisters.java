@@ -3,12 +3,12 @@ package dev.understudy.pair;
 import dev.understudy.configuration.AdministrationException;
 import dev.understudy.configuration.FailoverMode;
 import dev.understudy.configuration.FailoverSettings;
-import dev.understudy.failover.Beginning;
+import dev.understudy.failover.InitialRole;
 import dev.understudy.failover.RegisterStore;
-import dev.understudy.failover.Timing;
+import dev.understudy.failover.Timeouts;
 import dev.understudy.group.GroupView;
-import dev.understudy.peering.Outcome;
 import dev.understudy.peering.Participation;
+import dev.understudy.peering.RequestOutcome;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -23,9 +23,9 @@ interface SharedRegisters extends AutoCloseable {
      */
     static SharedRegisters of(FailoverSettings settings, GroupView group) {
         if (settings.mode() == FailoverMode.VOTE) {
-            return Voting.open(settings, group);
+            return VotedFailover.open(settings, group);
         }
-        return settings.registerProgram() == null ? null : new Appointing(settings.registerProgram(), group);
+        return settings.registerProgram() == null ? null : new ExternalFailover(settings.registerProgram(), group);
     }
 
     /**
@@ -36,10 +36,10 @@ interface SharedRegisters extends AutoCloseable {
     void takePart();
 
     /** What a server is when it starts. */
-    Beginning beginning();
+    InitialRole beginning();
 
     /** How long an active server serves without having heard from the register, and how often that is asked. */
-    Timing timing();
+    Timeouts timing();
 
     /** The register of a database. */
     RegisterStore store(String database);
@@ -50,8 +50,8 @@ interface SharedRegisters extends AutoCloseable {
     /** A database is not served any more. */
     void forget(String database);
 
-    /** As {@link dev.understudy.peering.Pairing#promote}. */
-    CompletableFuture<Outcome> promote(Participation participation, boolean force, String reason);
+    /** As {@link dev.understudy.peering.PairAdministration#promote}. */
+    CompletableFuture<RequestOutcome> promote(Participation participation, boolean force, String reason);
 
     @Override
     void close();

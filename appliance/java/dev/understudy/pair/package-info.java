@@ -3,7 +3,7 @@
  *
  * <p>A {@link dev.understudy.pair.DatabaseHost} opens a file and serves it. {@link dev.understudy.peering} lets this server take part in the replication of
  * such a database with other Understudy servers: {@link dev.understudy.pair.Participations} gives it the file as a copy that can follow, be cut, replaced or
- * lead, and the registers on which all agree. {@link dev.understudy.pair.Backups} knows whom each database is to follow as it is configured; a source of
+ * lead, and the registers on which all agree. {@link dev.understudy.pair.BackupSources} knows whom each database is to follow as it is configured; a source of
  * another kind is followed row by row.
  *
  * <p>What holds always:

@@ -124,7 +124,7 @@ record Hello(long protocol, ServerId server, String instance, String key, String
         require(reader.peek() == JsonToken.OBJECT, "object expected");
         reader.beginObject();
         while (reader.nextMember()) {
-            require(databases.size() < Limits.HELLO_DATABASES, "more than " + Limits.HELLO_DATABASES + " databases");
+            require(databases.size() < MessageLimits.HELLO_DATABASES, "more than " + MessageLimits.HELLO_DATABASES + " databases");
             databases.put(reader.name(), readDescribed(reader));
         }
     }
@@ -160,7 +160,7 @@ record Hello(long protocol, ServerId server, String instance, String key, String
 
     private static void require(boolean holds, String what) {
         if (!holds) {
-            throw new BadMessageException(Method.HELLO + ": " + what);
+            throw new BadMessageException(PeerMethod.HELLO + ": " + what);
         }
     }
 }

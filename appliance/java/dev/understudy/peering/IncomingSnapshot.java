@@ -93,7 +93,7 @@ final class IncomingSnapshot {
     private synchronized void later(Runnable task) {
         if (over) {
             return;
-        } else if (work.size() > Limits.COPY_WINDOW_PARTS) {
+        } else if (work.size() > MessageLimits.COPY_WINDOW_PARTS) {
             workers.execute(() -> fail("more came at once than was asked for"));
             return;
         }

@@ -6,7 +6,7 @@ import dev.understudy.failover.Register;
 import dev.understudy.failover.ServerId;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonToken;
-import dev.understudy.record.Chain;
+import dev.understudy.record.HashChain;
 import dev.understudy.record.LogRecord;
 import dev.understudy.record.Position;
 import dev.understudy.value.UuidAtom;
@@ -41,12 +41,12 @@ final class MessageReader {
 
     /** Reads a position before which a reader stands. */
     static Position positionHere(JsonReader reader) {
-        return new MessageReader(Method.HELLO, reader).positionHere();
+        return new MessageReader(PeerMethod.HELLO, reader).positionHere();
     }
 
     /** Reads an epoch before which a reader stands. */
     static Epoch epochHere(JsonReader reader) {
-        return new MessageReader(Method.HELLO, reader).epochHere();
+        return new MessageReader(PeerMethod.HELLO, reader).epochHere();
     }
 
     String database() {
@@ -57,16 +57,16 @@ final class MessageReader {
     Message message() {
         Epoch epoch = epoch();
         return switch (method) {
-            case Method.FOLLOW -> follow(epoch);
-            case Method.COMMON -> common(epoch);
-            case Method.START -> new Message.Start(epoch, bool(), position());
-            case Method.COPY -> new Message.Copy(epoch, bool());
-            case Method.RECORDS -> records(epoch);
-            case Method.HELD -> new Message.Held(epoch, position());
-            case Method.COMMITTED -> new Message.Committed(epoch, number(), bool(), register());
-            case Method.ASK_AGAIN -> new Message.AskAgain(epoch);
-            case Method.HAND_OVER -> new Message.HandOver(epoch, register(), position());
-            case Method.SUPERSEDED -> new Message.Superseded(epoch);
+            case PeerMethod.FOLLOW -> follow(epoch);
+            case PeerMethod.COMMON -> common(epoch);
+            case PeerMethod.START -> new Message.Start(epoch, bool(), position());
+            case PeerMethod.COPY -> new Message.Copy(epoch, bool());
+            case PeerMethod.RECORDS -> records(epoch);
+            case PeerMethod.HELD -> new Message.Held(epoch, position());
+            case PeerMethod.COMMITTED -> new Message.Committed(epoch, number(), bool(), register());
+            case PeerMethod.ASK_AGAIN -> new Message.AskAgain(epoch);
+            case PeerMethod.HAND_OVER -> new Message.HandOver(epoch, register(), position());
+            case PeerMethod.SUPERSEDED -> new Message.Superseded(epoch);
             default -> throw bad("unknown method");
         };
     }
@@ -102,8 +102,8 @@ final class MessageReader {
         Position before = position();
         Position last = position();
         long committed = number();
-        Chain chain = new Chain(before);
-        List<LogRecord> records = new ArrayList<>(Math.clamp(last.index() - before.index(), 1, Limits.MESSAGE_RECORDS));
+        HashChain chain = new HashChain(before);
+        List<LogRecord> records = new ArrayList<>(Math.clamp(last.index() - before.index(), 1, MessageLimits.MESSAGE_RECORDS));
         next();
         reader.beginArray();
         while (reader.nextElement()) {

@@ -42,17 +42,17 @@ final class MessageWriter {
 
     private static String method(Message message) {
         return switch (message) {
-            case Message.Follow follow -> Method.FOLLOW;
-            case Message.Common common -> Method.COMMON;
-            case Message.Start start -> Method.START;
-            case Message.Copy copy -> Method.COPY;
+            case Message.Follow follow -> PeerMethod.FOLLOW;
+            case Message.Common common -> PeerMethod.COMMON;
+            case Message.Start start -> PeerMethod.START;
+            case Message.Copy copy -> PeerMethod.COPY;
             case Message.Contents contents -> throw new IllegalArgumentException("contents go in parts");
-            case Message.Records records -> Method.RECORDS;
-            case Message.Held held -> Method.HELD;
-            case Message.Committed committed -> Method.COMMITTED;
-            case Message.AskAgain askAgain -> Method.ASK_AGAIN;
-            case Message.HandOver handOver -> Method.HAND_OVER;
-            case Message.Superseded superseded -> Method.SUPERSEDED;
+            case Message.Records records -> PeerMethod.RECORDS;
+            case Message.Held held -> PeerMethod.HELD;
+            case Message.Committed committed -> PeerMethod.COMMITTED;
+            case Message.AskAgain askAgain -> PeerMethod.ASK_AGAIN;
+            case Message.HandOver handOver -> PeerMethod.HAND_OVER;
+            case Message.Superseded superseded -> PeerMethod.SUPERSEDED;
         };
     }
 

@@ -1,8 +1,8 @@
 package dev.understudy.peering;
 
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Service;
 
 /** Something that an operator asked for, and how to see what became of it. */
 sealed interface OperatorRequest {
@@ -12,16 +12,16 @@ sealed interface OperatorRequest {
      * @param service how clients are served now
      * @param said what the participant said last since it was asked; empty when nothing
      */
-    Outcome outcome(RoleStatus standing, Service service, String said);
+    RequestOutcome outcome(RoleStatus standing, ClientService service, String said);
 
     /** That this server become active. */
     record Promotion() implements OperatorRequest {
         @Override
-        public Outcome outcome(RoleStatus standing, Service service, String said) {
+        public RequestOutcome outcome(RoleStatus standing, ClientService service, String said) {
             return switch (standing.role()) {
-                case ACTIVE -> new Outcome(true, "active in epoch " + standing.epoch());
+                case ACTIVE -> new RequestOutcome(true, "active in epoch " + standing.epoch());
                 case PROMOTING -> null;
-                case BACKUP, REPLICA -> new Outcome(false, said.isEmpty() ? "not promoted" : said);
+                case BACKUP, REPLICA -> new RequestOutcome(false, said.isEmpty() ? "not promoted" : said);
             };
         }
     }
@@ -29,37 +29,37 @@ sealed interface OperatorRequest {
     /** That it stop being active. */
     record Demotion() implements OperatorRequest {
         @Override
-        public Outcome outcome(RoleStatus standing, Service service, String said) {
-            return standing.isActive() || standing.role() == RoleStatus.Role.PROMOTING ? null : new Outcome(true, "not active");
+        public RequestOutcome outcome(RoleStatus standing, ClientService service, String said) {
+            return standing.isActive() || standing.role() == RoleStatus.Role.PROMOTING ? null : new RequestOutcome(true, "not active");
         }
     }
 
     /** That it follow again. */
     record Return() implements OperatorRequest {
         @Override
-        public Outcome outcome(RoleStatus standing, Service service, String said) {
+        public RequestOutcome outcome(RoleStatus standing, ClientService service, String said) {
             if (standing.isActive()) {
-                return new Outcome(false, "active: there is nothing to rejoin");
+                return new RequestOutcome(false, "active: there is nothing to rejoin");
             } else if (standing.isBroken()) {
-                return new Outcome(false, standing.state());
+                return new RequestOutcome(false, standing.state());
             }
-            return standing.isFollowing() ? new Outcome(true, standing.state()) : null;
+            return standing.isFollowing() ? new RequestOutcome(true, standing.state()) : null;
         }
     }
 
     /** That it hand over to another. */
     record Switchover(ServerId target) implements OperatorRequest {
         @Override
-        public Outcome outcome(RoleStatus standing, Service service, String said) {
+        public RequestOutcome outcome(RoleStatus standing, ClientService service, String said) {
             if (standing.isActive()) {
-                return service instanceof Service.Draining ? null : new Outcome(false, said.isEmpty() ? "no switchover" : said);
+                return service instanceof ClientService.Draining ? null : new RequestOutcome(false, said.isEmpty() ? "no switchover" : said);
             }
             boolean handedOver = target.equals(standing.epoch().active());
             if (handedOver && !standing.isFollowing()) {
                 // The other one has it in the register, but does not answer as the active server yet.
                 return null;
             }
-            return new Outcome(handedOver, handedOver ? "handed over to " + target : said.isEmpty() ? "not active" : said);
+            return new RequestOutcome(handedOver, handedOver ? "handed over to " + target : said.isEmpty() ? "not active" : said);
         }
     }
 }

@@ -65,7 +65,7 @@ final class OutgoingSnapshot {
             }
             progress = LongWork.begin("sending " + database + " to " + to, total);
         }
-        JsonWriter out = begin(Method.CONTENTS);
+        JsonWriter out = begin(PeerMethod.CONTENTS);
         MessageWriter.position(MessageWriter.epoch(out, epoch), position).raw(snapshot.schema().text()).value(total);
         end(out);
         goOn();
@@ -84,7 +84,7 @@ final class OutgoingSnapshot {
     }
 
     private synchronized void goOn() {
-        if (!working && !over && parts - taken < Limits.COPY_WINDOW_PARTS) {
+        if (!working && !over && parts - taken < MessageLimits.COPY_WINDOW_PARTS) {
             working = true;
             workers.execute(this::sendPartGuarded);
         }
@@ -100,7 +100,7 @@ final class OutgoingSnapshot {
     }
 
     private void sendPart() {
-        JsonWriter out = begin(Method.ROWS);
+        JsonWriter out = begin(PeerMethod.ROWS);
         boolean more = writeRows(out);
         end(out);
         synchronized (this) {
@@ -116,13 +116,13 @@ final class OutgoingSnapshot {
             over = true;
             progress.close();
         }
-        JsonWriter last = begin(Method.CONTENTS_END);
+        JsonWriter last = begin(PeerMethod.CONTENTS_END);
         last.value(parts);
         end(last);
     }
 
     private JsonWriter begin(String method) {
-        JsonWriter out = new JsonWriter(method.equals(Method.ROWS) ? Limits.COPY_PART_BYTES + Limits.COPY_PART_BYTES / 4 : 1024);
+        JsonWriter out = new JsonWriter(method.equals(PeerMethod.ROWS) ? MessageLimits.COPY_PART_BYTES + MessageLimits.COPY_PART_BYTES / 4 : 1024);
         JsonRpcWriter.beginNotification(out, method);
         return out.beginArray().value(database).value(number);
     }
@@ -136,7 +136,7 @@ final class OutgoingSnapshot {
     /** Writes the next rows; returns whether there are more. Used by one thread at a time. */
     private boolean writeRows(JsonWriter out) {
         out.beginObject();
-        while (table < snapshot.tables().size() && out.length() < Limits.COPY_PART_BYTES) {
+        while (table < snapshot.tables().size() && out.length() < MessageLimits.COPY_PART_BYTES) {
             TableSnapshot next = snapshot.tables().get(table);
             if (page < next.pageCount()) {
                 writeRows(next, out);
@@ -152,7 +152,7 @@ final class OutgoingSnapshot {
 
     private void writeRows(TableSnapshot table, JsonWriter out) {
         out.name(table.schema().name()).beginObject();
-        while (page < table.pageCount() && out.length() < Limits.COPY_PART_BYTES) {
+        while (page < table.pageCount() && out.length() < MessageLimits.COPY_PART_BYTES) {
             for (Row row : table.page(page)) {
                 if (row != null) {
                     write(table, row, out);

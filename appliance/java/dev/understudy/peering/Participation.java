@@ -1,19 +1,19 @@
 package dev.understudy.peering;
 
 import dev.understudy.engine.Database;
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.CopyEvents;
 import dev.understudy.failover.Effect;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.Event;
-import dev.understudy.failover.Facts;
 import dev.understudy.failover.LocalCopy;
 import dev.understudy.failover.Message;
 import dev.understudy.failover.Participant;
+import dev.understudy.failover.PersistentFacts;
 import dev.understudy.failover.Register;
 import dev.understudy.failover.RegisterStore;
 import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Service;
 import dev.understudy.failover.Settings;
 import dev.understudy.record.Position;
 import java.util.Collections;
@@ -94,8 +94,8 @@ public final class Participation implements CopyEvents {
     private Participant participant;
     private RegisterStore register;
     /** The newest facts, and the last that are known to be on disk. */
-    private volatile Facts facts;
-    private Facts saved;
+    private volatile PersistentFacts facts;
+    private PersistentFacts saved;
     private final AtomicBoolean savingLater = new AtomicBoolean();
 
     /** A participation that has not begun: what it is told waits. */
@@ -114,7 +114,7 @@ public final class Participation implements CopyEvents {
      * @param remembered what the server remembers of the database
      * @param stores makes the place where the register is kept, given the participant
      */
-    public void begin(LocalCopy local, Facts remembered, Function<Participant, RegisterStore> stores) {
+    public void begin(LocalCopy local, PersistentFacts remembered, Function<Participant, RegisterStore> stores) {
         if (!begun.compareAndSet(false, true)) {
             return;
         }
@@ -235,30 +235,30 @@ public final class Participation implements CopyEvents {
         });
     }
 
-    public CompletableFuture<Outcome> promote(boolean force, String reason) {
+    public CompletableFuture<RequestOutcome> promote(boolean force, String reason) {
         return ask(new Event.Promote(force, reason), new OperatorRequest.Promotion(), reason);
     }
 
     /** Takes the place of the active server, as {@link Event.Succeed}. */
-    public CompletableFuture<Outcome> succeed(String reason) {
+    public CompletableFuture<RequestOutcome> succeed(String reason) {
         return ask(new Event.Succeed(reason), new OperatorRequest.Promotion(), reason);
     }
 
-    public CompletableFuture<Outcome> demote() {
+    public CompletableFuture<RequestOutcome> demote() {
         return ask(new Event.Demote(), new OperatorRequest.Demotion(), DEMOTED);
     }
 
-    public CompletableFuture<Outcome> switchOver(ServerId target) {
+    public CompletableFuture<RequestOutcome> switchOver(ServerId target) {
         return ask(new Event.SwitchOver(target), new OperatorRequest.Switchover(target), "switchover to " + target);
     }
 
     /** Follows again, whatever was wrong; with a copy of all in the place of what there is here if {@code replace}. */
-    CompletableFuture<Outcome> rejoin(boolean replace) {
+    CompletableFuture<RequestOutcome> rejoin(boolean replace) {
         return ask(new Event.Rejoin(replace), new OperatorRequest.Return(), "told to rejoin");
     }
 
-    private CompletableFuture<Outcome> ask(Event event, OperatorRequest asked, String why) {
-        CompletableFuture<Outcome> answer = watch.newAnswer();
+    private CompletableFuture<RequestOutcome> ask(Event event, OperatorRequest asked, String why) {
+        CompletableFuture<RequestOutcome> answer = watch.newAnswer();
         post(() -> {
             watch.begin(asked, why, answer);
             step(event);
@@ -296,8 +296,8 @@ public final class Participation implements CopyEvents {
     /** Carries out effects from one of them on; the rest elsewhere when facts must be saved and the thread must not be kept. */
     private void carryOut(List<Effect> effects, int from) {
         for (int i = from; i < effects.size(); i++) {
-            if (!(effects.get(i) instanceof Effect.SaveFacts(Facts newest))) {
-                boolean stepsDown = effects.get(i) instanceof Effect.Serve(Service.Backup backup) && watch.leads();
+            if (!(effects.get(i) instanceof Effect.SaveFacts(PersistentFacts newest))) {
+                boolean stepsDown = effects.get(i) instanceof Effect.Serve(ClientService.Backup backup) && watch.leads();
                 carryOut(effects.get(i));
                 if (stepsDown) { // What the writer has under way still makes the log longer, which is to be compared next.
                     goOn(effects, i + 1, rest -> copy.settle(() -> means.own().execute(rest)));
@@ -371,7 +371,7 @@ public final class Participation implements CopyEvents {
             case Effect.ReadRegister() -> register.read(answerTo(nowMs()));
             case Effect.Propose(var next) -> register.propose(next, answerTo(nowMs()));
             case Effect.SaveFacts save -> throw new IllegalStateException("facts are saved elsewhere");
-            case Effect.Serve(Service service) -> {
+            case Effect.Serve(ClientService service) -> {
                 watch.serves(service);
                 copy.serve(service);
             }

@@ -37,7 +37,7 @@ public final class PeerLink implements ConnectionHandler {
     /** Who is there; null before the hello. */
     private volatile Hello hello;
     /** By what the other side is known again; null before the hello. */
-    private volatile Identity identity;
+    private volatile PeerIdentity identity;
     /** The random text by which the other side has to prove that it knows the group's secret, before its hello is answered. */
     private String challenge;
     /** That hello, as long as there is no proof; else null. */
@@ -77,7 +77,7 @@ public final class PeerLink implements ConnectionHandler {
     }
 
     /** By what the other side is known again. Any thread may call. */
-    Identity identity() {
+    PeerIdentity identity() {
         return identity;
     }
 
@@ -139,19 +139,19 @@ public final class PeerLink implements ConnectionHandler {
     boolean isSilent(long nowMs) {
         long received = connection.receivedBytes();
         long sent = connection.sentBytes();
-        boolean gotAway = sent != sentBytes && connection.queuedBytes() > Limits.SILENCE_QUEUE_BYTES;
+        boolean gotAway = sent != sentBytes && connection.queuedBytes() > MessageLimits.SILENCE_QUEUE_BYTES;
         if (received != receivedBytes || gotAway || movedMs == 0) {
             movedMs = nowMs;
         }
         receivedBytes = received;
         sentBytes = sent;
-        return speaks && nowMs - movedMs > Limits.SILENCE_MS;
+        return speaks && nowMs - movedMs > MessageLimits.SILENCE_MS;
     }
 
     /** Says who is here, as the first thing on a connection that this side made. */
     void greet() {
         JsonWriter out = new JsonWriter();
-        JsonRpcWriter.beginRequest(out, HELLO_ID, Method.HELLO);
+        JsonRpcWriter.beginRequest(out, HELLO_ID, PeerMethod.HELLO);
         peers.describe(databases(), isDialled()).write(out.beginArray());
         out.endArray();
         JsonRpcWriter.endRequest(out);
@@ -167,12 +167,12 @@ public final class PeerLink implements ConnectionHandler {
             refuse(request, "object expected");
             return;
         }
-        identity = theirs.key() == null ? Identity.ofInstance(theirs.instance()) : Identity.ofKey(theirs.key());
+        identity = theirs.key() == null ? PeerIdentity.ofInstance(theirs.instance()) : PeerIdentity.ofKey(theirs.key());
         proven = peers.trust().isCertified(this, theirs.server());
         if (!proven && peers.trust().wantsProof(this, theirs.server())) {
-            challenge = Identity.random();
+            challenge = PeerIdentity.random();
             unanswered = request;
-            JsonWriter out = begin(Method.CHALLENGE);
+            JsonWriter out = begin(PeerMethod.CHALLENGE);
             out.value(challenge).value(peers.self().name());
             end(out);
         } else {
@@ -198,7 +198,7 @@ public final class PeerLink implements ConnectionHandler {
     private void prove(JsonRpcMessage message) {
         MessageReader reader = new MessageReader(message);
         String proof = peers.home().membership().proof(reader.string(), proofText(peers.self(), new ServerId(reader.string())));
-        JsonWriter out = begin(Method.PROOF);
+        JsonWriter out = begin(PeerMethod.PROOF);
         out.value(proof == null ? "" : proof);
         end(out);
     }
@@ -256,7 +256,7 @@ public final class PeerLink implements ConnectionHandler {
     void announce() {
         Hello theirs = hello;
         if (theirs != null) {
-            JsonWriter out = begin(Method.DATABASES);
+            JsonWriter out = begin(PeerMethod.DATABASES);
             peers.describe(databases(), isDialled()).write(out);
             end(out);
         }
@@ -265,7 +265,7 @@ public final class PeerLink implements ConnectionHandler {
     @Override
     public void onMessage(Connection from, JsonRpcMessage message) {
         if (plain != null) {
-            if (message.kind() == JsonRpcMessage.Kind.NOTIFICATION && message.method().equals(Method.DATABASES)) {
+            if (message.kind() == JsonRpcMessage.Kind.NOTIFICATION && message.method().equals(PeerMethod.DATABASES)) {
                 described(message);
             } else {
                 plain.onMessage(from, message);
@@ -281,7 +281,7 @@ public final class PeerLink implements ConnectionHandler {
                 connection.sendCopy(out);
             }
             case NOTIFICATION -> {
-                if (Method.isOurs(message.method())) {
+                if (PeerMethod.isOurs(message.method())) {
                     heard(message);
                 }
             }
@@ -293,7 +293,7 @@ public final class PeerLink implements ConnectionHandler {
                 } else if (peers.isRowByRow(theirs, purpose.database())) {
                     followPlain();
                 } else {
-                    identity = theirs.fingerprint() == null ? Identity.ofInstance(theirs.instance()) : Identity.ofFingerprint(theirs.fingerprint());
+                    identity = theirs.fingerprint() == null ? PeerIdentity.ofInstance(theirs.instance()) : PeerIdentity.ofFingerprint(theirs.fingerprint());
                     hello = theirs;
                     peers.up(this);
                 }
@@ -326,10 +326,10 @@ public final class PeerLink implements ConnectionHandler {
 
     /** Takes a notification of the other side. */
     public void heard(JsonRpcMessage message) {
-        if (purpose != null && message.method().equals(Method.CHALLENGE)) {
+        if (purpose != null && message.method().equals(PeerMethod.CHALLENGE)) {
             prove(message);
             return;
-        } else if (unanswered != null && message.method().equals(Method.PROOF)) {
+        } else if (unanswered != null && message.method().equals(PeerMethod.PROOF)) {
             receiveProof(message);
             return;
         } else if (hello == null) {
@@ -338,9 +338,9 @@ public final class PeerLink implements ConnectionHandler {
             return;
         }
         switch (message.method()) {
-            case Method.DATABASES -> described(message);
-            case Method.CONTENTS, Method.ROWS, Method.CONTENTS_END, Method.TAKEN -> copies.heard(new MessageReader(message), message);
-            case Method.CHALLENGE, Method.PROOF -> LOG.debug("{}: {} at the wrong time", connection.name(), message.method());
+            case PeerMethod.DATABASES -> described(message);
+            case PeerMethod.CONTENTS, PeerMethod.ROWS, PeerMethod.CONTENTS_END, PeerMethod.TAKEN -> copies.heard(new MessageReader(message), message);
+            case PeerMethod.CHALLENGE, PeerMethod.PROOF -> LOG.debug("{}: {} at the wrong time", connection.name(), message.method());
             default -> receive(new MessageReader(message));
         }
     }

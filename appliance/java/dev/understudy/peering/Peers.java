@@ -1,8 +1,8 @@
 package dev.understudy.peering;
 
-import dev.understudy.failover.Claim;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.Event;
+import dev.understudy.failover.FirstEpochClaim;
 import dev.understudy.failover.Message;
 import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
@@ -47,7 +47,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
     /** The databases that take a copy of another in their place, whatever they are. */
     private final Set<String> replacing = ConcurrentHashMap.newKeySet();
     private final Routes routes = new Routes();
-    private final Trust trust;
+    private final PeerTrust trust;
     /** Why sources could not be followed last, by database, so that each reason is logged once. */
     private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
@@ -64,7 +64,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         this.clockMs = clockMs;
         this.copies = new SnapshotProgress(clockMs);
         this.home = home;
-        this.trust = new Trust(home::membership);
+        this.trust = new PeerTrust(home::membership);
     }
 
     ServerId self() {
@@ -75,7 +75,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         return home;
     }
 
-    Trust trust() {
+    PeerTrust trust() {
         return trust;
     }
 
@@ -106,7 +106,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
      * Another server says hello on a connection that it made. If its certificate is known to be no server's, it may only be a replica.
      *
      * @param restricted whether whoever made it may not write to the databases, and so may only be a replica
-     * @return who takes its notifications of {@link Method#isOurs}, and is told of the connection's end
+     * @return who takes its notifications of {@link PeerMethod#isOurs}, and is told of the connection's end
      */
     public PeerLink accept(Connection connection, boolean restricted, JsonRpcMessage hello) {
         PeerLink link = new PeerLink(this, connection, null, restricted || connection.serverProof().isStranger());
@@ -135,7 +135,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
                         kept.schema().version(), standing == null ? Epoch.NONE : standing.epoch(), role, kept.refusal()));
             }
         }
-        return new Hello(Hello.PROTOCOL, self(), instance, follows ? home.key() : null, follows ? null : Identity.fingerprint(home.key()), described);
+        return new Hello(Hello.PROTOCOL, self(), instance, follows ? home.key() : null, follows ? null : PeerIdentity.fingerprint(home.key()), described);
     }
 
     /** Why a server that says this cannot be spoken with, or null. */
@@ -151,7 +151,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
                 && !theirs.databases().values().stream().allMatch(described -> described.role().equals("replica"))) {
             return link.isRestricted() || !home.membership().isNamed(theirs.server()) ? ONLY_REPLICA : "it has not proved that it is " + theirs.server();
         }
-        return routes.isFull() && !trust.isKnown(link, theirs.server()) ? "more than " + Limits.PEERS + " servers are connected" : null;
+        return routes.isFull() && !trust.isKnown(link, theirs.server()) ? "more than " + MessageLimits.PEERS + " servers are connected" : null;
     }
 
     /** Whether a server can only be followed row by row for the time being: it follows another so itself. */
@@ -225,8 +225,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
             return objection;
         }
         if (kept.participation() == null && kept.role().equals(Hello.Described.STANDALONE)) {
-            String obstacle = new Claim(self(), kept.last().index(), Epoch.NONE, true)
-                    .obstacle(new Claim(theirs.server(), other.position().index(), other.epoch(), other.isWritten()));
+            String obstacle = new FirstEpochClaim(self(), kept.last().index(), Epoch.NONE, true)
+                    .obstacle(new FirstEpochClaim(theirs.server(), other.position().index(), other.epoch(), other.isWritten()));
             if (obstacle != null && trust.believes(link)) {
                 home.giveWay(name, theirs.server(), obstacle);
             } else if (other.isWritten() && !other.isActive()) {
@@ -274,11 +274,11 @@ public final class Peers implements Participation.Post, AutoCloseable {
     }
 
     /** Takes a copy of the active server's database in the place of the one here, whatever that is. */
-    CompletableFuture<Outcome> replace(String database) {
+    CompletableFuture<RequestOutcome> replace(String database) {
         replacing.add(database);
         announce();
         Participation participation = home.participation(database, true);
-        return participation == null ? CompletableFuture.completedFuture(new Outcome(false, "no such database"))
+        return participation == null ? CompletableFuture.completedFuture(new RequestOutcome(false, "no such database"))
                 : participation.rejoin(true);
     }
 
@@ -332,9 +332,9 @@ public final class Peers implements Participation.Post, AutoCloseable {
             return null;
         }
         boolean isBelieved = trust.believes(link, participation);
-        String objection = isBelieved ? null : Trust.objection(link, participation.standing(), message);
+        String objection = isBelieved ? null : PeerTrust.objection(link, participation.standing(), message);
         if (objection == null) {
-            participation.tell(new Event.Received(from, Trust.asAllowed(message, isBelieved, !trust.mayBeBackup(link, from))));
+            participation.tell(new Event.Received(from, PeerTrust.asAllowed(message, isBelieved, !trust.mayBeBackup(link, from))));
         }
         return objection;
     }

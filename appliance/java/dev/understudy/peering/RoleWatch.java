@@ -1,8 +1,8 @@
 package dev.understudy.peering;
 
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.RoleStatus;
-import dev.understudy.failover.Service;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -17,10 +17,10 @@ final class RoleWatch {
     /** After what time an answer is given even if it is open what became of something. */
     private static final int OUTCOME_LIMIT_SECONDS = 10;
 
-    private record Question(OperatorRequest asked, CompletableFuture<Outcome> answer) {}
+    private record Question(OperatorRequest asked, CompletableFuture<RequestOutcome> answer) {}
 
     private final List<Question> questions = new ArrayList<>();
-    private Service service;
+    private ClientService service;
     /** What the participant said last since something was asked for. */
     private String said = "";
     /** What it said first in the present step. */
@@ -54,13 +54,13 @@ final class RoleWatch {
         return reason;
     }
 
-    void serves(Service next) {
+    void serves(ClientService next) {
         service = next;
     }
 
     /** Whether clients are served as by an active server, or one that is about to be active or was. */
     boolean leads() {
-        return service != null && !(service instanceof Service.Backup);
+        return service != null && !(service instanceof ClientService.Backup);
     }
 
     void steps() {
@@ -75,9 +75,9 @@ final class RoleWatch {
     }
 
     /** An answer for somebody who asks for something: it is given in time, even if nothing goes on here. Any thread. */
-    CompletableFuture<Outcome> newAnswer() {
-        CompletableFuture<Outcome> answer = new CompletableFuture<>();
-        means.timer().schedule(() -> answer.complete(new Outcome(false, "not done after " + OUTCOME_LIMIT_SECONDS + " seconds"
+    CompletableFuture<RequestOutcome> newAnswer() {
+        CompletableFuture<RequestOutcome> answer = new CompletableFuture<>();
+        means.timer().schedule(() -> answer.complete(new RequestOutcome(false, "not done after " + OUTCOME_LIMIT_SECONDS + " seconds"
                 + (standing == null ? "" : ": " + standing.role() + ", " + standing.state()))), OUTCOME_LIMIT_SECONDS, TimeUnit.SECONDS);
         return answer;
     }
@@ -87,7 +87,7 @@ final class RoleWatch {
      *
      * @param why why it is
      */
-    void begin(OperatorRequest asked, String why, CompletableFuture<Outcome> answer) {
+    void begin(OperatorRequest asked, String why, CompletableFuture<RequestOutcome> answer) {
         said = "";
         cause = why;
         questions.add(new Question(asked, answer));
@@ -112,7 +112,7 @@ final class RoleWatch {
         }
         for (Iterator<Question> all = questions.iterator(); all.hasNext(); ) {
             Question question = all.next();
-            Outcome outcome = question.asked().outcome(now, service, said);
+            RequestOutcome outcome = question.asked().outcome(now, service, said);
             if (outcome != null) {
                 question.answer().complete(outcome);
             }

@@ -31,7 +31,7 @@ final class Routes {
     }
 
     synchronized boolean isFull() {
-        return links.size() >= Limits.PEERS;
+        return links.size() >= MessageLimits.PEERS;
     }
 
     /** The connection to use, or null. */

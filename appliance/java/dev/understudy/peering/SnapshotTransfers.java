@@ -99,21 +99,21 @@ final class SnapshotTransfers {
         String database = reader.database();
         long number = reader.number();
         switch (message.method()) {
-            case Method.CONTENTS -> begin(database, number, reader);
-            case Method.ROWS -> {
+            case PeerMethod.CONTENTS -> begin(database, number, reader);
+            case PeerMethod.ROWS -> {
                 IncomingSnapshot copy = coming(database, number);
                 if (copy != null) {
                     JsonReader rows = reader.value();
                     copy.add(new TableUpdates(true, rows.text(), rows.position()));
                 }
             }
-            case Method.CONTENTS_END -> {
+            case PeerMethod.CONTENTS_END -> {
                 IncomingSnapshot copy = coming(database, number);
                 if (copy != null) {
                     copy.end(reader.number());
                 }
             }
-            case Method.TAKEN -> {
+            case PeerMethod.TAKEN -> {
                 OutgoingSnapshot copy = going.get(database);
                 if (copy != null && copy.number() == number) {
                     copy.taken(reader.number());
@@ -178,7 +178,7 @@ final class SnapshotTransfers {
         public void taken(IncomingSnapshot copy, long parts) {
             moves(participation.database());
             JsonWriter out = new JsonWriter();
-            JsonRpcWriter.beginNotification(out, Method.TAKEN);
+            JsonRpcWriter.beginNotification(out, PeerMethod.TAKEN);
             out.beginArray().value(participation.database()).value(copy.number()).value(parts).endArray();
             JsonRpcWriter.endNotification(out);
             link.send(out.toByteArray());

@@ -17,7 +17,7 @@
  * is not what the sender says, nothing is taken over, now or later, until a person has looked: the copy is broken.
  * <li>A copy of a whole database is built beside, and thrown away whole unless it came whole.
  * <li>Nobody is deposed by a stranger, and a name proves nothing: who names a later epoch than this server knows, hands over or is a source is believed when
- * this server made the connection itself, or when the other has proved who it is ({@link dev.understudy.peering.Trust}).
+ * this server made the connection itself, or when the other has proved who it is ({@link dev.understudy.peering.PeerTrust}).
  * <li>What waits for a slow server is bounded: records by how many may be unacknowledged, parts of a copy likewise.
  * </ul>
  *

@@ -36,7 +36,7 @@ public final class LogExport {
 
     private final ClusterHeader member;
     private final Path directory;
-    private final Chunks chunks = new Chunks();
+    private final EntryChunks chunks = new EntryChunks();
     private ClusterLogWriter writer;
 
     private LogExport(ClusterHeader member, Path directory) {

@@ -47,13 +47,13 @@ public final class Member implements AutoCloseable {
     private final RaftPeerId self;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
-    private final Elections elections;
+    private final ElectionHistory elections;
     private final SyncedMark synced;
     /** Stands for the whole directory: it is the one file there that is never replaced. */
     private final FileIdentity mark;
-    private final LogMachine machine;
-    private final Transport transport;
-    private final Vitals vitals = new Vitals();
+    private final RatisStateMachine machine;
+    private final RatisTransport transport;
+    private final MemberWatchdog vitals = new MemberWatchdog();
     private final RaftServer server;
     private final MemberMessages messages;
     /** Null until it has started. */
@@ -74,15 +74,15 @@ public final class Member implements AutoCloseable {
         this.settings = settings;
         this.group = settings.group();
         this.self = RaftPeerId.valueOf(settings.self().toString());
-        this.elections = new Elections(RaftGroupMemberId.valueOf(self, group), settings.directory());
+        this.elections = new ElectionHistory(RaftGroupMemberId.valueOf(self, group), settings.directory());
         QuietGrpc.settle();
         // A member that cannot go on ends, and not the process.
         ExitUtils.disableSystemExit();
         PrivateDirectory.make(settings.directory());
         this.synced = MemberFiles.open(settings.groupDirectory(), settings);
         this.mark = FileIdentity.of(settings.groupDirectory().resolve(SyncedMark.FILE));
-        this.machine = new LogMachine(listener, told, elections, settings.isSsl(), synced);
-        this.transport = new Transport(settings, new Replies(this, listener));
+        this.machine = new RatisStateMachine(listener, told, elections, settings.isSsl(), synced);
+        this.transport = new RatisTransport(settings, new MemberResponder(this, listener));
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(settings.founds() ? RaftGroup.valueOf(group, peer(settings.self(), settings.address())) : RaftGroup.valueOf(group))
@@ -127,7 +127,7 @@ public final class Member implements AutoCloseable {
         return started;
     }
 
-    Transport transport() {
+    RatisTransport transport() {
         return transport;
     }
 
@@ -135,7 +135,7 @@ public final class Member implements AutoCloseable {
         return settings;
     }
 
-    Elections elections() {
+    ElectionHistory elections() {
         return elections;
     }
 
@@ -146,7 +146,7 @@ public final class Member implements AutoCloseable {
 
     /** Cuts an entry into the pieces that are proposed one by one. */
     public static List<ByteString> pieces(Entry entry) {
-        return Chunks.split(entry.encode());
+        return EntryChunks.split(entry.encode());
     }
 
     /**

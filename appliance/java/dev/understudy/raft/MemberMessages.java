@@ -29,7 +29,7 @@ final class MemberMessages {
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final RaftGroupId group;
-    private final Transport transport;
+    private final RatisTransport transport;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final Map<String, Backlog> backlogs = new ConcurrentHashMap<>();
@@ -37,7 +37,7 @@ final class MemberMessages {
 
     private record Question(byte[] message, CompletableFuture<byte[]> answer) {}
 
-    MemberMessages(RaftGroupId group, Transport transport) {
+    MemberMessages(RaftGroupId group, RatisTransport transport) {
         this.group = group;
         this.transport = transport;
     }

@@ -16,8 +16,8 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * The metrics of Ratis, which finds this class as a service. It keeps the counters, of which {@link Elections} reads one. Nobody would read the times, and
- * Ratis' own registry would sort a dozen of them into histograms for each entry.
+ * The metrics of Ratis, which finds this class as a service. It keeps the counters, of which {@link ElectionHistory} reads one. Nobody would read the times,
+ * and Ratis' own registry would sort a dozen of them into histograms for each entry.
  */
 public final class RatisCounters extends MetricRegistries {
     private static final Timekeeper NO_TIMES = () -> () -> 0;

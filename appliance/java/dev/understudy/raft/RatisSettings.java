@@ -30,7 +30,7 @@ final class RatisSettings {
 
     static RaftProperties properties(MemberSettings settings) {
         RaftProperties properties = RatisDefaults.properties();
-        RaftConfigKeys.Rpc.setType(properties, new Transport.Type());
+        RaftConfigKeys.Rpc.setType(properties, new RatisTransport.Type());
         RaftServerConfigKeys.setStorageDir(properties, List.of(settings.directory().toFile()));
         RaftServerConfigKeys.setStagingTimeout(properties, RatisDefaults.ms(Call.SNAPSHOT.silenceLimitMs()));
         RaftServerConfigKeys.setStagingCatchupGap(properties, JOIN_LACK_LIMIT_ENTRIES);

@@ -12,7 +12,7 @@ import java.io.IOException;
  */
 public final class LogWriter {
     private final AppendBuffer buffer = new AppendBuffer();
-    private final Chain chain;
+    private final HashChain chain;
     private final RecordIndex index;
     private volatile LogFile file;
     /** The position after the last record that is in the file. */
@@ -20,7 +20,7 @@ public final class LogWriter {
     private long recordCount;
 
     /** @param recordCount how many records the file has, the schema's included */
-    public LogWriter(LogFile file, Chain chain, RecordIndex index, long recordCount) {
+    public LogWriter(LogFile file, HashChain chain, RecordIndex index, long recordCount) {
         this.file = file;
         this.chain = chain;
         this.index = index;

@@ -3,9 +3,9 @@
  *
  * <p>The format is Open vSwitch's standalone one (ovsdb(5)): a record for the schema, then one for each transaction, each behind a line with its length and
  * SHA-1. {@link dev.understudy.record.LogWriter} adds records to a file, {@link dev.understudy.record.SnapshotWriter} writes one that takes the place of all
- * before it, and {@link dev.understudy.record.Replay} makes a database of them. {@link dev.understudy.record.RecordFile} is for programs that look at a file
- * rather than at its database, whatever its kind. {@link dev.understudy.record.RecordIndex} says where the records lie and which positions they lead to, for
- * whoever sends them on.
+ * before it, and {@link dev.understudy.record.FileReplay} makes a database of them. {@link dev.understudy.record.RecordFile} is for programs that look at a
+ * file rather than at its database, whatever its kind. {@link dev.understudy.record.RecordIndex} says where the records lie and which positions they lead to,
+ * for whoever sends them on.
  *
  * <p>What it promises:
  * <ul>

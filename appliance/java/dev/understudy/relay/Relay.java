@@ -25,14 +25,14 @@ final class Relay implements ServiceModel {
     private final DatabaseSchema schema;
     private final boolean available;
     private final BooleanSupplier connected;
-    private final Forwarding forwarding;
+    private final ForwardedTransactions forwarding;
     private final Execution execution;
 
     /**
      * @param available whether this holds what the source has, rather than the place of it until that is known
      * @param connected whether the source was followed lately
      */
-    Relay(Database database, boolean available, BooleanSupplier connected, Forwarding forwarding, CommitListener listener, Execution.Means means) {
+    Relay(Database database, boolean available, BooleanSupplier connected, ForwardedTransactions forwarding, CommitListener listener, Execution.Means means) {
         this.schema = database.schema();
         this.available = available;
         this.connected = connected;

@@ -7,12 +7,12 @@ import dev.understudy.engine.DatabaseSnapshot;
 import dev.understudy.engine.UuidSource;
 import dev.understudy.monitor.ChangeDigest;
 import dev.understudy.monitor.History;
+import dev.understudy.replication.CopyTerms;
 import dev.understudy.replication.Effect;
 import dev.understudy.replication.Event;
 import dev.understudy.replication.Follower;
-import dev.understudy.replication.Increment;
+import dev.understudy.replication.SourceTransaction;
 import dev.understudy.replication.Staging;
-import dev.understudy.replication.Terms;
 import dev.understudy.transact.DatabaseOwner;
 import dev.understudy.transact.Execution;
 import dev.understudy.transact.Journal;
@@ -29,13 +29,13 @@ import org.slf4j.LoggerFactory;
 
 /** Keeps a database that is a copy of another server's: has it followed, and puts what comes from there in the place of what is served. */
 final class RelayHost implements AutoCloseable {
-    private static final Terms TERMS = new Terms.Relay();
+    private static final CopyTerms TERMS = new CopyTerms.Relay();
     private static final Logger LOG = LoggerFactory.getLogger("relay");
 
     private final DatabaseOwner owner;
     private final Execution.Means means;
     private final SourceLink link;
-    private final Forwarding forwarding;
+    private final ForwardedTransactions forwarding;
     /** For ids of transactions whose source gives none. Used on the writer. */
     private final UuidSource ids = new RandomUuids();
     private volatile ServedDatabase served;
@@ -52,7 +52,7 @@ final class RelayHost implements AutoCloseable {
         this.owner = owner;
         this.means = means;
         AtomicLong requestIds = new AtomicLong();
-        this.forwarding = new Forwarding(requestIds::incrementAndGet);
+        this.forwarding = new ForwardedTransactions(requestIds::incrementAndGet);
         this.link = new SourceLink("relay", name, new Follower(name, TERMS, requestIds::incrementAndGet), network, this::act, SourceLink.NO_GREETING);
         serve(new Database(ServedDatabase.placeFor(name), new RandomUuids()), false, UuidAtom.ZERO);
     }
@@ -101,7 +101,7 @@ final class RelayHost implements AutoCloseable {
     private void answer(long id, JsonRpcMessage message, Connection connection) {
         PendingTransaction transaction = forwarding.take(id);
         if (transaction != null) {
-            model.execute(() -> Forwarding.answer(transaction, message), connection == null ? null : connection.loopExecutor());
+            model.execute(() -> ForwardedTransactions.answer(transaction, message), connection == null ? null : connection.loopExecutor());
         }
     }
 
@@ -122,7 +122,7 @@ final class RelayHost implements AutoCloseable {
             return null;
         }
         try {
-            Changes changes = Increment.apply(database, change.updates());
+            Changes changes = SourceTransaction.apply(database, change.updates());
             UuidAtom head = served.history().head().id();
             boolean nothing = changes.isEmpty() && (change.id().equals(UuidAtom.ZERO) || change.id().equals(head));
             return nothing ? null : new Execution.Identified(changes, new Journal.Entry(0, idOr(change.id()), changes.isPersistent()));

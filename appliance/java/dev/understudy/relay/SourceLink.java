@@ -89,7 +89,7 @@ public final class SourceLink {
     /** Whom to follow, separated by commas, or null; and how the connection is kept. */
     private String source;
     private RemoteOptions options;
-    private volatile Contact contact;
+    private volatile SourceContact contact;
     private Handler handler;
     private Connection connection;
     /** Why no messages are taken: what is being installed, and what is still to be applied. */
@@ -171,7 +171,7 @@ public final class SourceLink {
         if (!remotes.isEmpty()) {
             Handler mine = new Handler();
             handler = mine;
-            contact = Contact.open(network, remotes, options, made -> greeting.greet(made, mine::connected));
+            contact = SourceContact.open(network, remotes, options, made -> greeting.greet(made, mine::connected));
         }
     }
 
@@ -249,7 +249,7 @@ public final class SourceLink {
 
     /** Connects anew at once, unless it is the source that connects. */
     public synchronized void reconnect() {
-        if (source != null && !closed && !(contact instanceof Awaited)) {
+        if (source != null && !closed && !(contact instanceof PassiveContact)) {
             connect();
         }
     }
@@ -261,19 +261,19 @@ public final class SourceLink {
 
     /** Why there is no connection to the source, or null. Any thread; nothing waits. */
     public String obstacle() {
-        Contact present = contact;
+        SourceContact present = contact;
         return present == null ? null : present.obstacle();
     }
 
     /** Whether there is a connection to the source. Any thread; nothing waits. */
     public boolean isConnected() {
-        Contact present = contact;
+        SourceContact present = contact;
         return present != null && present.isConnected();
     }
 
     /** Whether nobody is where the source should be. Before an attempt to connect that is not known. Any thread; nothing waits. */
     public boolean isDeserted() {
-        Contact present = contact;
+        SourceContact present = contact;
         return present != null && present.isDeserted();
     }
 

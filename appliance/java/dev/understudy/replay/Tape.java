@@ -10,10 +10,10 @@ import java.util.function.IntSupplier;
  * time ({@link Turns}), no probes are sent, nobody who reads slowly is spared, and states of remotes are not told, so that the same input
  * makes the same output.
  */
-public abstract sealed class Tape permits Live, Recording, Replay {
+public abstract sealed class Tape permits LiveTape, Recording, Replay {
     /** Neither recorded nor replayed. */
     @SuppressWarnings("ClassInitializationDeadlock") // Nobody else makes one.
-    public static final Tape NONE = new Live();
+    public static final Tape NONE = new LiveTape();
 
     private Turns turns;
 

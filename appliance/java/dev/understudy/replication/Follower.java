@@ -37,7 +37,7 @@ public final class Follower {
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_cs");
 
     private final String database;
-    private final Terms terms;
+    private final CopyTerms terms;
     private final byte[] monitorId;
     private final LongSupplier requestIds;
     private List<Effect> effects = new ArrayList<>();
@@ -65,14 +65,14 @@ public final class Follower {
     private Effect.Install installing;
     private long leastIndex;
 
-    private final Grace grace = new Grace();
+    private final ConnectionGrace grace = new ConnectionGrace();
 
     /**
      * @param database the name of the database
      * @param terms what the copy is to be
      * @param requestIds ids for requests, each another
      */
-    public Follower(String database, Terms terms, LongSupplier requestIds) {
+    public Follower(String database, CopyTerms terms, LongSupplier requestIds) {
         this.database = database;
         this.terms = terms;
         this.monitorId = SourceRequests.monitorId(database);
@@ -127,11 +127,11 @@ public final class Follower {
             effects.add(new Effect.Pause());
         }
         switch (terms) {
-            case Terms.Relay() -> {
+            case CopyTerms.Relay() -> {
                 enter(Phase.SERVER_REQUESTED);
                 ask(SourceRequests::monitorServer);
             }
-            case Terms.Backup backup -> {
+            case CopyTerms.Backup backup -> {
                 enter(Phase.IDENTITY_REQUESTED);
                 ask(SourceRequests::getServerId);
             }
@@ -194,7 +194,7 @@ public final class Follower {
         boolean refused = message.kind() == JsonRpcMessage.Kind.ERROR;
         switch (phase) {
             case IDENTITY_REQUESTED -> {
-                if (!refused && terms instanceof Terms.Backup backup && message.result().readString().equals(backup.serverId())) {
+                if (!refused && terms instanceof CopyTerms.Backup backup && message.result().readString().equals(backup.serverId())) {
                     giveUp(SELF);
                 } else {
                     enter(Phase.NAMES_REQUESTED);
@@ -369,7 +369,7 @@ public final class Follower {
                     updated(params, message);
                 } else if (servers && params.nextElement()) {
                     rows.update(params);
-                    if (phase != Phase.SERVER_REQUESTED && terms instanceof Terms.Relay) {
+                    if (phase != Phase.SERVER_REQUESTED && terms instanceof CopyTerms.Relay) {
                         checkSource();
                     }
                 }

@@ -59,7 +59,7 @@ final class SourceRequests {
     }
 
     /** Asks for the tables that are wanted with all columns, those that are the server's own (the versions of rows) excepted. */
-    static byte[] monitor(long id, MonitorMethod method, DatabaseSchema schema, Terms terms, UuidAtom lastId) {
+    static byte[] monitor(long id, MonitorMethod method, DatabaseSchema schema, CopyTerms terms, UuidAtom lastId) {
         return request(id, method.word(), writer -> {
             writer.value(schema.name()).raw(monitorId(schema.name())).beginObject();
             for (TableSchema table : schema.tables()) {

@@ -2,8 +2,8 @@ package dev.understudy.replication;
 
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
+import dev.understudy.engine.DatabaseReplacement;
 import dev.understudy.engine.DatabaseSnapshot;
-import dev.understudy.engine.Replacement;
 import dev.understudy.engine.TableSnapshot;
 import dev.understudy.engine.UuidSource;
 import dev.understudy.schema.DatabaseSchema;
@@ -34,12 +34,12 @@ public record Staging(Database database, Changes changes) {
      * @param served what is served now, until it is replaced
      * @param terms what the copy is to be; tables that it does not want stay as they are
      */
-    public static Staging build(DatabaseSnapshot served, Terms terms, TableUpdates contents, UuidSource uuids) {
+    public static Staging build(DatabaseSnapshot served, CopyTerms terms, TableUpdates contents, UuidSource uuids) {
         Database database = read(served.schema(), contents, staging -> keep(served, terms, staging), uuids);
-        return new Staging(database, Replacement.ready(served, database));
+        return new Staging(database, DatabaseReplacement.ready(served, database));
     }
 
-    private static void keep(DatabaseSnapshot served, Terms terms, PartwiseStaging staging) {
+    private static void keep(DatabaseSnapshot served, CopyTerms terms, PartwiseStaging staging) {
         for (TableSnapshot table : served.tables()) {
             if (!terms.wants(table.schema().name())) {
                 table.forEach(row -> staging.add(table.schema(), row));

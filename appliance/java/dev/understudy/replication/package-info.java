@@ -1,11 +1,11 @@
 /**
  * Following a database that another server has: Open vSwitch's or ours, over the monitors of RFC 7047 and its extensions (ovsdb(7), "Relay" and
- * "Active-Backup"). What the copy is to be are its {@link dev.understudy.replication.Terms}.
+ * "Active-Backup"). What the copy is to be are its {@link dev.understudy.replication.CopyTerms}.
  *
  * <p>A {@link dev.understudy.replication.Follower} decides. It is a state machine that is told what happened
  * ({@link dev.understudy.replication.Event}) and says what to do ({@link dev.understudy.replication.Effect}); it knows no sockets, threads or clocks, so a
  * test can lead it through any order of events. The work that grows with the data has no state: {@link dev.understudy.replication.Staging} builds the whole
- * contents beside those that are served and says in what they differ, {@link dev.understudy.replication.Increment} makes one change of the source here.
+ * contents beside those that are served and says in what they differ, {@link dev.understudy.replication.SourceTransaction} makes one change of the source here.
  *
  * <p>What holds always:
  * <ul>

@@ -1,6 +1,6 @@
 package dev.understudy.rpc;
 
-import dev.understudy.wire.NoObjects;
+import dev.understudy.wire.DeserializationGuard;
 import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -19,7 +19,7 @@ public final class QuietGrpc {
 
     private static List<Logger> silenced() {
         System.setProperty(PACKAGE + "io.netty.transport.noNative", "true");
-        NoObjects.enforce();
+        DeserializationGuard.enforce();
         Logger logger = Logger.getLogger(PACKAGE + "io.grpc");
         logger.setLevel(Level.OFF);
         return List.of(logger);

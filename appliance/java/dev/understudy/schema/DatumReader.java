@@ -41,7 +41,7 @@ public final class DatumReader {
     private static final byte[] NO_BYTES = {};
 
     private final JsonReader reader;
-    private final Symbols symbols;
+    private final NamedUuids symbols;
     private final Interner interner;
     private Atom[] atoms = NO_ATOMS;
     /** Where strings with escapes are put together. */
@@ -51,7 +51,7 @@ public final class DatumReader {
      * @param symbols what named UUIDs stand for, or null where they are not allowed
      * @param interner where equal values are shared
      */
-    public DatumReader(JsonReader reader, Symbols symbols, Interner interner) {
+    public DatumReader(JsonReader reader, NamedUuids symbols, Interner interner) {
         this.reader = reader;
         this.symbols = symbols;
         this.interner = interner;

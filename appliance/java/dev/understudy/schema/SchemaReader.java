@@ -59,7 +59,7 @@ public final class SchemaReader {
     private record ColumnDraft(ColumnType type, boolean mutable, boolean ephemeral) {}
 
     private DatabaseSchema readDatabase() {
-        Members members = new Members(reader, "database schema");
+        JsonMembers members = new JsonMembers(reader, "database schema");
         String name = members.requireId("name");
         boolean hasVersion = members.find("version", JsonToken.STRING);
         String version = hasVersion ? reader.readString() : "";
@@ -93,7 +93,7 @@ public final class SchemaReader {
     }
 
     /** Checks the name of a table or column of the object whose members are given. */
-    private static void checkName(Members members, String name) {
+    private static void checkName(JsonMembers members, String name) {
         if (name.startsWith("_")) {
             throw members.wrong("names beginning with \"_\" are reserved");
         } else if (!Identifier.isValid(name)) {
@@ -116,7 +116,7 @@ public final class SchemaReader {
     }
 
     private TableDraft readTable(String name) {
-        Members members = new Members(reader, "table schema for table " + name);
+        JsonMembers members = new JsonMembers(reader, "table schema for table " + name);
         members.require("columns", JsonToken.OBJECT);
         Map<String, Integer> positions = namesOf();
         boolean mutable = !members.find("mutable", JsonToken.BOOLEAN) || reader.readBoolean();
@@ -141,7 +141,7 @@ public final class SchemaReader {
                 indexed ? readIndexes(members, columns) : List.of());
     }
 
-    private List<List<String>> readIndexes(Members table, Map<String, ColumnDraft> columns) {
+    private List<List<String>> readIndexes(JsonMembers table, Map<String, ColumnDraft> columns) {
         List<List<String>> indexes = new ArrayList<>();
         reader.beginArray();
         while (reader.nextElement()) {
@@ -185,7 +185,7 @@ public final class SchemaReader {
     }
 
     private ColumnDraft readColumn(String name) {
-        Members members = new Members(reader, "schema for column " + name);
+        JsonMembers members = new JsonMembers(reader, "schema for column " + name);
         boolean mutable = !members.find("mutable", JsonToken.BOOLEAN) || reader.readBoolean();
         boolean ephemeral = members.find("ephemeral", JsonToken.BOOLEAN) && reader.readBoolean();
         members.require("type", JsonToken.STRING, JsonToken.OBJECT);
@@ -198,7 +198,7 @@ public final class SchemaReader {
         if (reader.peek() == JsonToken.STRING) {
             return ColumnType.scalar(readBaseType());
         }
-        Members members = new Members(reader, "ovsdb type");
+        JsonMembers members = new JsonMembers(reader, "ovsdb type");
         members.require("key", JsonToken.STRING, JsonToken.OBJECT);
         BaseType key = readBaseType();
         BaseType value = members.find("value", JsonToken.STRING, JsonToken.OBJECT) ? readBaseType() : null;
@@ -211,7 +211,7 @@ public final class SchemaReader {
         return new ColumnType(key, value, (int) min, (int) max);
     }
 
-    private long readLimit(Members members, String name) {
+    private long readLimit(JsonMembers members, String name) {
         int start = reader.position();
         if (reader.peek() == JsonToken.NUMBER) {
             long limit = readInteger(members, name);
@@ -228,7 +228,7 @@ public final class SchemaReader {
         if (reader.peek() == JsonToken.STRING) {
             return BaseType.of(readAtomType());
         }
-        Members members = new Members(reader, "ovsdb type");
+        JsonMembers members = new JsonMembers(reader, "ovsdb type");
         members.require("type", JsonToken.STRING);
         AtomType type = readAtomType();
         Datum enumeration = null;
@@ -251,7 +251,7 @@ public final class SchemaReader {
         return type;
     }
 
-    private Range readRange(Members members, AtomType type) {
+    private Range readRange(JsonMembers members, AtomType type) {
         return switch (type) {
             case INTEGER -> {
                 long min = members.find("minInteger", JsonToken.NUMBER) ? readInteger(members, "minInteger") : Long.MIN_VALUE;
@@ -275,14 +275,14 @@ public final class SchemaReader {
         };
     }
 
-    private long readInteger(Members members, String name) {
+    private long readInteger(JsonMembers members, String name) {
         if (!reader.readNumber()) {
             throw members.typeMismatch(name);
         }
         return reader.longValue();
     }
 
-    private long readLength(Members members, String name) {
+    private long readLength(JsonMembers members, String name) {
         int start = reader.position();
         long length = readInteger(members, name);
         if (length < 0 || length > LengthRange.MAX_LENGTH_CHARACTERS) {
@@ -291,13 +291,13 @@ public final class SchemaReader {
         return length;
     }
 
-    private static void checkOrder(Members members, boolean wrong, String details) {
+    private static void checkOrder(JsonMembers members, boolean wrong, String details) {
         if (wrong) {
             throw members.wrong(details);
         }
     }
 
-    private Reference readReference(Members members) {
+    private Reference readReference(JsonMembers members) {
         if (!members.find("refTable", JsonToken.STRING)) {
             return null;
         }

@@ -1,7 +1,7 @@
 package dev.understudy.server;
 
+import dev.understudy.cluster.ClusterAdministration;
 import dev.understudy.cluster.ClusterState;
-import dev.understudy.cluster.Clustering;
 import dev.understudy.configuration.AdministrationException;
 import dev.understudy.configuration.DatabaseSettings;
 import dev.understudy.configuration.FailoverSettings;
@@ -10,11 +10,11 @@ import dev.understudy.configuration.RemoteSettings;
 import dev.understudy.configuration.SourceSettings;
 import dev.understudy.failover.RoleChange;
 import dev.understudy.group.GroupView;
-import dev.understudy.health.Judgement;
-import dev.understudy.pair.Ranking;
+import dev.understudy.health.HealthJudgement;
+import dev.understudy.pair.PromotionRanking;
 import dev.understudy.pair.SyncState;
 import dev.understudy.peering.DatabaseStatus;
-import dev.understudy.peering.Pairing;
+import dev.understudy.peering.PairAdministration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -169,12 +169,12 @@ public interface Administration extends AutoCloseable {
     void disableMonitorCond();
 
     /** What may be asked about clustered databases. */
-    default Clustering clustering() {
-        return Clustering.NONE;
+    default ClusterAdministration clustering() {
+        return ClusterAdministration.NONE;
     }
 
     /** What may be asked about databases of which other servers have copies. */
-    Pairing pairing();
+    PairAdministration pairing();
 
     /** How all databases stand that other servers have, too, clusters among them, in the order of their names. */
     default List<DatabaseStatus> shared() {
@@ -183,12 +183,12 @@ public interface Administration extends AutoCloseable {
     }
 
     /** How this server fares with each database that clients can know, by name. Nothing waits. */
-    default SortedMap<String, Judgement> health() {
+    default SortedMap<String, HealthJudgement> health() {
         return Collections.emptySortedMap();
     }
 
     /** Who may be active, for each database of which other servers have copies, in the order of their names. */
-    List<Ranking> rankings();
+    List<PromotionRanking> rankings();
 
     /** What became of this server's part in a database, oldest first; empty when there is no such database in a file. */
     List<RoleChange> roleHistory(String database);

@@ -7,7 +7,7 @@ import dev.understudy.configuration.PairSettings;
 import dev.understudy.failover.ServerId;
 import dev.understudy.health.Finding;
 import dev.understudy.health.HealthFacts;
-import dev.understudy.health.Judgement;
+import dev.understudy.health.HealthJudgement;
 import dev.understudy.pair.DatabaseHost;
 import dev.understudy.peering.DatabaseStatus;
 import dev.understudy.relay.Relays;
@@ -97,16 +97,16 @@ final class HealthWatch implements AutoCloseable {
     }
 
     /** How this server fares with each database that clients can know, by name. */
-    SortedMap<String, Judgement> judgements() {
+    SortedMap<String, HealthJudgement> judgements() {
         Map<String, DatabaseStatus> copies = sources.copies().get().stream().collect(Collectors.toMap(DatabaseStatus::database, status -> status));
         List<HealthFacts.DeafRemote> deaf = new ArrayList<>(sources.remotes().deaf());
         boolean isReachable = deaf.isEmpty() || deaf.size() < sources.remotes().count() || deaf.stream().anyMatch(HealthFacts.DeafRemote::keepsClients);
         deaf.addAll(deafHttp);
-        SortedMap<String, Judgement> all = new TreeMap<>();
+        SortedMap<String, HealthJudgement> all = new TreeMap<>();
         for (ServedDatabase database : sources.databases().all()) {
             HealthFacts.Part part = database.isReserved() ? null : part(database, copies.get(database.name()));
             if (part != null) {
-                all.put(database.name(), dated(database.name(), Judgement.of(new HealthFacts(database.name(), part, deaf, isReachable))));
+                all.put(database.name(), dated(database.name(), HealthJudgement.of(new HealthFacts(database.name(), part, deaf, isReachable))));
             }
         }
         return all;
@@ -131,12 +131,12 @@ final class HealthWatch implements AutoCloseable {
         return source == null ? null : new HealthFacts.Relay(source, model.isAvailable(), model.isConnected());
     }
 
-    private Judgement dated(String database, Judgement judgement) {
+    private HealthJudgement dated(String database, HealthJudgement judgement) {
         List<Finding> findings = new ArrayList<>();
         for (Finding finding : judgement.findings()) {
             findings.add(finding.since(sinceMs.computeIfAbsent(new Subject(database, finding.subject()), subject -> dateMs.getAsLong())));
         }
-        return new Judgement(judgement.isServing(), judgement.isFit(), judgement.backups(), findings);
+        return new HealthJudgement(judgement.isServing(), judgement.isFit(), judgement.backups(), findings);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.understudy.server;
 
-import dev.understudy.cluster.ClusterMeans;
-import dev.understudy.cluster.Clustering;
+import dev.understudy.cluster.ClusterAdministration;
+import dev.understudy.cluster.ClusterResources;
 import dev.understudy.cluster.Clusters;
 import dev.understudy.configuration.AdministrationException;
 import dev.understudy.configuration.DatabaseSettings;
@@ -12,13 +12,13 @@ import dev.understudy.configuration.SourceSettings;
 import dev.understudy.disk.FileLocks;
 import dev.understudy.failover.RoleChange;
 import dev.understudy.group.GroupView;
-import dev.understudy.health.Judgement;
-import dev.understudy.pair.Backups;
+import dev.understudy.health.HealthJudgement;
+import dev.understudy.pair.BackupSources;
 import dev.understudy.pair.DatabaseHost;
 import dev.understudy.pair.Participations;
-import dev.understudy.pair.Ranking;
+import dev.understudy.pair.PromotionRanking;
 import dev.understudy.pair.SyncState;
-import dev.understudy.peering.Pairing;
+import dev.understudy.peering.PairAdministration;
 import dev.understudy.record.RecordFile;
 import dev.understudy.relay.Relays;
 import dev.understudy.relay.SourceLink;
@@ -34,7 +34,7 @@ import dev.understudy.transact.Execution;
 import dev.understudy.transact.LockTable;
 import dev.understudy.transact.RandomUuids;
 import dev.understudy.transact.ServedDatabase;
-import dev.understudy.transact.Threads;
+import dev.understudy.transact.WorkerThreads;
 import dev.understudy.transact.Writer;
 import dev.understudy.value.UuidAtom;
 import dev.understudy.wire.IoLoops;
@@ -67,12 +67,12 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private final Remotes remotes;
     private final Relays relays;
     private final Clusters clusters;
-    private final Backups backups;
+    private final BackupSources backups;
     private final Participations participations;
     private final ServerDatabase serverDatabase;
     private final FileLocks fileLocks = new FileLocks();
     private final Map<String, DatabaseHost> hosts = new ConcurrentHashMap<>();
-    private final Threads threads;
+    private final WorkerThreads threads;
     private final MemoryTrim memoryTrim;
     private final HealthWatch health;
     private boolean columnDiffs;
@@ -83,7 +83,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         RandomUuids uuids = new RandomUuids(options.tape());
         this.id = UuidAtom.of(uuids.nextHigh(), uuids.nextLow());
         this.loops = new IoLoops(options.ioLoops(), WireLimits.defaults(), options.tape());
-        this.threads = new Threads(loops, options.tape());
+        this.threads = new WorkerThreads(loops, options.tape());
         this.memoryTrim = new MemoryTrim(threads.timer(), databases::commitCount);
         this.serverDatabase = new ServerDatabase(options.tape(), threads, this::nowMs);
         databases.add(serverDatabase.served());
@@ -95,11 +95,11 @@ public final class Server implements Administration, Sessions.Converter, Databas
         this.remotes = new Remotes(sessions, loops, tls.tls(), options.runDirectory(), threads.administration(), options.tape().isLive());
         SourceLink.Network network = new SourceLink.Network(loops, tls.tls(), options.runDirectory(), threads.timer(), this::nowMs,
                 new SplittableRandom(id.low()));
-        this.backups = new Backups(id.toString(), network, threads.encoders(), participations);
+        this.backups = new BackupSources(id.toString(), network, threads.encoders(), participations);
         Function<String, Execution.Means> means = name -> new Execution.Means(new Writer(threads.database("writer-" + name)), threads.encoders(),
                 threads.timer(), this::nowMs);
         this.relays = new Relays(network, means, this);
-        this.clusters = new Clusters(new ClusterMeans(fileLocks, options.runDirectory(), means, tls::forMembers, options.clusterSecret(),
+        this.clusters = new Clusters(new ClusterResources(fileLocks, options.runDirectory(), means, tls::forMembers, options.clusterSecret(),
                 threads.administration(), memoryTrim::compacted, this::removeDatabase), this, locks, threads.timer());
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
                 () -> participations.pairing().server(), backups::settings, backups::obstacle, relays, remotes, tls.tls(),
@@ -382,22 +382,22 @@ public final class Server implements Administration, Sessions.Converter, Databas
     }
 
     @Override
-    public Clustering clustering() {
+    public ClusterAdministration clustering() {
         return clusters;
     }
 
     @Override
-    public SortedMap<String, Judgement> health() {
+    public SortedMap<String, HealthJudgement> health() {
         return health.judgements();
     }
 
     @Override
-    public Pairing pairing() {
+    public PairAdministration pairing() {
         return participations.pairing();
     }
 
     @Override
-    public List<Ranking> rankings() {
+    public List<PromotionRanking> rankings() {
         return participations.rankings();
     }
 

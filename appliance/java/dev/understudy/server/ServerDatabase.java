@@ -9,10 +9,10 @@ import dev.understudy.schema.SchemaReader;
 import dev.understudy.schema.TableSchema;
 import dev.understudy.transact.Execution;
 import dev.understudy.transact.Journal;
+import dev.understudy.transact.MemoryOnlyModel;
 import dev.understudy.transact.RandomUuids;
 import dev.understudy.transact.ServedDatabase;
-import dev.understudy.transact.Standalone;
-import dev.understudy.transact.Threads;
+import dev.understudy.transact.WorkerThreads;
 import dev.understudy.transact.Writer;
 import dev.understudy.value.AtomSet;
 import dev.understudy.value.BooleanAtom;
@@ -40,17 +40,17 @@ final class ServerDatabase {
             """;
 
     private final ServedDatabase served;
-    private final Standalone model;
+    private final MemoryOnlyModel model;
     private final TableSchema table;
     private final UuidSource uuids;
     private final Map<String, UuidAtom> rows = new HashMap<>();
 
-    ServerDatabase(Tape tape, Threads threads, LongSupplier clockMs) {
+    ServerDatabase(Tape tape, WorkerThreads threads, LongSupplier clockMs) {
         uuids = new RandomUuids(tape);
         DatabaseSchema schema = SchemaReader.read(SCHEMA.getBytes(StandardCharsets.UTF_8));
         table = schema.table("Database");
         served = new ServedDatabase(schema, new History(UuidAtom.ZERO), threads.encoders());
-        model = new Standalone(new Database(schema, new RandomUuids(tape)), new Journal.InMemory(new RandomUuids(tape)), served, true, false,
+        model = new MemoryOnlyModel(new Database(schema, new RandomUuids(tape)), new Journal.InMemory(new RandomUuids(tape)), served, true, false,
                 new Execution.Means(new Writer(threads.database("server")), threads.encoders(), threads.timer(), clockMs));
         served.serve(model);
         add(served);

@@ -4,8 +4,8 @@ import dev.understudy.failover.ServerId;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonToken;
 import dev.understudy.json.JsonWriter;
-import dev.understudy.peering.Method;
 import dev.understudy.peering.PeerLink;
+import dev.understudy.peering.PeerMethod;
 import dev.understudy.replication.Follower;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
@@ -129,7 +129,7 @@ final class Session implements ConnectionHandler, Watcher {
                 switch (message.method()) {
                     case "cancel" -> transactions.cancel(message.params());
                     case Follower.EACH_TRANSACTION -> monitors.tellEachTransaction();
-                    case String ours when peer != null && Method.isOurs(ours) -> peer.heard(message);
+                    case String ours when peer != null && PeerMethod.isOurs(ours) -> peer.heard(message);
                     default -> LOG.debug("{}: received unexpected notification", name());
                 }
             }
@@ -201,7 +201,7 @@ final class Session implements ConnectionHandler, Watcher {
             case "unlock" -> unlock(request);
             case "set_db_change_aware" -> setDatabaseChangeAware(request);
             case "convert" -> new SchemaConversion(all, this, connection).run(request, options);
-            case Method.HELLO -> meet(request);
+            case PeerMethod.HELLO -> meet(request);
             default -> refuse(request, "unknown method");
         }
     }

@@ -8,7 +8,7 @@ import dev.understudy.monitor.ConditionChange;
 import dev.understudy.monitor.ConditionSwitch;
 import dev.understudy.monitor.Dump;
 import dev.understudy.monitor.DumpSink;
-import dev.understudy.monitor.Moment;
+import dev.understudy.monitor.HistorySnapshot;
 import dev.understudy.monitor.Monitor;
 import dev.understudy.monitor.MonitorMethod;
 import dev.understudy.monitor.MonitorParameters;
@@ -187,7 +187,7 @@ final class SessionMonitors {
     }
 
     /** Finds out what the client needs; on any thread. */
-    private void begin(JsonRpcMessage request, Watch watch, Moment moment) {
+    private void begin(JsonRpcMessage request, Watch watch, HistorySnapshot moment) {
         Monitor.Beginning beginning = watch.monitor.begin(moment);
         onLoop(() -> {
             if (closed) {
@@ -205,7 +205,7 @@ final class SessionMonitors {
         });
     }
 
-    private void sendContents(Reply reply, Watch watch, Moment moment, UuidAtom lastId) {
+    private void sendContents(Reply reply, Watch watch, HistorySnapshot moment, UuidAtom lastId) {
         DUMPS.increment();
         watch.dump = reply.contents(moment, lastId, () -> onLoop(() -> {
             connection.endParts();
@@ -246,7 +246,7 @@ final class SessionMonitors {
         watch.database.withMoment(moment -> onLoop(() -> run(request, watch, conditions, moment)), session.loop());
     }
 
-    private void run(JsonRpcMessage request, Watch watch, ConditionSwitch conditions, Moment moment) {
+    private void run(JsonRpcMessage request, Watch watch, ConditionSwitch conditions, HistorySnapshot moment) {
         if (closed) {
             return;
         }
@@ -441,7 +441,7 @@ final class SessionMonitors {
          * @param onSent runs on any thread when all was handed to the connection
          * @param onFailure is told on any thread why the client will not get all
          */
-        Dump contents(Moment moment, UuidAtom lastId, Runnable onSent, Consumer<RuntimeException> onFailure) {
+        Dump contents(HistorySnapshot moment, UuidAtom lastId, Runnable onSent, Consumer<RuntimeException> onFailure) {
             connection.beginParts();
             connection.sendPart(beginning(false, lastId));
             return monitor.dump(moment, new DumpSink() {

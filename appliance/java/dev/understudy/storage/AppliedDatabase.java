@@ -6,11 +6,11 @@ import dev.understudy.engine.Row;
 import dev.understudy.engine.RowChange;
 import dev.understudy.engine.TableChanges;
 import dev.understudy.json.JsonException;
+import dev.understudy.record.FileReplay;
 import dev.understudy.record.Fork;
 import dev.understudy.record.LogRecord;
 import dev.understudy.record.Position;
 import dev.understudy.record.RecentRecords;
-import dev.understudy.record.Replay;
 import dev.understudy.record.TransactionReader;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
@@ -30,7 +30,7 @@ final class AppliedDatabase {
     /** Applies records to {@link #database}; made when there is one to apply. */
     private TransactionReader reader;
 
-    AppliedDatabase(Replay replay) {
+    AppliedDatabase(FileReplay replay) {
         this.recent = replay.recent();
         this.forks = new ArrayList<>(replay.forks());
         this.database = replay.database();

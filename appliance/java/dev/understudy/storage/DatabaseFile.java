@@ -6,6 +6,7 @@ import dev.understudy.disk.LogFile;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.DatabaseSnapshot;
+import dev.understudy.record.FileReplay;
 import dev.understudy.record.Fork;
 import dev.understudy.record.HistoryEntry;
 import dev.understudy.record.LogRecord;
@@ -13,7 +14,6 @@ import dev.understudy.record.LogView;
 import dev.understudy.record.LogWriter;
 import dev.understudy.record.Position;
 import dev.understudy.record.RecordIndex;
-import dev.understudy.record.Replay;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
@@ -39,7 +39,7 @@ public final class DatabaseFile implements AutoCloseable {
     private DatabaseFile(OpenFile open, FileOptions options) {
         this.open = open;
         this.columnDiffs = options.columnDiffs();
-        Replay replay = open.replay(options);
+        FileReplay replay = open.replay(options);
         this.memory = new AppliedDatabase(replay);
         this.health = new FileHealth(open.name());
         this.cutTail = open.tailOf(replay);
@@ -145,7 +145,7 @@ public final class DatabaseFile implements AutoCloseable {
         return open.room();
     }
 
-    /** The files beside it that keep what another server did not have ({@link Cutting}), oldest first. Any thread that may wait for the disk. */
+    /** The files beside it that keep what another server did not have ({@link Truncation}), oldest first. Any thread that may wait for the disk. */
     public List<Path> discarded() {
         return KeptFiles.discarded(open.path());
     }
@@ -345,7 +345,7 @@ public final class DatabaseFile implements AutoCloseable {
      * @throws OvsdbException when the file does not have that position
      * @throws IllegalStateException while the file is compacted, cut or replaced
      */
-    public Cutting beginCut(Position end, String reason, long dateMs) {
+    public Truncation beginCut(Position end, String reason, long dateMs) {
         return rewriting.cut(end, reason, dateMs);
     }
 
@@ -356,7 +356,7 @@ public final class DatabaseFile implements AutoCloseable {
      * @param position where it is
      * @throws IllegalStateException while the file is compacted, cut or replaced
      */
-    public Installation beginInstall(Database staged, Position position, String comment, long dateMs) {
+    public SnapshotInstallation beginInstall(Database staged, Position position, String comment, long dateMs) {
         return rewriting.install(staged, position, comment, dateMs);
     }
 

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 
-/** Reads what a {@link Cutting} put aside, transaction by transaction. Every {@link OvsdbException} names the file. Used by one thread. */
+/** Reads what a {@link Truncation} put aside, transaction by transaction. Every {@link OvsdbException} names the file. Used by one thread. */
 public final class DiscardedFile implements AutoCloseable {
     private final Path path;
     private final RecordFile file;
@@ -36,7 +36,7 @@ public final class DiscardedFile implements AutoCloseable {
         this.comment = remark.comment;
         if (start == null) {
             throw none();
-        } else if (!comment.contains(Cutting.DISCARDED)) {
+        } else if (!comment.contains(Truncation.DISCARDED)) {
             throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": is a whole database, of which nobody knows what others have; ovsdb-tool reads it");
         }
     }

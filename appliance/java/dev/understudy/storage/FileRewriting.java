@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * What is done to a database file as a whole: a {@link Compaction}, a conversion, a {@link Cutting}, an {@link Installation}; one at a time. Begun by
- * the database's writer, with everything written that was appended.
+ * What is done to a database file as a whole: a {@link Compaction}, a conversion, a {@link Truncation}, an {@link SnapshotInstallation}; one at a time. Begun
+ * by the database's writer, with everything written that was appended.
  */
 final class FileRewriting {
     /** How many records a file has that holds a schema and a snapshot. */
@@ -80,23 +80,23 @@ final class FileRewriting {
     }
 
     /** As {@link DatabaseFile#beginCut}. */
-    Cutting cut(Position end, String reason, long dateMs) {
+    Truncation cut(Position end, String reason, long dateMs) {
         requireFlushed();
         LogView view = log.index().view();
         if (!view.holds(end)) {
-            throw Cutting.unknown(name(), end, view);
+            throw Truncation.unknown(name(), end, view);
         } else if (memory.applied().index() > end.index()) {
             throw new IllegalStateException(name() + ": the database has come to " + memory.applied().text() + ", beyond " + end.text());
         }
         beginRewriting();
-        return new Cutting(this, memory.database().snapshot(), memory.applied(), end, reason, dateMs);
+        return new Truncation(this, memory.database().snapshot(), memory.applied(), end, reason, dateMs);
     }
 
     /** As {@link DatabaseFile#beginInstall}. */
-    Installation install(Database staged, Position position, String comment, long dateMs) {
+    SnapshotInstallation install(Database staged, Position position, String comment, long dateMs) {
         requireFlushed();
         beginRewriting();
-        return new Installation(this, open.uuids(), staged, position, comment, dateMs);
+        return new SnapshotInstallation(this, open.uuids(), staged, position, comment, dateMs);
     }
 
     /** As {@link DatabaseFile#convert}. */

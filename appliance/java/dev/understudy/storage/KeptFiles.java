@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files beside a database file that keep what another server did not have ({@link Cutting}) and what a copy took the place of ({@link Installation}).
- * People may want them back, so each stays for some time whatever happens, and the newest stay for good.
+ * The files beside a database file that keep what another server did not have ({@link Truncation}) and what a copy took the place of ({@link
+ * SnapshotInstallation}). People may want them back, so each stays for some time whatever happens, and the newest stay for good.
  */
 final class KeptFiles {
     /** For how long each file stays, however many there are. */

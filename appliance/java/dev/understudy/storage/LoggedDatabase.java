@@ -7,15 +7,15 @@ import dev.understudy.engine.DatabaseSnapshot;
 import dev.understudy.engine.UuidSource;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
-import dev.understudy.record.Chain;
 import dev.understudy.record.EphemeralColumns;
 import dev.understudy.record.FileKind;
+import dev.understudy.record.FileReplay;
+import dev.understudy.record.HashChain;
 import dev.understudy.record.HistoryEntry;
 import dev.understudy.record.HistoryLimits;
 import dev.understudy.record.Position;
 import dev.understudy.record.RecordFile;
 import dev.understudy.record.RecordWriter;
-import dev.understudy.record.Replay;
 import dev.understudy.record.SnapshotWriter;
 import dev.understudy.record.TransactionReader;
 import dev.understudy.schema.DatabaseSchema;
@@ -41,7 +41,7 @@ public final class LoggedDatabase {
 
     private final Database database;
     private final EphemeralColumns ephemeral;
-    private final Chain chain;
+    private final HashChain chain;
     private final TransactionReader reader;
     private JsonWriter text = new JsonWriter(INITIAL_BYTES);
 
@@ -49,7 +49,7 @@ public final class LoggedDatabase {
     public LoggedDatabase(Database database, EphemeralColumns ephemeral, Position position) {
         this.database = database;
         this.ephemeral = ephemeral;
-        this.chain = new Chain(position);
+        this.chain = new HashChain(position);
         this.reader = new TransactionReader(database);
     }
 
@@ -66,7 +66,7 @@ public final class LoggedDatabase {
             same = served != null && records.next() && Arrays.equals(records.schema().text(), served.text());
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            Replay replay = new Replay(channel, file.toString(), uuids, HistoryLimits.NONE, Long.MAX_VALUE, same ? served : null);
+            FileReplay replay = new FileReplay(channel, file.toString(), uuids, HistoryLimits.NONE, Long.MAX_VALUE, same ? served : null);
             if (replay.failure() != null) {
                 throw replay.failure();
             }
@@ -113,7 +113,7 @@ public final class LoggedDatabase {
 
     /** The position to which a conversion to a schema leads from here. */
     public Position positionAfterConversion(DatabaseSchema schema) {
-        return new Chain(chain.position()).advance(schema.text(), 0, schema.text().length);
+        return new HashChain(chain.position()).advance(schema.text(), 0, schema.text().length);
     }
 
     /**

@@ -7,8 +7,8 @@ import dev.understudy.disk.FilePaths;
 import dev.understudy.disk.IoErrors;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.UuidSource;
+import dev.understudy.record.FileReplay;
 import dev.understudy.record.Position;
-import dev.understudy.record.Replay;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
@@ -57,10 +57,10 @@ record OpenFile(String name, Path path, Disk disk, UuidSource uuids, FileLocks.H
     }
 
     /** Reads all records, and applies them as far as the options say. */
-    Replay replay(FileOptions options) {
+    FileReplay replay(FileOptions options) {
         try {
-            Replay replay = new Replay(channel, name, options.uuids(), options.history(), options.memoryEnd(), null);
-            return replay.isOdd() ? new Replay(channel, name, options.uuids(), options.history()) : replay;
+            FileReplay replay = new FileReplay(channel, name, options.uuids(), options.history(), options.memoryEnd(), null);
+            return replay.isOdd() ? new FileReplay(channel, name, options.uuids(), options.history()) : replay;
         } catch (RuntimeException e) {
             close(channel);
             throw e;
@@ -69,7 +69,7 @@ record OpenFile(String name, Path path, Disk disk, UuidSource uuids, FileLocks.H
 
     /** The database as the file has it before a place, where a position is reached. */
     Database stateAt(Position position, long end, FileChannel present, DatabaseSchema schema) {
-        Replay replay = new Replay(present, name, end, uuids, schema);
+        FileReplay replay = new FileReplay(present, name, end, uuids, schema);
         if (replay.failure() != null) {
             throw replay.failure();
         } else if (!replay.applied().equals(position)) {
@@ -79,7 +79,7 @@ record OpenFile(String name, Path path, Disk disk, UuidSource uuids, FileLocks.H
     }
 
     /** What of the file does not count, or null. */
-    CutTail tailOf(Replay replay) {
+    CutTail tailOf(FileReplay replay) {
         return replay.failure() == null
                 ? null
                 : new CutTail(replay.end(), replay.fileBytes() - replay.end(), replay.recordCount(), replay.failure(), endsAsRecord(replay.fileBytes()));

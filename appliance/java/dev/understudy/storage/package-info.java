@@ -14,9 +14,9 @@
  *   <li>A compaction keeps the recent transactions in the file, behind a snapshot of the database as it was before them, so that clients
  *       may resume from a position after a restart. One of a file that is not served drops them: then the file is as small as the peer would make it,
  *       and clients that have not seen the last transaction start afresh.
- *   <li>Nothing that another server does not have is removed before it is durable in a file of its own ({@link dev.understudy.storage.Cutting}), which
+ *   <li>Nothing that another server does not have is removed before it is durable in a file of its own ({@link dev.understudy.storage.Truncation}), which
  *       {@link dev.understudy.storage.DiscardedFile} reads so that it can be done again, and no
- *       database is replaced but by one that was read back, the old file being kept ({@link dev.understudy.storage.Installation}).
+ *       database is replaced but by one that was read back, the old file being kept ({@link dev.understudy.storage.SnapshotInstallation}).
  * </ul>
  *
  * <p>A server that follows another writes the records of that one as they are, so the files of both are the same from their last snapshots on. The log and

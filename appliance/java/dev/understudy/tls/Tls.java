@@ -21,7 +21,7 @@ public final class Tls {
     private static final Logger LOG = LoggerFactory.getLogger("stream_ssl");
 
     private final Executor background;
-    private final Strangers strangers = new Strangers();
+    private final StrangerFilter strangers = new StrangerFilter();
     private volatile TlsSettings settings = TlsSettings.NONE;
     private TlsSettings loadedSettings;
     private List<Object> loadedStamps = List.of();
@@ -62,7 +62,7 @@ public final class Tls {
         return TlsMembers.trust(this);
     }
 
-    Strangers strangers() {
+    StrangerFilter strangers() {
         return strangers;
     }
 

@@ -1,8 +1,8 @@
 package dev.understudy.transact;
 
 import dev.understudy.engine.OperationSurvey;
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.Service;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,7 +25,7 @@ final class Admission {
     private final Map<PendingTransaction.Client, Integer> counts = new HashMap<>();
     private final Set<PendingTransaction.Client> unread = new HashSet<>();
     private long deferredBytes;
-    private Service service = new Service.Active(Epoch.NONE);
+    private ClientService service = new ClientService.Active(Epoch.NONE);
     private boolean paused;
 
     Admission(ReleaseGate gate) {
@@ -33,7 +33,7 @@ final class Admission {
     }
 
     /** From now on clients are served so. */
-    void serve(Service next) {
+    void serve(ClientService next) {
         service = next;
     }
 
@@ -45,25 +45,25 @@ final class Admission {
     /** Whether operations that change something are refused. */
     boolean refusesWriters() {
         return switch (service) {
-            case Service.Active active -> false;
-            case Service.Draining draining -> false;
-            case Service.Refusing refusing -> true;
-            case Service.Backup backup -> true;
+            case ClientService.Active active -> false;
+            case ClientService.Draining draining -> false;
+            case ClientService.Refusing refusing -> true;
+            case ClientService.Backup backup -> true;
         };
     }
 
     /** Whether a transaction that failed did so because another server is active. */
     boolean isForAnotherServer(PendingTransaction transaction) {
-        return service instanceof Service.Backup && !OperationSurvey.changesNothing(transaction.params());
+        return service instanceof ClientService.Backup && !OperationSurvey.changesNothing(transaction.params());
     }
 
     /** Whether the server may change something of its own accord. */
     boolean admitsOwnChanges() {
-        return service instanceof Service.Active;
+        return service instanceof ClientService.Active;
     }
 
     private boolean defersWriters() {
-        return paused || service instanceof Service.Draining || gate.isFull() && !refusesWriters();
+        return paused || service instanceof ClientService.Draining || gate.isFull() && !refusesWriters();
     }
 
     /** Keeps a transaction for later, if it is not to be executed for the moment. */

@@ -3,7 +3,7 @@ package dev.understudy.transact;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.OperationSurvey;
-import dev.understudy.engine.Outcome;
+import dev.understudy.engine.TransactOutcome;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.vlog.Coverage;
 import dev.understudy.vlog.Durations;
@@ -27,13 +27,13 @@ public final class Batch {
     private static final Coverage.Counter TRANSACTIONS = Coverage.counter("txn_answered");
 
     /** A transaction that was executed: a client's, whose answer is a part of {@link #answers}, or, if null, the server's own; an id if it changed anything. */
-    public record Executed(PendingTransaction transaction, Outcome outcome, Journal.Entry entry, int answerFrom, int answerTo) {
+    public record Executed(PendingTransaction transaction, TransactOutcome outcome, Journal.Entry entry, int answerFrom, int answerTo) {
         public boolean isChange() {
             return entry != null;
         }
 
         Changes changes() {
-            return ((Outcome.Committed) outcome).changes();
+            return ((TransactOutcome.Committed) outcome).changes();
         }
     }
 
@@ -83,7 +83,7 @@ public final class Batch {
     }
 
     /** Adds a client's transaction, whose answer reaches from an offset to the end of {@link #answers}; with an entry if it changed anything. */
-    void add(PendingTransaction transaction, Outcome outcome, Journal.Entry entry, int answerFrom) {
+    void add(PendingTransaction transaction, TransactOutcome outcome, Journal.Entry entry, int answerFrom) {
         if (entry != null) {
             transaction.setFate(PendingTransaction.Fate.CHANGED);
         }
@@ -91,7 +91,7 @@ public final class Batch {
     }
 
     /** Adds a transaction of the server's own, or one that was decided elsewhere. */
-    void add(Outcome.Committed outcome, Journal.Entry entry) {
+    void add(TransactOutcome.Committed outcome, Journal.Entry entry) {
         executed.add(new Executed(null, outcome, entry, 0, 0));
     }
 
@@ -171,7 +171,7 @@ public final class Batch {
 
     private void answer(Executed one, Durations replies, long nowNs) {
         PendingTransaction transaction = one.transaction();
-        boolean durable = one.isChange() && one.outcome() instanceof Outcome.Committed committed && (committed.durable() || alwaysDurable);
+        boolean durable = one.isChange() && one.outcome() instanceof TransactOutcome.Committed committed && (committed.durable() || alwaysDurable);
         if (durable) {
             byte[] text = Arrays.copyOfRange(answers.array(), one.answerFrom(), one.answerTo());
             journal.whenDurable(failure -> Writer.guarded(() -> {

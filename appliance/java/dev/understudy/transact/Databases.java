@@ -1,7 +1,7 @@
 package dev.understudy.transact;
 
 import dev.understudy.configuration.AdministrationException;
-import dev.understudy.failover.Service;
+import dev.understudy.failover.ClientService;
 import dev.understudy.json.NameTable;
 import dev.understudy.schema.OvsdbException;
 import java.util.ArrayList;
@@ -78,8 +78,8 @@ public final class Databases {
     public boolean areBackups() {
         boolean anyBackup = false;
         for (ServedDatabase database : all()) {
-            Service service = database.model().service();
-            if (service != null && !(service instanceof Service.Backup)) {
+            ClientService service = database.model().service();
+            if (service != null && !(service instanceof ClientService.Backup)) {
                 return false;
             }
             anyBackup |= service != null;

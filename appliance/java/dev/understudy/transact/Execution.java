@@ -3,7 +3,7 @@ package dev.understudy.transact;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.DatabaseSnapshot;
-import dev.understudy.failover.Service;
+import dev.understudy.failover.ClientService;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.vlog.Durations;
@@ -275,7 +275,7 @@ public final class Execution {
     }
 
     /** Serves clients so, from the transactions on that come after this. */
-    public void serve(Service service) {
+    public void serve(ClientService service) {
         submit(() -> transactor.serve(service), null);
     }
 

@@ -2,7 +2,7 @@ package dev.understudy.transact;
 
 import dev.understudy.engine.Database;
 import dev.understudy.engine.DatabaseSnapshot;
-import dev.understudy.engine.Effort;
+import dev.understudy.engine.EffortLimit;
 import dev.understudy.engine.TransactRequest;
 import dev.understudy.engine.TransactionContext;
 import dev.understudy.json.JsonWriter;
@@ -41,7 +41,7 @@ final class LongRead {
         JsonWriter text = new JsonWriter(FIRST_ANSWER_BYTES);
         JsonRpcWriter.beginReply(text, transaction.request());
         int resultsFrom = text.length();
-        TransactionContext context = transaction.context(view, true, readOnly, means.nowMs(), Effort.UNLIMITED);
+        TransactionContext context = transaction.context(view, true, readOnly, means.nowMs(), EffortLimit.UNLIMITED);
         LongAnswer answer = new LongAnswer(TransactRequest.read(view, context, transaction.params(), text), text, means.readers());
         try {
             if (!answer.makePart()) {

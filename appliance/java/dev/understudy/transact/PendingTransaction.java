@@ -2,7 +2,7 @@ package dev.understudy.transact;
 
 import dev.understudy.engine.AccessControl;
 import dev.understudy.engine.Database;
-import dev.understudy.engine.Effort;
+import dev.understudy.engine.EffortLimit;
 import dev.understudy.engine.TransactionContext;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
@@ -156,7 +156,7 @@ public final class PendingTransaction {
         return request.params();
     }
 
-    TransactionContext context(Database database, boolean databaseReadOnly, boolean reserved, long nowMs, Effort effort) {
+    TransactionContext context(Database database, boolean databaseReadOnly, boolean reserved, long nowMs, EffortLimit effort) {
         return new TransactionContext(databaseReadOnly || client.isReadOnly(), reserved, client::holdsLock, client.accessTo(database),
                 nowMs - TimeUnit.NANOSECONDS.toMillis(startNs), effort);
     }

@@ -4,7 +4,7 @@ import dev.understudy.engine.Changes;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.monitor.ChangeDigest;
 import dev.understudy.monitor.History;
-import dev.understudy.monitor.Moment;
+import dev.understudy.monitor.HistorySnapshot;
 import dev.understudy.monitor.Monitors;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.SchemaReader;
@@ -102,8 +102,8 @@ public final class ServedDatabase implements CommitListener {
     }
 
     /** Calls on the database's writer with its contents and its place in its history, which belong together. */
-    public void withMoment(Consumer<Moment> reader, Executor loop) {
-        model.withSnapshot(snapshot -> reader.accept(new Moment(snapshot, history().head())), loop);
+    public void withMoment(Consumer<HistorySnapshot> reader, Executor loop) {
+        model.withSnapshot(snapshot -> reader.accept(new HistorySnapshot(snapshot, history().head())), loop);
     }
 
     /** Numbers of things held in memory, by the names that the control command "memory/show" prints. Waits for the writer, so not for I/O loops. */

@@ -4,7 +4,7 @@ import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.DatabaseSnapshot;
 import dev.understudy.engine.Transaction;
-import dev.understudy.failover.Service;
+import dev.understudy.failover.ClientService;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
@@ -61,7 +61,7 @@ public interface ServiceModel {
     }
 
     /** What clients may do, where that depends on which of several servers is active; else null. */
-    default Service service() {
+    default ClientService service() {
         return null;
     }
 

@@ -3,12 +3,12 @@ package dev.understudy.transact;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.DatabaseSnapshot;
-import dev.understudy.engine.Effort;
+import dev.understudy.engine.EffortLimit;
 import dev.understudy.engine.OperationSurvey;
-import dev.understudy.engine.Outcome;
+import dev.understudy.engine.TransactOutcome;
 import dev.understudy.engine.TransactRequest;
 import dev.understudy.engine.TransactionContext;
-import dev.understudy.failover.Service;
+import dev.understudy.failover.ClientService;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.record.HistoryEntry;
 import dev.understudy.schema.ErrorTag;
@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Transactor {
     /** What a transaction may take on an I/O loop. */
-    private static final Effort ON_LOOP = new Effort(4096, 1 << 20);
+    private static final EffortLimit ON_LOOP = new EffortLimit(4096, 1 << 20);
     /** What one may take on a thread of its own that not only reads: its results are held, a few times over, until its changes are written. */
-    private static final Effort ON_THREAD = new Effort(Integer.MAX_VALUE, Math.clamp(Runtime.getRuntime().maxMemory() / 8, 1 << 20, 1 << 30));
+    private static final EffortLimit ON_THREAD = new EffortLimit(Integer.MAX_VALUE, Math.clamp(Runtime.getRuntime().maxMemory() / 8, 1 << 20, 1 << 30));
     private static final Logger LOG = LoggerFactory.getLogger("transaction");
     private static final RateLimit FAILED_WRITES = new RateLimit(5, 5);
 
@@ -94,7 +94,7 @@ public final class Transactor {
     }
 
     /** Serves clients so from now on. */
-    public void serve(Service service) {
+    public void serve(ClientService service) {
         admission.serve(service);
     }
 
@@ -172,16 +172,16 @@ public final class Transactor {
         } catch (RuntimeException | Error bug) {
             answers.truncate(resultsFrom);
             LongRead.writeBug(database, bug, answers);
-            finish(transaction, new Outcome.Failed(), null, from);
+            finish(transaction, new TransactOutcome.Failed(), null, from);
             return true;
         }
     }
 
-    private boolean execute(PendingTransaction transaction, Effort effort, int answerFrom) {
+    private boolean execute(PendingTransaction transaction, EffortLimit effort, int answerFrom) {
         TransactionContext context = context(transaction, effort);
-        Outcome outcome = TransactRequest.execute(database, context, transaction.params(), batch.answers());
+        TransactOutcome outcome = TransactRequest.execute(database, context, transaction.params(), batch.answers());
         switch (outcome) {
-            case Outcome.TooLong() -> {
+            case TransactOutcome.TooLong() -> {
                 batch.answers().truncate(answerFrom);
                 transaction.setTakesLong();
                 if (OperationSurvey.onlyReads(transaction.params())) {
@@ -193,16 +193,16 @@ public final class Transactor {
                     return false;
                 }
             }
-            case Outcome.Waiting(long timeoutMillis) -> {
+            case TransactOutcome.Waiting(long timeoutMillis) -> {
                 batch.answers().truncate(answerFrom);
                 waiting.add(transaction, timeoutMillis, context.elapsedMillis());
                 transaction.letOthersPass();
             }
-            case Outcome.Failed() -> {
+            case TransactOutcome.Failed() -> {
                 transaction.setFate(admission.isForAnotherServer(transaction) ? PendingTransaction.Fate.FOR_ANOTHER_SERVER : PendingTransaction.Fate.PLAIN);
                 finish(transaction, outcome, null, answerFrom);
             }
-            case Outcome.Committed(Changes changes, String comment, boolean durable) -> {
+            case TransactOutcome.Committed(Changes changes, String comment, boolean durable) -> {
                 if (elsewhere == null || OperationSurvey.changesNothing(transaction.params())) {
                     finish(transaction, outcome, changes.isEmpty() ? null : append(changes, comment), answerFrom);
                 } else {
@@ -241,10 +241,10 @@ public final class Transactor {
         new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "a transaction that not only reads may select " + ON_THREAD.selectedBytes() + " bytes")
                 .write(answers);
         answers.endArray();
-        finish(transaction, new Outcome.Failed(), null, answerFrom);
+        finish(transaction, new TransactOutcome.Failed(), null, answerFrom);
     }
 
-    private TransactionContext context(PendingTransaction transaction, Effort effort) {
+    private TransactionContext context(PendingTransaction transaction, EffortLimit effort) {
         return transaction.context(database, admission.refusesWriters(), reserved, means.nowMs(), effort);
     }
 
@@ -265,7 +265,7 @@ public final class Transactor {
         afterBatch.add(() -> others.forward(transaction));
     }
 
-    private void finish(PendingTransaction transaction, Outcome outcome, Journal.Entry entry, int answerFrom) {
+    private void finish(PendingTransaction transaction, TransactOutcome outcome, Journal.Entry entry, int answerFrom) {
         waiting.remove(transaction);
         JsonRpcWriter.endReply(batch.answers());
         batch.add(transaction, outcome, entry, answerFrom);
@@ -287,7 +287,7 @@ public final class Transactor {
             try {
                 Changes changes = edit.commit(database);
                 if (!changes.isEmpty()) {
-                    batch.add(new Outcome.Committed(changes, comment, false), append(changes, comment));
+                    batch.add(new TransactOutcome.Committed(changes, comment, false), append(changes, comment));
                 }
             } catch (RuntimeException | Error e) {
                 LOG.warn("{}: a change by the server failed: {}", database.schema().name(), e.getMessage());
@@ -299,7 +299,7 @@ public final class Transactor {
     void apply(Execution.Foreign change) {
         Execution.Identified done = change.apply(database);
         if (done != null) {
-            batch.add(new Outcome.Committed(done.changes(), "", false), done.entry());
+            batch.add(new TransactOutcome.Committed(done.changes(), "", false), done.entry());
         }
     }
 
@@ -406,14 +406,14 @@ public final class Transactor {
     private void refuse(PendingTransaction transaction, OvsdbException error) {
         JsonWriter answers = batch.answers();
         JsonRpcWriter.beginReply(answers, transaction.request());
-        Outcome outcome = TransactRequest.execute(database, context(transaction, Effort.UNLIMITED), transaction.params(), answers);
-        if (outcome instanceof Outcome.Committed committed && !committed.changes().isEmpty()) {
+        TransactOutcome outcome = TransactRequest.execute(database, context(transaction, EffortLimit.UNLIMITED), transaction.params(), answers);
+        if (outcome instanceof TransactOutcome.Committed committed && !committed.changes().isEmpty()) {
             database.revert(committed.changes());
             answers.truncate(answers.length() - 1);
             error.write(answers);
             answers.endArray();
         }
-        finish(transaction, new Outcome.Failed(), null, 0);
+        finish(transaction, new TransactOutcome.Failed(), null, 0);
     }
 
     /**
@@ -431,7 +431,7 @@ public final class Transactor {
     /** Tells of records that the database was brought up to, and shows what is released of them. */
     public void applied(List<HistoryEntry> records) {
         for (HistoryEntry record : records) {
-            batch.add(new Outcome.Committed(record.changes(), "", false), new Journal.Entry(record.position().index(), record.position().id(), true));
+            batch.add(new TransactOutcome.Committed(record.changes(), "", false), new Journal.Entry(record.position().index(), record.position().id(), true));
         }
         finishBatches();
     }

@@ -43,7 +43,7 @@ final class RegisterVoter implements AutoCloseable {
     private final RaftServer server;
 
     /**
-     * Opens the directory. Begins to vote if that was done before; if not, {@link Joining} has to say whether and how.
+     * Opens the directory. Begins to vote if that was done before; if not, {@link VoterJoining} has to say whether and how.
      *
      * @throws IOException when the directory cannot be used, or the address
      */

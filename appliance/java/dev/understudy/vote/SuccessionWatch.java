@@ -23,12 +23,13 @@ public final class SuccessionWatch implements AutoCloseable {
     private final String database;
     private final ServerId self;
     private final Succession succession;
-    private final Surroundings surroundings;
+    private final SuccessionEnvironment surroundings;
     private final RegisterStore store;
     private final ScheduledExecutorService thread;
     private final ScheduledFuture<?> turns;
 
-    SuccessionWatch(String database, Electorate electorate, long pauseMs, Surroundings surroundings, RegisterStore store, ScheduledExecutorService thread) {
+    SuccessionWatch(String database, Electorate electorate, long pauseMs, SuccessionEnvironment surroundings, RegisterStore store,
+            ScheduledExecutorService thread) {
         this.database = database;
         this.self = new ServerId(electorate.self());
         this.succession = new Succession(electorate, pauseMs);

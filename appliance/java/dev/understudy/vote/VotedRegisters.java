@@ -48,7 +48,7 @@ public final class VotedRegisters implements AutoCloseable {
 
     private final VoteSettings settings;
     private final ScheduledExecutorService thread;
-    private final Leadership leadership;
+    private final LeaderPlacement leadership;
     private final CountDownLatch wanted = new CountDownLatch(1);
     private final CompletableFuture<Void> begun;
     private RaftProperties properties;
@@ -69,7 +69,7 @@ public final class VotedRegisters implements AutoCloseable {
     private VotedRegisters(VoteSettings settings) {
         this.settings = settings;
         this.thread = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("vote").factory());
-        this.leadership = new Leadership(settings);
+        this.leadership = new LeaderPlacement(settings);
         this.begun = CompletableFuture.runAsync(this::begin, thread);
     }
 
@@ -165,7 +165,7 @@ public final class VotedRegisters implements AutoCloseable {
      *
      * @param pauseMs as in {@link Succession}, {@link #PAUSE_MS} as a rule
      */
-    public SuccessionWatch watch(String database, long pauseMs, Surroundings surroundings) {
+    public SuccessionWatch watch(String database, long pauseMs, SuccessionEnvironment surroundings) {
         return new SuccessionWatch(database, settings.electorate(), pauseMs, surroundings, store(database), thread);
     }
 
@@ -237,7 +237,7 @@ public final class VotedRegisters implements AutoCloseable {
     }
 
     private void join() {
-        try (Joining joining = new Joining(settings, properties, parameters)) {
+        try (VoterJoining joining = new VoterJoining(settings, properties, parameters)) {
             while (!isMember && !thread.isShutdown()) {
                 try {
                     isMember = joining.attempt(voter);

@@ -50,7 +50,7 @@ public final class Connection {
 
     private ConnectionHandler handler;
     /** Null unless there is a recording. */
-    private TurnTaker turnTaker;
+    private RecordedInput turnTaker;
     private boolean batchDelivered;
     private volatile boolean closed;
     private volatile String peerCommonName;
@@ -63,7 +63,7 @@ public final class Connection {
         this.name = name;
         this.reconnect = reconnect;
         this.owner = owner;
-        this.inbox = new Inbox(this, loops, new Echoes(this, loop));
+        this.inbox = new Inbox(this, loops, new PendingEchoes(this, loop));
         this.probes = new ProbeTimer(this, loop, reconnect, tape.isLive());
         this.outbox = new Outbox(this, loop, inbox, probes, loops.limits().sendQueueBytes(),
                 tape.isLive() ? WireLimits.SEND_QUEUE_HIGH_BYTES : Long.MAX_VALUE);
@@ -167,7 +167,7 @@ public final class Connection {
     }
 
     /** It is the turn of an echo request. */
-    void deliver(Echoes.Echo echo) {
+    void deliver(PendingEchoes.Echo echo) {
         guarded(() -> handler.onEcho(this, echo));
     }
 
@@ -241,7 +241,7 @@ public final class Connection {
         // Not before: until then nobody could say more than that the other side has gone.
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         if (tape instanceof Recording recording) {
-            turnTaker = new TurnTaker(recording, receiver);
+            turnTaker = new RecordedInput(recording, receiver);
             channel.pipeline().addLast(turnTaker);
             recording.take(() -> beginRecorded(recording));
         } else {

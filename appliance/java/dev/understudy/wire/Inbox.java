@@ -1,9 +1,9 @@
 package dev.understudy.wire;
 
 import dev.understudy.json.JsonException;
-import dev.understudy.wire.Echoes.Echo;
 import dev.understudy.wire.JsonRpcMessage.Kind;
 import dev.understudy.wire.MessageAssembler.LargeText;
+import dev.understudy.wire.PendingEchoes.Echo;
 import java.util.ArrayDeque;
 
 /**
@@ -18,7 +18,7 @@ final class Inbox implements MessageAssembler.Sink {
     private final Connection connection;
     private final IoLoops loops;
     private final MessageAssembler assembler;
-    private final Echoes echoes;
+    private final PendingEchoes echoes;
     /** Each a {@link JsonRpcMessage}, an {@link Echo} or a {@link LargeText}. */
     private final ArrayDeque<Object> waiting = new ArrayDeque<>(2);
     private long waitingBytes;
@@ -32,7 +32,7 @@ final class Inbox implements MessageAssembler.Sink {
     private boolean toldEnd;
     private boolean closed;
 
-    Inbox(Connection connection, IoLoops loops, Echoes echoes) {
+    Inbox(Connection connection, IoLoops loops, PendingEchoes echoes) {
         this.connection = connection;
         this.loops = loops;
         this.echoes = echoes;

@@ -68,7 +68,7 @@ final class Receiver extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            LateWriter.takeOver(context.channel());
+            HalfCloseWriter.takeOver(context.channel());
             inbox.end();
         } else if (event instanceof SslCloseCompletionEvent) {
             inbox.end();

@@ -40,7 +40,7 @@ public record WireLimits(int messageBytes, long unfinishedBytes, long sendQueueB
     /** The default limits; unfinished messages may take half of the largest heap, and files are asked of the system. */
     public static WireLimits defaults() {
         long unfinished = Math.max(Runtime.getRuntime().maxMemory() / 2, 64L << 20);
-        long files = OpenFiles.softLimit() - RESERVED_FILES;
+        long files = OpenFileLimit.softLimit() - RESERVED_FILES;
         return new WireLimits(MESSAGE_LIMIT_BYTES, unfinished, SEND_QUEUE_LIMIT_BYTES,
                 Math.clamp(files, 16, CONNECTION_LIMIT));
     }

@@ -1,13 +1,13 @@
 package dev.understudy.cli.appctl;
 
 import dev.understudy.cli.ControlSocket;
-import dev.understudy.cli.Directories;
-import dev.understudy.cli.Exit;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.LocalManuals;
 import dev.understudy.cli.LogOptions;
-import dev.understudy.cli.Manuals;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.OptionParser;
+import dev.understudy.cli.ProgramExit;
 import dev.understudy.cli.Timeout;
 import dev.understudy.client.Dialer;
 import dev.understudy.client.RpcConnection;
@@ -35,7 +35,7 @@ final class AppctlProgram {
     private static final int REFUSED = 2;
 
     private final String program;
-    private final Directories directories;
+    private final DefaultDirectories directories;
     private final LogOptions logging;
     private final Timeout timeout;
     private String target;
@@ -45,14 +45,14 @@ final class AppctlProgram {
 
     AppctlProgram(String program, Map<String, String> environment) {
         this.program = program;
-        this.directories = new Directories(environment);
+        this.directories = new DefaultDirectories(environment);
         this.logging = new LogOptions(Vlog.system(), directories, program);
         this.timeout = new Timeout(directories, 'T');
     }
 
     /** Runs one command; returns the exit status. */
     int run(List<String> arguments) {
-        return Exit.statusOf(program, () -> {
+        return ProgramExit.statusOf(program, () -> {
             List<String> words = new OptionParser(options(), arguments, false).parse();
             if (words.isEmpty()) {
                 throw new FatalException("at least one non-option argument is required (use --help for help)");
@@ -71,7 +71,7 @@ final class AppctlProgram {
                 Option.required("target", 't', this::setTarget),
                 Option.flag("execute", 'e', this::setExecute),
                 Option.required("format", 'f', this::setFormat),
-                Option.answer("help", 'h', () -> Manuals.of("ovs-appctl", program, directories)),
+                Option.answer("help", 'h', () -> LocalManuals.of("ovs-appctl", program, directories)),
                 Option.answer("option", 'o', () -> Option.list(options())),
                 Option.flag("pretty", () -> pretty = true),
                 Option.answer("version", 'V', () -> Version.lines(program)),

@@ -17,13 +17,13 @@ final class BackupCommand {
     private static final int STANDARD_OUTPUT = 1;
     private static final String COMMENT = "produced by \"ovsdb-client backup\"";
 
-    private final Output out;
+    private final StandardOutput out;
 
-    BackupCommand(Output out) {
+    BackupCommand(StandardOutput out) {
         this.out = out;
     }
 
-    void run(Connected server) {
+    void run(ServerRequests server) {
         if (Terminal.is(STANDARD_OUTPUT)) {
             throw new FatalException("not writing backup to a terminal; please redirect stdout to a file");
         }
@@ -34,7 +34,7 @@ final class BackupCommand {
             columns.add(lasting(table));
             SelectedRows.writeSelect(params, table, columns.getLast());
         }
-        try (RecordText schemaText = new RecordText(); RecordText rows = new RecordText()) {
+        try (BackupRecord schemaText = new BackupRecord(); BackupRecord rows = new BackupRecord()) {
             schemaText.writer().append(schema.text(), 0, schema.text().length);
             rows.writer().beginObject();
             read(server, params.endArray(), columns, rows, schema);
@@ -44,7 +44,7 @@ final class BackupCommand {
         }
     }
 
-    private static void read(Connected server, JsonWriter params, List<List<ColumnSchema>> columns, RecordText rows, DatabaseSchema schema) {
+    private static void read(ServerRequests server, JsonWriter params, List<List<ColumnSchema>> columns, BackupRecord rows, DatabaseSchema schema) {
         try (LongWork work = LongWork.begin("backup of " + schema.name(), columns.size())) {
             server.ask("transact", params, result -> SelectedRows.read(result, columns.size(), i -> {
                 writeRows(rows, schema.tables().get(i), columns.get(i), result);
@@ -64,7 +64,7 @@ final class BackupCommand {
         return columns;
     }
 
-    private static void writeRows(RecordText text, TableSchema table, List<ColumnSchema> columns, JsonStream result) {
+    private static void writeRows(BackupRecord text, TableSchema table, List<ColumnSchema> columns, JsonStream result) {
         JsonWriter out = text.writer();
         boolean[] any = new boolean[1];
         new SelectedRows(table, columns).read(result, row -> {

@@ -1,6 +1,6 @@
 package dev.understudy.cli.client;
 
-import dev.understudy.cli.Exit;
+import dev.understudy.cli.ProgramExit;
 import dev.understudy.cli.ProgressBar;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -14,10 +14,10 @@ public final class ClientMain {
     /** Runs one command and ends the process with its exit status. */
     public static void main(String[] arguments) {
         String program = System.getProperty("understudy.program", "ovsdb-client");
-        Output out = new Output(new FileOutputStream(FileDescriptor.out));
+        StandardOutput out = new StandardOutput(new FileOutputStream(FileDescriptor.out));
         ProgressBar.enable();
         int status = new ClientProgram(program, System.getenv(), out).run(List.of(arguments));
         ProgressBar.end();
-        Exit.end(status);
+        ProgramExit.end(status);
     }
 }

@@ -1,9 +1,9 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.DaemonOptions;
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
+import dev.understudy.cli.LocalManuals;
 import dev.understudy.cli.LogOptions;
-import dev.understudy.cli.Manuals;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.TapeOptions;
 import dev.understudy.cli.Timeout;
@@ -17,7 +17,7 @@ import java.util.List;
 /** What the options of the client say. */
 final class ClientOptions {
     private final String program;
-    private final Directories directories;
+    private final DefaultDirectories directories;
     private final LogOptions logging;
     private final DaemonOptions daemon;
     private final Timeout timeout;
@@ -29,7 +29,7 @@ final class ClientOptions {
     private boolean leaderOnly = true;
     private Boolean changeAware;
 
-    ClientOptions(String program, Directories directories) {
+    ClientOptions(String program, DefaultDirectories directories) {
         this.program = program;
         this.directories = directories;
         this.logging = new LogOptions(Vlog.system(), directories, program);
@@ -41,7 +41,7 @@ final class ClientOptions {
     /** All options, in the order in which an ambiguity lists them. */
     List<Option> all() {
         List<Option> options = new ArrayList<>(List.of(
-                Option.answer("help", 'h', () -> Manuals.of("ovsdb-client", program, directories)),
+                Option.answer("help", 'h', () -> LocalManuals.of("ovsdb-client", program, directories)),
                 Option.answer("version", 'V', () -> Version.lines(program)),
                 Option.flag("timestamp", () -> timestamp = true),
                 Option.flag("force", () -> force = true),

@@ -1,13 +1,13 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.Command;
-import dev.understudy.cli.Directories;
-import dev.understudy.cli.Exit;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.FatalSignals;
-import dev.understudy.cli.Manuals;
+import dev.understudy.cli.LocalManuals;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.OptionParser;
+import dev.understudy.cli.ProgramExit;
 import dev.understudy.cli.Teardown;
 import dev.understudy.cli.client.ClientCommand.Needs;
 import dev.understudy.json.JsonException;
@@ -22,24 +22,24 @@ final class ClientProgram {
     static final Logger LOG = LoggerFactory.getLogger("ovsdb_client");
 
     private final String program;
-    private final Directories directories;
-    private final Output out;
+    private final DefaultDirectories directories;
+    private final StandardOutput out;
     private final ClientOptions options;
-    private final Servers servers;
+    private final ServerFinder servers;
     private final Teardown teardown = new Teardown();
 
     /** @param program its name in messages and in the names of its files */
-    ClientProgram(String program, Map<String, String> environment, Output out) {
+    ClientProgram(String program, Map<String, String> environment, StandardOutput out) {
         this.program = program;
-        this.directories = new Directories(environment);
+        this.directories = new DefaultDirectories(environment);
         this.out = out;
         this.options = new ClientOptions(program, directories);
-        this.servers = new Servers(directories.run(), options, teardown);
+        this.servers = new ServerFinder(directories.run(), options, teardown);
     }
 
     /** Runs one command; returns the exit status. */
     int run(List<String> arguments) {
-        return Exit.statusOf(program, () -> {
+        return ProgramExit.statusOf(program, () -> {
             try {
                 List<String> words = new OptionParser(options.all(), arguments, true).parse();
                 if (words.isEmpty()) {
@@ -68,14 +68,14 @@ final class ClientProgram {
         if (command == null) {
             throw Command.unknown(name, ClientCommand.names());
         }
-        Connected server = command.needs() == Needs.NOTHING ? null : servers.open(command.needs(), command.fewest(), arguments, null);
+        ServerRequests server = command.needs() == Needs.NOTHING ? null : servers.open(command.needs(), command.fewest(), arguments, null);
         if (arguments.size() < command.fewest() || arguments.size() > command.most()) {
             throw new FatalException("invalid syntax for '" + name + "' (use --help for help)");
         }
         act(name, server, arguments);
     }
 
-    private void act(String name, Connected server, List<String> arguments) {
+    private void act(String name, ServerRequests server, List<String> arguments) {
         TableOptions tables = options.tables();
         switch (name) {
             case "list-dbs" -> {
@@ -100,12 +100,12 @@ final class ClientProgram {
             case "needs-conversion" -> new ConversionCommands(servers, options, out).needsConversion(arguments);
             case "wait" -> new WaitCommand(servers).run(arguments);
             case "lock", "steal", "unlock" -> new LockCommands(tables, daemon(), out).run(name, server, arguments.getFirst());
-            case "help" -> out.text(Manuals.of("ovsdb-client", program, directories));
+            case "help" -> out.text(LocalManuals.of("ovsdb-client", program, directories));
             default -> throw new AssertionError(name);
         }
     }
 
-    private Daemon daemon() {
-        return new Daemon(program, directories, options.daemon(), teardown, out);
+    private ClientDaemon daemon() {
+        return new ClientDaemon(program, directories, options.daemon(), teardown, out);
     }
 }

@@ -8,11 +8,11 @@ import java.util.List;
 
 /** Commands about the conversion of a database to another schema, which names the database. */
 final class ConversionCommands {
-    private final Servers servers;
+    private final ServerFinder servers;
     private final ClientOptions options;
-    private final Output out;
+    private final StandardOutput out;
 
-    ConversionCommands(Servers servers, ClientOptions options, Output out) {
+    ConversionCommands(ServerFinder servers, ClientOptions options, StandardOutput out) {
         this.servers = servers;
         this.options = options;
         this.out = out;
@@ -34,13 +34,13 @@ final class ConversionCommands {
     }
 
     /** Where a conversion is to happen, and to what. */
-    private record Target(Connected server, DatabaseSchema schema) {
+    private record Target(ServerRequests server, DatabaseSchema schema) {
     }
 
     private Target open(List<String> arguments) {
         Path file = Path.of(arguments.getLast());
         DatabaseSchema schema = SchemaFile.read(file);
-        Connected server = servers.open(ClientCommand.Needs.DATABASE, 1, arguments, schema.name());
-        return new Target(server, DatabaseInfo.of(server, schema.name()).isClustered() ? SchemaFile.lasting(schema, file) : schema);
+        ServerRequests server = servers.open(ClientCommand.Needs.DATABASE, 1, arguments, schema.name());
+        return new Target(server, ServerDatabaseRow.of(server, schema.name()).isClustered() ? SchemaFile.lasting(schema, file) : schema);
     }
 }

@@ -7,7 +7,7 @@ final class CsvLayout {
     private CsvLayout() {
     }
 
-    static void print(Table table, TableOptions options, Output out) {
+    static void print(PrintableTable table, TableOptions options, StandardOutput out) {
         int columns = table.columns();
         if (options.headings()) {
             for (int column = 0; column < columns; column++) {
@@ -25,7 +25,7 @@ final class CsvLayout {
         }
     }
 
-    private static void cell(Output out, int column, byte[] text, int from, int to) {
+    private static void cell(StandardOutput out, int column, byte[] text, int from, int to) {
         if (column > 0) {
             out.put(',');
         }

@@ -17,15 +17,15 @@ import java.util.List;
  */
 final class DumpCommand {
     private final TableOptions options;
-    private final Output out;
+    private final StandardOutput out;
 
-    DumpCommand(TableOptions options, Output out) {
+    DumpCommand(TableOptions options, StandardOutput out) {
         this.options = options;
         this.out = out;
     }
 
     /** @param arguments nothing, or a table and perhaps some of its columns */
-    void run(Connected server, List<String> arguments) {
+    void run(ServerRequests server, List<String> arguments) {
         DatabaseSchema schema = server.schema();
         List<TableSchema> tables = arguments.isEmpty() ? schema.tables() : List.of(table(schema, arguments.getFirst()));
         List<List<ColumnSchema>> columns = new ArrayList<>();
@@ -73,9 +73,9 @@ final class DumpCommand {
         return columns;
     }
 
-    private Table table(List<Datum[]> rows, TableSchema schema, List<ColumnSchema> columns) {
+    private PrintableTable table(List<Datum[]> rows, TableSchema schema, List<ColumnSchema> columns) {
         rows.sort(new RowOrder(columns)::compare);
-        Table table = new Table(options, schema.name() + " table", columns.stream().map(ColumnSchema::name).toArray(String[]::new));
+        PrintableTable table = new PrintableTable(options, schema.name() + " table", columns.stream().map(ColumnSchema::name).toArray(String[]::new));
         for (Datum[] row : rows) {
             if (row.length == 0) {
                 table.bareRow();

@@ -10,7 +10,7 @@ final class HtmlLayout {
     private HtmlLayout() {
     }
 
-    static void print(Table table, TableOptions options, Output out) {
+    static void print(PrintableTable table, TableOptions options, StandardOutput out) {
         out.text("<table border=1>\n");
         if (table.caption() != null) {
             byte[] caption = table.caption().getBytes(StandardCharsets.UTF_8);
@@ -39,7 +39,7 @@ final class HtmlLayout {
         out.text("</table>\n");
     }
 
-    private static void cell(Output out, boolean anchor, byte[] text, int from, int to) {
+    private static void cell(StandardOutput out, boolean anchor, byte[] text, int from, int to) {
         out.text("    <td>");
         if (anchor) {
             out.text("<a name=\"");
@@ -53,7 +53,7 @@ final class HtmlLayout {
         out.text("</td>\n");
     }
 
-    private static void withLinks(Output out, byte[] text, int from, int to) {
+    private static void withLinks(StandardOutput out, byte[] text, int from, int to) {
         int i = from;
         while (i < to) {
             int end = i + UuidAtom.TEXT_LENGTH;
@@ -67,7 +67,7 @@ final class HtmlLayout {
         }
     }
 
-    private static void escaped(Output out, byte[] text, int from, int to) {
+    private static void escaped(StandardOutput out, byte[] text, int from, int to) {
         for (int i = from; i < to; i++) {
             switch (text[i]) {
                 case '&' -> out.text("&amp;");

@@ -11,10 +11,10 @@ final class JsonLayout {
     private JsonLayout() {
     }
 
-    static void print(Table table, TableOptions options, Output out) {
+    static void print(PrintableTable table, TableOptions options, StandardOutput out) {
         if (options.pretty()) {
             ByteArrayOutputStream whole = new ByteArrayOutputStream();
-            write(table, new Output(whole));
+            write(table, new StandardOutput(whole));
             out.bytes(JsonText.pretty(new JsonReader(whole.toByteArray())));
         } else {
             write(table, out);
@@ -22,7 +22,7 @@ final class JsonLayout {
         out.line();
     }
 
-    private static void write(Table table, Output out) {
+    private static void write(PrintableTable table, StandardOutput out) {
         out.put('{');
         if (table.caption() != null) {
             out.text("\"caption\":").text(string(table.caption())).put(',');

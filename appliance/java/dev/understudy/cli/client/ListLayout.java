@@ -7,7 +7,7 @@ final class ListLayout {
     private ListLayout() {
     }
 
-    static void print(Table table, TableOptions options, Output out) {
+    static void print(PrintableTable table, TableOptions options, StandardOutput out) {
         int cell = 0;
         for (int row = 0; row < table.rows(); row++) {
             if (row > 0) {

@@ -4,7 +4,7 @@ import dev.understudy.cli.FatalException;
 import dev.understudy.client.SystemError;
 import dev.understudy.control.Command;
 import dev.understudy.control.CommandException;
-import dev.understudy.control.Reply;
+import dev.understudy.control.CommandReply;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonText;
 import dev.understudy.json.JsonWriter;
@@ -18,17 +18,17 @@ final class LockCommands {
     private static final List<String> METHODS = List.of("lock", "steal", "unlock");
 
     private final TableOptions options;
-    private final Daemon daemon;
-    private final Output out;
+    private final ClientDaemon daemon;
+    private final StandardOutput out;
 
-    LockCommands(TableOptions options, Daemon daemon, Output out) {
+    LockCommands(TableOptions options, ClientDaemon daemon, StandardOutput out) {
         this.options = options;
         this.daemon = daemon;
         this.out = out;
     }
 
     /** @param method one of lock, steal and unlock */
-    void run(String method, Connected server, String lock) {
+    void run(String method, ServerRequests server, String lock) {
         List<Command> commands = new ArrayList<>();
         for (String each : METHODS) {
             commands.add(new Command(each, "LOCK", 1, 1, (replyOptions, words) -> ask(server, each, words.getFirst())));
@@ -48,7 +48,7 @@ final class LockCommands {
                         print(message.params());
                         out.flush();
                     }
-                    case ERROR -> ClientProgram.LOG.debug("{}: server refused: {}", server.name(), Connected.text(message.error()));
+                    case ERROR -> ClientProgram.LOG.debug("{}: server refused: {}", server.name(), ServerRequests.text(message.error()));
                     case REQUEST -> server.rpc().echo(message);
                 }
             }
@@ -66,10 +66,10 @@ final class LockCommands {
     }
 
     /** The server's answer is printed by the program, not given to whoever gave the command. */
-    private static Reply ask(Connected server, String method, String lock) {
+    private static CommandReply ask(ServerRequests server, String method, String lock) {
         try {
             server.rpc().send(method, params(lock));
-            return Reply.empty();
+            return CommandReply.empty();
         } catch (IOException e) {
             throw new CommandException(SystemError.text(e));
         }

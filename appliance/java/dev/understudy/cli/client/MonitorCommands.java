@@ -5,7 +5,7 @@ import dev.understudy.client.RpcConnection;
 import dev.understudy.client.SystemError;
 import dev.understudy.control.Command;
 import dev.understudy.control.CommandException;
-import dev.understudy.control.Reply;
+import dev.understudy.control.CommandReply;
 import dev.understudy.engine.Condition;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonText;
@@ -27,18 +27,18 @@ final class MonitorCommands {
     private static final String ALL_TABLES = "ALL";
 
     private final ClientOptions options;
-    private final Daemon daemon;
-    private final Output out;
+    private final ClientDaemon daemon;
+    private final StandardOutput out;
     private final Gate gate = new Gate();
 
-    MonitorCommands(ClientOptions options, Daemon daemon, Output out) {
+    MonitorCommands(ClientOptions options, ClientDaemon daemon, StandardOutput out) {
         this.options = options;
         this.daemon = daemon;
         this.out = out;
     }
 
     /** @param arguments a table, or ALL; then columns */
-    void plain(Connected server, List<String> arguments) {
+    void plain(ServerRequests server, List<String> arguments) {
         DatabaseSchema schema = server.schema();
         List<String> columns = arguments.subList(1, arguments.size());
         List<MonitoredTable> tables = new ArrayList<>();
@@ -51,12 +51,12 @@ final class MonitorCommands {
     }
 
     /** @param arguments a condition, a table, and perhaps columns */
-    void conditional(Connected server, List<String> arguments) {
+    void conditional(ServerRequests server, List<String> arguments) {
         watchRows(server, arguments, null);
     }
 
     /** @param arguments the id of the last transaction that is known, if any is; then as for {@link #conditional} */
-    void since(Connected server, List<String> arguments) {
+    void since(ServerRequests server, List<String> arguments) {
         boolean given = UuidAtom.parse(arguments.getFirst()) != null;
         List<String> rest = given ? arguments.subList(1, arguments.size()) : arguments;
         if (rest.size() < 2) {
@@ -65,15 +65,15 @@ final class MonitorCommands {
         watchRows(server, rest, given ? arguments.getFirst() : UuidAtom.ZERO.toString());
     }
 
-    private void watchRows(Connected server, List<String> arguments, String lastId) {
+    private void watchRows(ServerRequests server, List<String> arguments, String lastId) {
         TableSchema table = table(server.schema(), arguments.get(1), "");
-        JsonReader condition = Arguments.json(arguments.getFirst());
+        JsonReader condition = JsonArguments.json(arguments.getFirst());
         if (condition.peek() != JsonToken.ARRAY) {
             throw new FatalException("\"" + arguments.getFirst() + "\": a condition is an array");
         }
         Condition.read(condition, table, new DatumReader(condition, null, new Interner(1)));
         List<String> columns = arguments.subList(2, arguments.size());
-        watch(server, List.of(new MonitoredTable(server, table, columns)), JsonText.canonical(Arguments.json(arguments.getFirst())), lastId);
+        watch(server, List.of(new MonitoredTable(server, table, columns)), JsonText.canonical(JsonArguments.json(arguments.getFirst())), lastId);
     }
 
     private static TableSchema table(DatabaseSchema schema, String name, String prefix) {
@@ -90,7 +90,7 @@ final class MonitorCommands {
      * @param condition which rows, or null for all
      * @param lastId the id after which changes are wanted, or null
      */
-    private void watch(Connected server, List<MonitoredTable> tables, byte[] condition, String lastId) {
+    private void watch(ServerRequests server, List<MonitoredTable> tables, byte[] condition, String lastId) {
         if (options.changeAware() == null) {
             server.beChangeAware();
         }
@@ -118,7 +118,7 @@ final class MonitorCommands {
         }
     }
 
-    private void print(Connected server, JsonRpcMessage message, long request, UpdatePrinter printer) throws IOException {
+    private void print(ServerRequests server, JsonRpcMessage message, long request, UpdatePrinter printer) throws IOException {
         switch (message.kind()) {
             case REPLY -> {
                 if (RpcConnection.answers(message, request)) {
@@ -128,9 +128,9 @@ final class MonitorCommands {
             }
             case ERROR -> {
                 if (RpcConnection.answers(message, request)) {
-                    throw Connected.refused(message);
+                    throw ServerRequests.refused(message);
                 }
-                ClientProgram.LOG.warn("{}: server refused: {}", server.name(), Connected.text(message.error()));
+                ClientProgram.LOG.warn("{}: server refused: {}", server.name(), ServerRequests.text(message.error()));
             }
             case NOTIFICATION -> {
                 printNotification(server, message, printer);
@@ -153,7 +153,7 @@ final class MonitorCommands {
         printer.print(result, true);
     }
 
-    private void printNotification(Connected server, JsonRpcMessage message, UpdatePrinter printer) {
+    private void printNotification(ServerRequests server, JsonRpcMessage message, UpdatePrinter printer) {
         JsonReader params = message.params();
         params.beginArray();
         if (!params.nextElement()) {
@@ -183,13 +183,13 @@ final class MonitorCommands {
                 new Command("ovsdb-client/unblock", "", 0, 0, (replyOptions, words) -> gate.open()),
                 new Command("ovsdb-client/cond_change", "TABLE COND", 2, 2, (replyOptions, words) -> {
                     changeCondition(rpc, words.get(0), words.get(1));
-                    return Reply.text("condition changed");
+                    return CommandReply.text("condition changed");
                 }));
     }
 
     private static void changeCondition(RpcConnection rpc, String table, String text) {
         try {
-            byte[] condition = JsonText.canonical(Arguments.json(text));
+            byte[] condition = JsonText.canonical(JsonArguments.json(text));
             JsonWriter params = new JsonWriter().beginArray().nullValue().nullValue().beginObject();
             params.name(table).beginArray().beginObject().name("where").raw(condition).endObject().endArray();
             rpc.send("monitor_cond_change", params.endObject().endArray());
@@ -204,17 +204,17 @@ final class MonitorCommands {
     private static final class Gate {
         private boolean closed;
 
-        synchronized Reply close() {
+        synchronized CommandReply close() {
             boolean before = closed;
             closed = true;
-            return Reply.text(before ? "already blocking" : "");
+            return CommandReply.text(before ? "already blocking" : "");
         }
 
-        synchronized Reply open() {
+        synchronized CommandReply open() {
             boolean before = closed;
             closed = false;
             notifyAll();
-            return Reply.text(before ? "" : "already unblocked");
+            return CommandReply.text(before ? "" : "already unblocked");
         }
 
         synchronized void await() {

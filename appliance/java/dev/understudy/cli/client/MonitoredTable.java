@@ -28,7 +28,7 @@ final class MonitoredTable {
      *
      * @param words lists of columns and kinds of changes; none for all columns and kinds
      */
-    MonitoredTable(Connected server, TableSchema schema, List<String> words) {
+    MonitoredTable(ServerRequests server, TableSchema schema, List<String> words) {
         this.schema = schema;
         if (words.isEmpty()) {
             addGroup(server, "");
@@ -43,7 +43,7 @@ final class MonitoredTable {
         this.indexes = new NameTable<>(byName);
     }
 
-    private void addGroup(Connected server, String words) {
+    private void addGroup(ServerRequests server, String words) {
         Group group = new Group(new ArrayList<>(), new ArrayList<>());
         int from = 0;
         while (from <= words.length()) {

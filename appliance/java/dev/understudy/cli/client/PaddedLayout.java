@@ -7,24 +7,24 @@ import java.nio.charset.StandardCharsets;
  * the peer does: columns to the right of text that is not ASCII stand a little further left.
  */
 final class PaddedLayout {
-    private final Table table;
-    private final Output out;
+    private final PrintableTable table;
+    private final StandardOutput out;
     private final int[] widths;
     /** Spaces that are due before the next character of the line, if there is one. */
     private int pendingSpaces;
 
-    private PaddedLayout(Table table, Output out, int[] widths) {
+    private PaddedLayout(PrintableTable table, StandardOutput out, int[] widths) {
         this.table = table;
         this.out = out;
         this.widths = widths;
     }
 
-    static void print(Table table, TableOptions options, Output out) {
+    static void print(PrintableTable table, TableOptions options, StandardOutput out) {
         new PaddedLayout(table, out, widths(table, options)).print(options.headings());
     }
 
     /** A heading is never cut. */
-    private static int[] widths(Table table, TableOptions options) {
+    private static int[] widths(PrintableTable table, TableOptions options) {
         int limit = options.columnLimit();
         int columns = table.columns();
         int[] widths = new int[columns];

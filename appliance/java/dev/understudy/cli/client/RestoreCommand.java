@@ -39,7 +39,7 @@ final class RestoreCommand {
         this.force = force;
     }
 
-    void run(Connected server) {
+    void run(ServerRequests server) {
         if (Terminal.is(STANDARD_INPUT)) {
             throw new FatalException("not reading backup from a terminal; please redirect stdin from a file");
         }
@@ -63,7 +63,7 @@ final class RestoreCommand {
         while (results.nextMember()) {
             if (results.name().equals("error")) {
                 results.seek(start);
-                throw new FatalException("server returned error reply: " + Connected.text(results));
+                throw new FatalException("server returned error reply: " + ServerRequests.text(results));
             }
             results.skipValue();
         }

@@ -12,14 +12,14 @@ import java.util.List;
 /** Commands that print schemas, or parts of them. Tables and columns come in the order of their names. */
 final class SchemaCommands {
     private final TableOptions options;
-    private final Output out;
+    private final StandardOutput out;
 
-    SchemaCommands(TableOptions options, Output out) {
+    SchemaCommands(TableOptions options, StandardOutput out) {
         this.options = options;
         this.out = out;
     }
 
-    void schema(Connected server) {
+    void schema(ServerRequests server) {
         json(server.schema().text());
     }
 
@@ -28,8 +28,8 @@ final class SchemaCommands {
         out.bytes(options.pretty() ? JsonText.pretty(new JsonReader(text)) : text).line();
     }
 
-    void listTables(Connected server) {
-        Table table = new Table(options, null, "Table");
+    void listTables(ServerRequests server) {
+        PrintableTable table = new PrintableTable(options, null, "Table");
         for (TableSchema schema : server.schema().tables()) {
             table.text(schema.name());
         }
@@ -37,10 +37,10 @@ final class SchemaCommands {
     }
 
     /** @param arguments the one table whose columns are wanted, or nothing for all tables */
-    void listColumns(Connected server, List<String> arguments) {
+    void listColumns(ServerRequests server, List<String> arguments) {
         DatabaseSchema schema = server.schema();
         boolean one = !arguments.isEmpty();
-        Table table = one ? new Table(options, null, "Column", "Type") : new Table(options, null, "Table", "Column", "Type");
+        PrintableTable table = one ? new PrintableTable(options, null, "Column", "Type") : new PrintableTable(options, null, "Table", "Column", "Type");
         for (TableSchema each : schema.tables()) {
             if (one && !each.name().equals(arguments.getFirst())) {
                 continue;

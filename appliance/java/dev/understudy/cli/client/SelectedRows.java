@@ -51,13 +51,13 @@ final class SelectedRows {
      */
     static void read(JsonStream results, int expected, IntConsumer each) {
         if (results.peek() != JsonToken.ARRAY) {
-            throw new FatalException("reply is not array of " + expected + " elements: " + Connected.text(results.value()));
+            throw new FatalException("reply is not array of " + expected + " elements: " + ServerRequests.text(results.value()));
         }
         results.beginArray();
         int count = 0;
         while (results.nextElement()) {
             if (count == expected) {
-                throw new FatalException("reply is not array of " + expected + " elements, but has more: " + Connected.text(results.value()));
+                throw new FatalException("reply is not array of " + expected + " elements, but has more: " + ServerRequests.text(results.value()));
             }
             each.accept(count++);
         }
@@ -94,7 +94,7 @@ final class SelectedRows {
     }
 
     private FatalException notRows(JsonReader result) {
-        return new FatalException(schema.name() + " table reply is not an object with a \"rows\" member array: " + Connected.text(result));
+        return new FatalException(schema.name() + " table reply is not an object with a \"rows\" member array: " + ServerRequests.text(result));
     }
 
     private void readRows(JsonStream rows, Consumer<Datum[]> each) {
@@ -103,7 +103,7 @@ final class SelectedRows {
         while (rows.nextElement()) {
             JsonReader row = rows.value();
             if (row.peek() != JsonToken.OBJECT) {
-                throw new FatalException("row " + number + " in table " + schema.name() + " response is not a JSON object: " + Connected.text(row));
+                throw new FatalException("row " + number + " in table " + schema.name() + " response is not a JSON object: " + ServerRequests.text(row));
             }
             each.accept(readRow(row, new DatumReader(row, null, interner), number++));
         }

@@ -3,15 +3,15 @@ package dev.understudy.cli.client;
 /** Prints tables one after the other; in some layouts an empty line stands between two. */
 final class TablePrinter {
     private final TableOptions options;
-    private final Output out;
+    private final StandardOutput out;
     private boolean printed;
 
-    TablePrinter(TableOptions options, Output out) {
+    TablePrinter(TableOptions options, StandardOutput out) {
         this.options = options;
         this.out = out;
     }
 
-    void print(Table table) {
+    void print(PrintableTable table) {
         switch (options.format()) {
             case TABLE -> {
                 begin(table);
@@ -33,7 +33,7 @@ final class TablePrinter {
         }
     }
 
-    private void begin(Table table) {
+    private void begin(PrintableTable table) {
         if (printed) {
             out.line();
         }
@@ -44,7 +44,7 @@ final class TablePrinter {
         }
     }
 
-    private void printTime(Table table) {
+    private void printTime(PrintableTable table) {
         if (table.time() != null) {
             out.text(table.time()).line();
         }

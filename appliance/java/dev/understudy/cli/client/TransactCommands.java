@@ -12,12 +12,12 @@ import java.util.List;
 final class TransactCommands {
     private static final byte[] ABORT = new JsonWriter().beginObject().name("op").value("abort").endObject().toByteArray();
 
-    private final Servers servers;
+    private final ServerFinder servers;
     private final TableOptions options;
-    private final Daemon daemon;
-    private final Output out;
+    private final ClientDaemon daemon;
+    private final StandardOutput out;
 
-    TransactCommands(Servers servers, TableOptions options, Daemon daemon, Output out) {
+    TransactCommands(ServerFinder servers, TableOptions options, ClientDaemon daemon, StandardOutput out) {
         this.servers = servers;
         this.options = options;
         this.daemon = daemon;
@@ -53,14 +53,14 @@ final class TransactCommands {
     }
 
     private JsonReader run(List<String> arguments, String database, JsonWriter params) {
-        Connected server = servers.open(ClientCommand.Needs.DATABASE, 1, arguments, database);
+        ServerRequests server = servers.open(ClientCommand.Needs.DATABASE, 1, arguments, database);
         daemon.leave();
         return server.ask("transact", params);
     }
 
     /** Writes the elements of a transaction's array; returns the first, which names the database. */
     private static String readTransaction(String argument, JsonWriter params) {
-        JsonReader reader = Arguments.json(argument);
+        JsonReader reader = JsonArguments.json(argument);
         String database = null;
         if (reader.peek() == JsonToken.ARRAY) {
             reader.beginArray();

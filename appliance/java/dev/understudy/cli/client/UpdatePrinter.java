@@ -27,7 +27,7 @@ final class UpdatePrinter {
     private final Interner interner = new Interner(INTERNER_CAPACITY);
 
     /** @param clock tells the time that is printed with each table, or is null if none is */
-    UpdatePrinter(TableOptions options, List<MonitoredTable> tables, Supplier<Instant> clock, Output out) {
+    UpdatePrinter(TableOptions options, List<MonitoredTable> tables, Supplier<Instant> clock, StandardOutput out) {
         this.options = options;
         this.tables = tables;
         this.clock = clock;
@@ -68,7 +68,7 @@ final class UpdatePrinter {
     }
 
     private void print(MonitoredTable monitored, JsonReader reader, boolean initial) {
-        Table table = new Table(options, tables.size() > 1 ? monitored.name() : null, headings(monitored));
+        PrintableTable table = new PrintableTable(options, tables.size() > 1 ? monitored.name() : null, headings(monitored));
         if (clock != null) {
             table.setTime(time(clock.get()));
         }
@@ -96,7 +96,7 @@ final class UpdatePrinter {
     }
 
     /** Adds what happened to one row. Members old and new are those of update; initial, insert, delete and modify those of update2. */
-    private void addRow(Table table, MonitoredTable monitored, JsonReader reader, DatumReader values, String uuid, boolean initial) {
+    private void addRow(PrintableTable table, MonitoredTable monitored, JsonReader reader, DatumReader values, String uuid, boolean initial) {
         int before = ABSENT;
         int after = ABSENT;
         reader.beginObject();
@@ -127,7 +127,7 @@ final class UpdatePrinter {
     }
 
     /** Adds a line with the columns of the row that comes next, which may be null. */
-    private void addLine(Table table, MonitoredTable monitored, JsonReader reader, DatumReader values, String uuid, String action) {
+    private void addLine(PrintableTable table, MonitoredTable monitored, JsonReader reader, DatumReader values, String uuid, String action) {
         List<ColumnSchema> columns = monitored.columns();
         table.text(uuid);
         table.text(action);
@@ -154,7 +154,7 @@ final class UpdatePrinter {
     }
 
     /** What is no value of the column is shown as it came; so is a difference between two sets that has more elements than the column may have. */
-    private static void addValue(Table table, ColumnSchema column, JsonReader reader, DatumReader values, int position) {
+    private static void addValue(PrintableTable table, ColumnSchema column, JsonReader reader, DatumReader values, int position) {
         try {
             table.datum(column.type(), values.read(column.type()));
         } catch (OvsdbException e) {

@@ -17,9 +17,9 @@ final class WaitCommand {
     private static final int BACKOFF_MOST_SECONDS = 8;
     private static final Logger RECONNECT = LoggerFactory.getLogger("reconnect");
 
-    private final Servers servers;
+    private final ServerFinder servers;
 
-    WaitCommand(Servers servers) {
+    WaitCommand(ServerFinder servers) {
         this.servers = servers;
     }
 
@@ -43,7 +43,7 @@ final class WaitCommand {
                     rpc.send("set_db_change_aware", new JsonWriter().beginArray().value(true).endArray());
                     JsonRpcMessage answer = rpc.call("transact", request);
                     if (answer.kind() == JsonRpcMessage.Kind.ERROR) {
-                        throw Connected.refused(answer);
+                        throw ServerRequests.refused(answer);
                     }
                     return;
                 }

@@ -1,6 +1,6 @@
 package dev.understudy.cli.server;
 
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.TlsOptions;
@@ -29,7 +29,7 @@ import java.util.function.UnaryOperator;
 
 /** The options of a server about other servers that have the same databases. */
 final class PairOptionsReader {
-    private final Directories directories;
+    private final DefaultDirectories directories;
 
     private String source;
     private ExcludedTables excludedTables;
@@ -48,7 +48,7 @@ final class PairOptionsReader {
     private String groupRemote;
     private String serverCertificates;
 
-    PairOptionsReader(Directories directories) {
+    PairOptionsReader(DefaultDirectories directories) {
         this.directories = directories;
     }
 

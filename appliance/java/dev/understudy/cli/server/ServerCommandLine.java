@@ -1,10 +1,10 @@
 package dev.understudy.cli.server;
 
 import dev.understudy.cli.DaemonOptions;
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.LocalManuals;
 import dev.understudy.cli.LogOptions;
-import dev.understudy.cli.Manuals;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.OptionParser;
 import dev.understudy.cli.TapeOptions;
@@ -33,7 +33,7 @@ final class ServerCommandLine {
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
 
     private final String program;
-    private final Directories directories;
+    private final DefaultDirectories directories;
     private final LogOptions logging;
 
     private final DaemonOptions daemon;
@@ -51,7 +51,7 @@ final class ServerCommandLine {
     private String clusterSecret;
     private Durability durability = Durability.PEER;
 
-    ServerCommandLine(String program, Directories directories, LogOptions logging) {
+    ServerCommandLine(String program, DefaultDirectories directories, LogOptions logging) {
         this.program = program;
         this.directories = directories;
         this.logging = logging;
@@ -64,7 +64,7 @@ final class ServerCommandLine {
      * Reads the arguments; logging options take effect meanwhile.
      *
      * @throws FatalException when one is wrong
-     * @throws dev.understudy.cli.Finished at the first that asks for help or version, when it has been answered
+     * @throws dev.understudy.cli.EarlyExit at the first that asks for help or version, when it has been answered
      */
     ServerSettings read(List<String> arguments) {
         List<String> operands = new OptionParser(options(), arguments, true).parse();
@@ -82,7 +82,7 @@ final class ServerCommandLine {
                 List.of(Option.required("remote", remotes::add),
                         Option.required("unixctl", value -> unixctl = value),
                         Option.required("run", value -> run = value),
-                        Option.answer("help", 'h', () -> Manuals.of("ovsdb-server", program, directories)),
+                        Option.answer("help", 'h', () -> LocalManuals.of("ovsdb-server", program, directories)),
                         Option.answer("version", 'V', () -> Version.lines(program))),
                 daemon.options(),
                 logging.options(),

@@ -1,11 +1,11 @@
 package dev.understudy.cli.server;
 
-import dev.understudy.cli.Daemon;
+import dev.understudy.cli.CrashRestarts;
+import dev.understudy.cli.DaemonLifecycle;
 import dev.understudy.cli.DaemonOptions;
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
+import dev.understudy.cli.Detachment;
 import dev.understudy.cli.FatalException;
-import dev.understudy.cli.Monitor;
-import dev.understudy.cli.Readiness;
 import dev.understudy.cli.ServiceManager;
 import dev.understudy.cli.Teardown;
 import dev.understudy.cluster.ClusterState;
@@ -15,8 +15,10 @@ import dev.understudy.configuration.ConfigurationFile;
 import dev.understudy.configuration.PairSettings;
 import dev.understudy.control.ClusterCommands;
 import dev.understudy.control.Command;
-import dev.understudy.control.Commands;
+import dev.understudy.control.CommandReply;
+import dev.understudy.control.CommandTable;
 import dev.understudy.control.ConfigurationCommands;
+import dev.understudy.control.ConstantCommands;
 import dev.understudy.control.CoverageCommands;
 import dev.understudy.control.DatabaseCommands;
 import dev.understudy.control.FileCommands;
@@ -24,13 +26,11 @@ import dev.understudy.control.GeneralCommands;
 import dev.understudy.control.LogCommands;
 import dev.understudy.control.MemoryReport;
 import dev.understudy.control.RemoteCommands;
-import dev.understudy.control.Reply;
 import dev.understudy.control.ReplyOptions;
-import dev.understudy.control.StatusCommands;
 import dev.understudy.control.Version;
 import dev.understudy.observe.HttpEndpoint;
-import dev.understudy.observe.Overview;
-import dev.understudy.observe.Program;
+import dev.understudy.observe.OverviewJson;
+import dev.understudy.metrics.ProgramFacts;
 import dev.understudy.server.Administration;
 import dev.understudy.server.Configurator;
 import dev.understudy.vlog.CoverageRates;
@@ -49,8 +49,8 @@ final class ServerProgram {
     private static final String FAILURE = "server configuration failed: ";
 
     private final String program;
-    private final Daemon daemon;
-    private final BiFunction<ServerSettings, Directories, Administration> starter;
+    private final DaemonLifecycle daemon;
+    private final BiFunction<ServerSettings, DefaultDirectories, Administration> starter;
     private final Runnable ready;
 
     /**
@@ -60,9 +60,9 @@ final class ServerProgram {
      * @param starter makes a server without databases and remotes
      * @param ready what to run when it serves, for somebody in this process who handles the signals; null when nobody does
      */
-    ServerProgram(String program, Map<String, String> environment, BiFunction<ServerSettings, Directories, Administration> starter, Runnable ready) {
+    ServerProgram(String program, Map<String, String> environment, BiFunction<ServerSettings, DefaultDirectories, Administration> starter, Runnable ready) {
         this.program = program;
-        this.daemon = new Daemon(program, environment);
+        this.daemon = new DaemonLifecycle(program, environment);
         this.starter = starter;
         this.ready = ready;
     }
@@ -80,22 +80,22 @@ final class ServerProgram {
     /** The order is the peer's: what a script may rely on once it sees the pidfile, the sockets, or the end of {@code --detach}. */
     private void serve(ServerSettings settings) {
         Teardown teardown = daemon.teardown();
-        KeptConfiguration kept = null;
+        RestartConfiguration kept = null;
         if (settings.daemon().monitor()) {
-            Monitor.tellOfLastProcess();
-            kept = teardown.add(KeptConfiguration.open());
+            CrashRestarts.tellOfLastProcess();
+            kept = teardown.add(RestartConfiguration.open());
         }
         daemon.begin(settings.daemon(), ready == null);
         Administration server = teardown.add(start(settings));
         CoverageRates rates = CoverageRates.start();
         // Large databases take a while to read: who asks meanwhile is told that this process is alive.
         HttpEndpoint http = settings.http() == null ? null
-                : teardown.add(HttpEndpoint.open(settings.http(), server, new Program(Version.PEER, daemon.directories().run(), rates)));
+                : teardown.add(HttpEndpoint.open(settings.http(), server, new ProgramFacts(Version.PEER, daemon.directories().run(), rates)));
         Configurator configurator = configure(server, settings, kept);
         if (settings.tls().serverCertificates() != null) {
             tellWhereNoCertificatesAreShown(server, settings.configuration().sync().source());
         }
-        Commands commands = commands(program, server, configurator, settings, rates, daemon::end, resolver(settings.daemon()));
+        CommandTable commands = commands(program, server, configurator, settings, rates, daemon::end, resolver(settings.daemon()));
         ServiceManager manager = teardown.add(ServiceManager.of(daemon.directories()));
         commands.wrap("ovsdb-server/reload", reload -> (options, arguments) -> manager.reloading(() -> reload.run(options, arguments)));
         daemon.listen(settings.unixctl(), commands, settings.tape());
@@ -105,12 +105,12 @@ final class ServerProgram {
         // A vote takes about as long to begin as databases to read. Those that follow others go on meanwhile, which is why it comes after them.
         takePart(server);
         settings.tape().begin();
-        ChildCommand child = settings.run() == null ? null : ChildCommand.start(settings.run(), daemon::end);
+        RunOptionCommand child = settings.run() == null ? null : RunOptionCommand.start(settings.run(), daemon::end);
         if (http != null) {
             http.awaitListening();
         }
         if (settings.daemon().detach()) {
-            Readiness.announce(settings.daemon().changeDirectory(), false);
+            Detachment.announce(settings.daemon().changeDirectory(), false);
         }
         manager.ready(() -> ServiceStatus.of(server));
         if (ready != null) {
@@ -148,7 +148,7 @@ final class ServerProgram {
      *
      * @param kept what it had before it crashed, or null when nobody starts it again
      */
-    private static Configurator configure(Administration server, ServerSettings settings, KeptConfiguration kept) {
+    private static Configurator configure(Administration server, ServerSettings settings, RestartConfiguration kept) {
         if (settings.configurationFile() != null) {
             Configurator configurator = new Configurator(server, settings.failover(), configuration -> { });
             load(configurator, read(settings.configurationFile()));
@@ -187,16 +187,16 @@ final class ServerProgram {
     }
 
     /** All commands of a server's control socket; the resolver makes names of files absolute if need be. */
-    static Commands commands(String program, Administration server, Configurator configurator, ServerSettings settings, CoverageRates rates,
+    static CommandTable commands(String program, Administration server, Configurator configurator, ServerSettings settings, CoverageRates rates,
             Runnable exit, UnaryOperator<String> resolver) {
-        Commands commands = new Commands();
+        CommandTable commands = new CommandTable();
         GeneralCommands.register(commands, program, server, exit);
         LogCommands.register(commands, Vlog.system());
         CoverageCommands.register(commands, rates);
         DatabaseCommands.register(commands, server);
         RemoteCommands.register(commands, server);
-        StatusCommands.register(commands);
-        commands.add(new Command("understudy/figures", "", 0, 0, (options, arguments) -> Reply.text(Overview.json(server))));
+        ConstantCommands.register(commands);
+        commands.add(new Command("understudy/figures", "", 0, 0, (options, arguments) -> CommandReply.text(OverviewJson.json(server))));
         ClusterCommands.register(commands, server);
         ConfigurationCommands.register(commands, server, configurator, settings.configurationFile(), resolver);
         if (!settings.columnDiff()) {

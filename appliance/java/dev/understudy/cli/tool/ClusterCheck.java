@@ -20,15 +20,15 @@ import java.util.Map;
  * the Raft paper, figure 3: election safety, leader completeness, log matching.
  */
 final class ClusterCheck {
-    private final Surroundings surroundings;
+    private final ToolEnvironment surroundings;
     private final List<MemberLog> logs = new ArrayList<>();
     private final Map<UuidAtom, String> names = new HashMap<>();
 
-    private ClusterCheck(Surroundings surroundings) {
+    private ClusterCheck(ToolEnvironment surroundings) {
         this.surroundings = surroundings;
     }
 
-    static Command command(Surroundings surroundings) {
+    static Command command(ToolEnvironment surroundings) {
         return new Command("check-cluster", "db...", 1, Command.ANY, arguments -> new ClusterCheck(surroundings).run(arguments));
     }
 
@@ -75,7 +75,7 @@ final class ClusterCheck {
         MemberLog member = new MemberLog(file, log, header, this::name, surroundings::print);
         String twin = names.putIfAbsent(header.serverId(), file);
         if (twin != null) {
-            throw new FatalException("Duplicate server ID " + ClusterIds.shown(header.serverId()) + " in " + twin + " and " + file + ".");
+            throw new FatalException("Duplicate server ID " + ShortIds.shown(header.serverId()) + " in " + twin + " and " + file + ".");
         }
         if (!logs.isEmpty()) {
             requireSameCluster(logs.getFirst(), member);
@@ -96,13 +96,13 @@ final class ClusterCheck {
     }
 
     private static String shown(UuidAtom clusterId) {
-        return ClusterIds.shown(clusterId == null ? UuidAtom.ZERO : clusterId);
+        return ShortIds.shown(clusterId == null ? UuidAtom.ZERO : clusterId);
     }
 
     /** A server for people: its file, if that is there, or the beginning of its id. */
     private String name(UuidAtom server) {
         String file = names.get(server);
-        return file == null ? ClusterIds.shown(server) : file;
+        return file == null ? ShortIds.shown(server) : file;
     }
 
     /** Election safety: one leader at most in each term. */

@@ -41,11 +41,11 @@ final class ClusterCommands {
     /** Room for leading zeros. */
     private static final int ELECTION_TIMER_LIMIT_DIGITS = 9;
 
-    private final Surroundings surroundings;
+    private final ToolEnvironment surroundings;
     private long electionTimerMs;
     private UuidAtom clusterId;
 
-    ClusterCommands(Surroundings surroundings) {
+    ClusterCommands(ToolEnvironment surroundings) {
         this.surroundings = surroundings;
     }
 
@@ -182,7 +182,7 @@ final class ClusterCommands {
             if (header.clusterId() == null) {
                 surroundings.out().flush();
                 System.err.println(file + ": cluster ID not yet known");
-                return QuestionCommands.NO;
+                return InfoCommands.NO;
             }
             return surroundings.print(header.clusterId().toString());
         });

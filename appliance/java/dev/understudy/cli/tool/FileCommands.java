@@ -15,9 +15,9 @@ import java.util.List;
 
 /** The commands that write standalone files: create, compact, convert. */
 final class FileCommands {
-    private final Surroundings surroundings;
+    private final ToolEnvironment surroundings;
 
-    FileCommands(Surroundings surroundings) {
+    FileCommands(ToolEnvironment surroundings) {
         this.surroundings = surroundings;
     }
 

@@ -130,7 +130,7 @@ final class MemberLog {
             }
         }
         if (!listed) {
-            throw new FatalException(file + ": server " + ClusterIds.shown(header.serverId()) + " not found in server list");
+            throw new FatalException(file + ": server " + ShortIds.shown(header.serverId()) + " not found in server list");
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.understudy.cli.tool;
 
-import dev.understudy.cli.Exit;
+import dev.understudy.cli.ProgramExit;
 import dev.understudy.cli.ProgressBar;
 import java.util.List;
 
@@ -15,6 +15,6 @@ public final class ToolMain {
         ProgressBar.enable();
         int status = new ToolProgram(program, System.getenv()).run(List.of(arguments));
         ProgressBar.end();
-        Exit.end(status);
+        ProgramExit.end(status);
     }
 }

@@ -1,13 +1,13 @@
 package dev.understudy.cli.tool;
 
 import dev.understudy.cli.Command;
-import dev.understudy.cli.Directories;
-import dev.understudy.cli.Exit;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.LocalManuals;
 import dev.understudy.cli.LogOptions;
-import dev.understudy.cli.Manuals;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.OptionParser;
+import dev.understudy.cli.ProgramExit;
 import dev.understudy.control.Version;
 import dev.understudy.transact.RandomUuids;
 import dev.understudy.vlog.Vlog;
@@ -20,20 +20,20 @@ final class ToolProgram {
     private static final int NAME_CHARACTERS = 23;
 
     private final String program;
-    private final Directories directories;
-    private final Surroundings surroundings;
+    private final DefaultDirectories directories;
+    private final ToolEnvironment surroundings;
     private final List<Option> options;
     private final List<Command> commands;
 
     ToolProgram(String program, Map<String, String> environment) {
         this.program = program;
-        this.directories = new Directories(environment);
-        this.surroundings = Surroundings.of(directories, new RandomUuids());
+        this.directories = new DefaultDirectories(environment);
+        this.surroundings = ToolEnvironment.of(directories, new RandomUuids());
         FileCommands files = new FileCommands(surroundings);
         ClusterCommands clusters = new ClusterCommands(surroundings);
-        QuestionCommands questions = new QuestionCommands(surroundings);
+        InfoCommands questions = new InfoCommands(surroundings);
         TransactionCommands transactions = new TransactionCommands(surroundings);
-        LogCommands log = new LogCommands(surroundings);
+        ShowLogCommand log = new ShowLogCommand(surroundings);
         this.commands = List.of(
                 files.create(), clusters.create(), clusters.join(), files.compact(), files.convert(), questions.needsConversion(),
                 questions.databaseName(), questions.databaseVersion(), questions.databaseChecksum(), clusters.clusterIdOf(), clusters.serverIdOf(),
@@ -52,7 +52,7 @@ final class ToolProgram {
 
     /** Runs one command; returns the exit status. */
     int run(List<String> arguments) {
-        return Exit.statusOf(program, () -> command(new OptionParser(options, arguments, true).parse()));
+        return ProgramExit.statusOf(program, () -> command(new OptionParser(options, arguments, true).parse()));
     }
 
     /** All options. */
@@ -92,6 +92,6 @@ final class ToolProgram {
     }
 
     private String help() {
-        return Manuals.of("ovsdb-tool", program, directories);
+        return LocalManuals.of("ovsdb-tool", program, directories);
     }
 }

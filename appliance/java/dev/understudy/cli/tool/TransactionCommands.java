@@ -5,9 +5,9 @@ import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
-import dev.understudy.engine.Effort;
-import dev.understudy.engine.Outcome;
+import dev.understudy.engine.EffortLimit;
 import dev.understudy.engine.RoleBasedAccess;
+import dev.understudy.engine.TransactOutcome;
 import dev.understudy.engine.TransactRequest;
 import dev.understudy.engine.TransactionContext;
 import dev.understudy.json.JsonDiagnosis;
@@ -26,10 +26,10 @@ import java.util.List;
 
 /** The commands that execute a transaction on a standalone file: query, and transact, which keeps what it changes. */
 final class TransactionCommands {
-    private final Surroundings surroundings;
+    private final ToolEnvironment surroundings;
     private String role;
 
-    TransactionCommands(Surroundings surroundings) {
+    TransactionCommands(ToolEnvironment surroundings) {
         this.surroundings = surroundings;
     }
 
@@ -83,8 +83,8 @@ final class TransactionCommands {
             return;
         }
         TransactionContext context = new TransactionContext(false, false, lock -> false, RoleBasedAccess.of(database, role, null),
-                TransactionContext.NO_WAITING, Effort.UNLIMITED);
-        if (!(TransactRequest.execute(database, context, new JsonReader(transaction), results) instanceof Outcome.Committed committed)) {
+                TransactionContext.NO_WAITING, EffortLimit.UNLIMITED);
+        if (!(TransactRequest.execute(database, context, new JsonReader(transaction), results) instanceof TransactOutcome.Committed committed)) {
             return;
         }
         Changes changes = committed.changes();

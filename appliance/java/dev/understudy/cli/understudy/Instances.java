@@ -1,6 +1,6 @@
 package dev.understudy.cli.understudy;
 
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Posix;
 import java.io.IOException;
@@ -24,10 +24,10 @@ final class Instances {
     private static final int LOG_END_BYTES = 1 << 16;
     private static final Pattern COMPLAINT = Pattern.compile("[^|]*\\|\\d+\\|[^|]*\\|(?:WARN|ERR|EMER)\\|(.*)");
 
-    private final Directories directories;
-    private final Programs programs;
+    private final DefaultDirectories directories;
+    private final ProgramRunner programs;
 
-    Instances(Directories directories, Programs programs) {
+    Instances(DefaultDirectories directories, ProgramRunner programs) {
         this.directories = directories;
         this.programs = programs;
     }

@@ -152,14 +152,14 @@ final class MirrorCommand {
 
     private static JsonReader result(RpcConnection server, JsonRpcMessage answer) {
         if (answer.kind() == JsonRpcMessage.Kind.ERROR) {
-            throw new FatalException(server.name() + ": " + Results.text(answer.error()));
+            throw new FatalException(server.name() + ": " + TransactResults.text(answer.error()));
         }
         return answer.result();
     }
 
     private static void transact(RpcConnection to, JsonWriter operations, String demand) throws IOException {
         String hint = " (the database at " + to.name() + " " + demand + ")";
-        if (Results.missingRows(to.call("transact", operations.endArray()), hint) > 0) {
+        if (TransactResults.missingRows(to.call("transact", operations.endArray()), hint) > 0) {
             throw new FatalException("a row is missing" + hint);
         }
     }

@@ -1,6 +1,6 @@
 package dev.understudy.cli.understudy;
 
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.clusterfile.ClusterHeader;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,13 +19,13 @@ final class NextSteps {
                 "See how it is doing:  understudy status -t " + instance));
     }
 
-    void server(Directories directories) {
+    void server(DefaultDirectories directories) {
         lines.add("Ask it:               understudy client dump unix:" + directories.instancesRun().resolve(instance + ".sock"));
     }
 
-    void pair(Endpoint partner, boolean isActive) {
+    void pair(ListenAddress partner, boolean isActive) {
         lines.addAll(List.of("",
-                "On " + partner.host() + ", the same with --partner=" + Host.name() + (isActive ? "." : " --active."),
+                "On " + partner.host() + ", the same with --partner=" + ThisHost.name() + (isActive ? "." : " --active."),
                 "Hand over, with nothing lost:   understudy switchover -t " + instance,
                 "If the active server is dead:   understudy promote -t " + instance + "     (on the other one, when it is certain)",
                 "With Pacemaker instead of systemd, which then must not start it: /usr/share/doc/understudy/pacemaker.md"));

@@ -1,7 +1,7 @@
 package dev.understudy.cli.understudy;
 
 import dev.understudy.cli.Command;
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
 import dev.understudy.clusterfile.ClusterHeader;
@@ -28,13 +28,13 @@ final class RemoveCommand {
     /** What the names of files that belong to a database go on with after its own: no other instance has a database of such a name. */
     private static final Pattern BELONGING = Pattern.compile("\\.(understudy|raft|raft\\.d|lost|standalone|discarded-.*|replaced-.*)");
 
-    private final Directories directories;
+    private final DefaultDirectories directories;
     private final Instances instances;
-    private final Programs programs;
+    private final ProgramRunner programs;
     private boolean stops;
     private boolean purges;
 
-    RemoveCommand(Directories directories, Instances instances, Programs programs) {
+    RemoveCommand(DefaultDirectories directories, Instances instances, ProgramRunner programs) {
         this.directories = directories;
         this.instances = instances;
         this.programs = programs;
@@ -44,8 +44,8 @@ final class RemoveCommand {
         return List.of(Option.flag("stop", () -> stops = true).yielding(), Option.flag("purge", () -> purges = true).yielding());
     }
 
-    Task task() {
-        return new Task(new Command("remove", "NAME [--stop] [--purge]", 1, 1, arguments -> {
+    Subcommand task() {
+        return new Subcommand(new Command("remove", "NAME [--stop] [--purge]", 1, 1, arguments -> {
             remove(arguments.getFirst());
             return 0;
         }), List.of("stop", "purge"));

@@ -76,7 +76,7 @@ final class ReplayCommand {
         try (RpcConnection connection = connecting.connect(server)) {
             for (DiscardedTransaction next = next(file); next != null; next = next(file)) {
                 JsonRpcMessage answer = connection.call("transact", parameters(next));
-                missing += Results.missingRows(answer, after(done));
+                missing += TransactResults.missingRows(answer, after(done));
                 done++;
             }
         } catch (IOException e) {

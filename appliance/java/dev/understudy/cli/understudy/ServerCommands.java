@@ -2,7 +2,7 @@ package dev.understudy.cli.understudy;
 
 import dev.understudy.cli.Command;
 import dev.understudy.cli.ControlSocket;
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.Timeout;
@@ -36,7 +36,7 @@ final class ServerCommands {
     private static final List<String> ASKING = List.of("target", "timeout");
 
     private final String program;
-    private final Directories directories;
+    private final DefaultDirectories directories;
     private final Instances instances;
     private final Timeout timeout;
     private final PrintStream out;
@@ -45,7 +45,7 @@ final class ServerCommands {
     /** The server as it was given, or null. */
     private String target;
 
-    ServerCommands(String program, Directories directories, Instances instances, Timeout timeout, PrintStream out) {
+    ServerCommands(String program, DefaultDirectories directories, Instances instances, Timeout timeout, PrintStream out) {
         this.program = program;
         this.directories = directories;
         this.instances = instances;
@@ -53,7 +53,7 @@ final class ServerCommands {
         this.out = out;
     }
 
-    List<Task> tasks() {
+    List<Subcommand> tasks() {
         return List.of(
                 asking("status", "[--check] [--json] [DB]", 1, "check", "json"),
                 asking("history", "[DB]", 1),
@@ -61,7 +61,7 @@ final class ServerCommands {
                 asking("demote", "[DB]", 1),
                 asking("switchover", "[DB] [TARGET]", 2),
                 asking("rejoin", "[--dry-run|--replace] [DB]", 1, "dry-run", "replace"),
-                new Task(new TopCommand(this::figures, timeout::limitSeconds, out).command(), ASKING));
+                new Subcommand(new TopCommand(this::figures, timeout::limitSeconds, out).command(), ASKING));
     }
 
     List<Option> options() {
@@ -75,8 +75,8 @@ final class ServerCommands {
         return Option.flag(name, () -> flags.add("--" + name));
     }
 
-    private Task asking(String name, String usage, int most, String... flags) {
-        return new Task(new Command(name, usage, 0, most, arguments -> ask(name, arguments)), Stream.concat(ASKING.stream(), Stream.of(flags)).toList());
+    private Subcommand asking(String name, String usage, int most, String... flags) {
+        return new Subcommand(new Command(name, usage, 0, most, arguments -> ask(name, arguments)), Stream.concat(ASKING.stream(), Stream.of(flags)).toList());
     }
 
     private int ask(String name, List<String> arguments) {
@@ -140,8 +140,8 @@ final class ServerCommands {
     /** What a server is for each of its databases; nothing for a witness, which has none. */
     private String roles(String server) {
         JsonRpcMessage answer = call(server, "understudy/figures", List.of());
-        List<Frame.Database> databases = answer.kind() == JsonRpcMessage.Kind.ERROR ? List.of()
-                : Frame.read(answer.result().readString().getBytes(StandardCharsets.UTF_8), 0).databases();
+        List<TopSample.Database> databases = answer.kind() == JsonRpcMessage.Kind.ERROR ? List.of()
+                : TopSample.read(answer.result().readString().getBytes(StandardCharsets.UTF_8), 0).databases();
         return databases.isEmpty() ? "" : " (" + String.join(", ", databases.stream().map(database -> database.name() + " " + database.role()).toList()) + ")";
     }
 

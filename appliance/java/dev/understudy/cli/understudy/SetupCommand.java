@@ -1,7 +1,7 @@
 package dev.understudy.cli.understudy;
 
 import dev.understudy.cli.Command;
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.TlsOptions;
@@ -32,20 +32,20 @@ final class SetupCommand {
             "cluster-secret");
     private static final List<String> FLAGS = List.of("active", "cluster", "witness");
 
-    private final Directories directories;
+    private final DefaultDirectories directories;
     private final Instances instances;
-    private final Programs programs;
+    private final ProgramRunner programs;
     private final Dialog dialog;
     private final TlsOptions tls;
     private final Map<String, String> given = new LinkedHashMap<>();
     /** What is asked for only once the command runs, because it takes a while. */
-    private Ports ports;
-    private Account account;
+    private FreePorts ports;
+    private ServiceAccount account;
     private String name;
     /** Whether somebody chose by an answer how it is to run; whoever says that by options is asked only for what must be known. */
     private boolean isGuided;
 
-    SetupCommand(Directories directories, Instances instances, Programs programs, Dialog dialog, TlsOptions tls) {
+    SetupCommand(DefaultDirectories directories, Instances instances, ProgramRunner programs, Dialog dialog, TlsOptions tls) {
         this.directories = directories;
         this.instances = instances;
         this.programs = programs;
@@ -59,15 +59,15 @@ final class SetupCommand {
                 FLAGS.stream().map(option -> Option.flag(option, () -> given.put(option, "yes")))).map(Option::yielding).toList();
     }
 
-    Task task() {
-        return new Task(new Command("setup", "[NAME] [OPTION]...", 0, 1, this::run),
+    Subcommand task() {
+        return new Subcommand(new Command("setup", "[NAME] [OPTION]...", 0, 1, this::run),
                 Stream.of(VALUES, FLAGS, List.of("private-key", "certificate", "ca-cert")).flatMap(List::stream).toList());
     }
 
     private int run(List<String> arguments) {
-        account = new Account(programs);
+        account = new ServiceAccount(programs);
         name = dialog.ask("What is the instance called", arguments.isEmpty() ? null : arguments.getFirst(), offeredName(), this::readName);
-        ports = new Ports(instances);
+        ports = new FreePorts(instances);
         if (Files.exists(instances.description(name))) {
             renew();
             return 0;
@@ -83,7 +83,7 @@ final class SetupCommand {
 
     /** The first of OVN's databases that no instance has yet. */
     private String offeredName() {
-        return DatabasePlan.schemas(directories).keySet().stream().filter(schema -> schema.startsWith("ovn-") && !instances.names().contains(schema))
+        return InitialDatabase.schemas(directories).keySet().stream().filter(schema -> schema.startsWith("ovn-") && !instances.names().contains(schema))
                 .findFirst().orElse("");
     }
 
@@ -110,7 +110,7 @@ final class SetupCommand {
             throw new FatalException(instances.description(name) + " is there already and stays as it is: for its missing database give "
                     + (isMember ? "--schema, --address and --join" : "--schema") + " alone");
         }
-        DatabasePlan plan = plan(missing.getFirst());
+        InitialDatabase plan = plan(missing.getFirst());
         if (isMember) {
             plan.clustered(name, instance.option("private-key") == null ? "tcp" : "ssl", ports, true, false);
         } else {
@@ -120,20 +120,20 @@ final class SetupCommand {
         System.out.println("Start it:  systemctl reset-failed understudy@" + name + "; systemctl start understudy@" + name);
     }
 
-    private DatabasePlan plan(Path database) {
-        return new DatabasePlan(database, given, dialog, programs, directories);
+    private InitialDatabase plan(Path database) {
+        return new InitialDatabase(database, given, dialog, programs, directories);
     }
 
     /** Finds out everything, and then makes the database and the description. */
     private void make() {
         Path database = directories.instancesData().resolve(name + ".db");
-        Model model = model(database);
+        DeploymentModel model = model(database);
         model.check(given);
         List<String> lines = new ArrayList<>(List.of(
                 "# Instance " + name + ". One option of ovsdb-server(1) a line; 'systemctl restart understudy@" + name + "' makes a change known.",
                 "# Memory: at most 70 % of the machine. For another limit: -J-Xmx4g"));
         NextSteps steps = new NextSteps(name);
-        if (model == Model.WITNESS) {
+        if (model == DeploymentModel.WITNESS) {
             model.check(tlsFiles());
             lines.add(Instance.WITNESS);
             lines.addAll(group(steps));
@@ -142,18 +142,19 @@ final class SetupCommand {
             return;
         }
         steps.server(directories);
-        DatabasePlan plan = plan(database);
+        InitialDatabase plan = plan(database);
         String scheme = readTls(lines);
-        if (model != Model.CLUSTER) {
+        if (model != DeploymentModel.CLUSTER) {
             plan.single(name);
         }
-        Integer port = dialog.ask("The TCP port for clients" + (model == Model.PAIR ? " and for the other server" : "") + "; 'none' for this machine only",
+        Integer port = dialog.ask("The TCP port for clients" + (model == DeploymentModel.PAIR ? " and for the other server" : "")
+                + "; 'none' for this machine only",
                 given.get("listen"), Integer.toString(ports.free(FIRST_PORT)), text -> text.isEmpty() || text.equals("none") ? null : ports.read(text),
                 value -> value == null ? "" : ports.use(value));
         if (port != null) {
             lines.add("--remote=p" + scheme + ":" + port);
             ports.reserve(port, name);
-        } else if (model == Model.PAIR || model == Model.GROUP) {
+        } else if (model == DeploymentModel.PAIR || model == DeploymentModel.GROUP) {
             throw new FatalException("a pair needs --listen: the port on which each finds the other");
         }
         switch (model) {
@@ -175,7 +176,7 @@ final class SetupCommand {
             case WITNESS -> throw new IllegalStateException("has no database");
         }
         plan.make(account);
-        if (model == Model.CLUSTER) {
+        if (model == DeploymentModel.CLUSTER) {
             steps.cluster(Instance.membership(database), clusterSecret());
         }
         write(lines);
@@ -187,16 +188,16 @@ final class SetupCommand {
         return Optional.ofNullable(given.get("cluster-secret")).map(file -> "--cluster-secret=" + readSecret(file));
     }
 
-    private Model model(Path database) {
-        Model named = Model.of(given.keySet());
-        if (Instance.membership(database) != null && (named == null || named == Model.CLUSTER)) {
-            return Model.CLUSTER;
+    private DeploymentModel model(Path database) {
+        DeploymentModel named = DeploymentModel.of(given.keySet());
+        if (Instance.membership(database) != null && (named == null || named == DeploymentModel.CLUSTER)) {
+            return DeploymentModel.CLUSTER;
         } else if (named != null || !dialog.isAnswered() || given.containsKey("listen")) {
-            return named == null ? Model.ALONE : named;
+            return named == null ? DeploymentModel.ALONE : named;
         }
         isGuided = true;
-        dialog.tell(Model.descriptions());
-        return dialog.ask("How is it to run", null, Model.ALONE.word(), Model::read);
+        dialog.tell(DeploymentModel.descriptions());
+        return dialog.ask("How is it to run", null, DeploymentModel.ALONE.word(), DeploymentModel::read);
     }
 
     /** The files for TLS that the command line names, by their options. */
@@ -230,14 +231,14 @@ final class SetupCommand {
     }
 
     private List<String> pair(String scheme, int port, NextSteps steps) {
-        Endpoint partner = dialog.ask("The host of the other server", given.get("partner"), "", text -> readPartner(text, port),
-                place -> Host.isKnown(place) ? "" : "no address is known for " + place.host());
-        String trouble = Host.unreachable(partner);
+        ListenAddress partner = dialog.ask("The host of the other server", given.get("partner"), "", text -> readPartner(text, port),
+                place -> ThisHost.isKnown(place) ? "" : "no address is known for " + place.host());
+        String trouble = ThisHost.unreachable(partner);
         System.out.println(trouble.isEmpty() ? partner + " can be reached" : "not reached yet: " + trouble);
         boolean isActive = given.containsKey("active") || isGuided && dialog.ask(
                 "Shall this one be written to at first, and the other follow it (yes or no)", null, trouble.isEmpty() ? "no" : "", SetupCommand::readYes);
         steps.pair(partner, isActive);
-        List<String> lines = new ArrayList<>(List.of("--server-name=" + given.getOrDefault("server-name", Host.name()),
+        List<String> lines = new ArrayList<>(List.of("--server-name=" + given.getOrDefault("server-name", ThisHost.name()),
                 "--sync-from=" + scheme + ":" + partner));
         if (isActive) {
             lines.add("--active");
@@ -245,12 +246,12 @@ final class SetupCommand {
         return lines;
     }
 
-    private static Endpoint readPartner(String text, int port) {
+    private static ListenAddress readPartner(String text, int port) {
         if (text.isEmpty()) {
             throw new FatalException("a pair needs --partner: the host of the other server");
         }
-        Endpoint partner = Endpoint.read(text, port);
-        if (partner.port() == port && (partner.host().equals(Host.name()) || Host.addresses().contains(partner.host()))) {
+        ListenAddress partner = ListenAddress.read(text, port);
+        if (partner.port() == port && (partner.host().equals(ThisHost.name()) || ThisHost.addresses().contains(partner.host()))) {
             throw new FatalException(partner + " is this server itself");
         }
         return partner;
@@ -267,7 +268,7 @@ final class SetupCommand {
         List<MemberAddress> members = dialog.ask("All members, this one too, such as a=HOST-A:7800,b=HOST-B:7800,w=HOST-W:7800", given.get("group"), "",
                 SetupCommand::readGroup);
         List<String> names = members.stream().map(MemberAddress::name).toList();
-        String offered = members.stream().filter(member -> member.host().equals(Host.name()) || Host.addresses().contains(member.host()))
+        String offered = members.stream().filter(member -> member.host().equals(ThisHost.name()) || ThisHost.addresses().contains(member.host()))
                 .map(MemberAddress::name).findFirst().orElse("");
         String own = dialog.ask("Which of them is this one", given.getOrDefault("server-name", isGuided || offered.isEmpty() ? null : offered),
                 offered, text -> {

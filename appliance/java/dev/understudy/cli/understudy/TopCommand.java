@@ -41,7 +41,7 @@ final class TopCommand {
 
     Command command() {
         return new Command("top", "", 0, 0, arguments -> {
-            Frame before = look();
+            TopSample before = look();
             if (Terminal.is(1)) {
                 Thread leave = new Thread(() -> show(END));
                 Runtime.getRuntime().addShutdownHook(leave);
@@ -58,17 +58,17 @@ final class TopCommand {
         });
     }
 
-    private Frame look() {
-        return Frame.read(figures.ask().getBytes(StandardCharsets.UTF_8), System.nanoTime());
+    private TopSample look() {
+        return TopSample.read(figures.ask().getBytes(StandardCharsets.UTF_8), System.nanoTime());
     }
 
-    private void draw(Frame first) {
-        Frame before = first;
+    private void draw(TopSample first) {
+        TopSample before = first;
         long limitNs = TimeUnit.SECONDS.toNanos(limitSeconds.getAsLong());
         while (limitNs == 0 || before.takenNs() - first.takenNs() < limitNs) {
             pause();
             String trouble = null;
-            Frame now = before;
+            TopSample now = before;
             try {
                 now = look();
             } catch (FatalException gone) {

@@ -1,6 +1,6 @@
 package dev.understudy.cli.understudy;
 
-import dev.understudy.observe.Figure;
+import dev.understudy.observe.NumberText;
 import dev.understudy.vlog.Durations;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
@@ -15,42 +15,42 @@ final class TopScreen {
     }
 
     /** @param time of the later moment, for the headline */
-    static List<String> lines(Frame before, Frame now, LocalTime time) {
+    static List<String> lines(TopSample before, TopSample now, LocalTime time) {
         List<String> lines = new ArrayList<>();
         lines.add("Understudy " + now.server() + "   " + time.truncatedTo(ChronoUnit.SECONDS) + "   " + now.sessions() + " clients");
         lines.addAll(now.work());
         lines.add("");
         lines.add("%-20s %-10s %12s %10s %10s %10s %7s  %s".formatted("DATABASE", "ROLE", "CHANGES/s", "HALF IN", "99% IN", "FILE", "VIEWS", "STATE"));
         double seconds = Math.max(1, now.takenNs() - before.takenNs()) / NS_A_SECOND;
-        for (Frame.Database database : now.databases()) {
-            Frame.Database earlier = before.before(database);
+        for (TopSample.Database database : now.databases()) {
+            TopSample.Database earlier = before.before(database);
             long[] replies = new long[Durations.CLASSES];
             for (int i = 0; i < replies.length; i++) {
                 replies[i] = database.replies()[i] - earlier.replies()[i];
             }
             lines.add("%-20s %-10s %12s %10s %10s %10s %7d  %s".formatted(database.name(), database.role(),
-                    Figure.number((database.commits() - earlier.commits()) / seconds), latency(replies, 0.5), latency(replies, 0.99),
-                    Figure.bytes(database.fileBytes()), database.monitors(), database.isReady() ? database.state() : "NOT READY: " + database.state()));
+                    NumberText.number((database.commits() - earlier.commits()) / seconds), latency(replies, 0.5), latency(replies, 0.99),
+                    NumberText.bytes(database.fileBytes()), database.monitors(), database.isReady() ? database.state() : "NOT READY: " + database.state()));
             if (!database.trouble().isEmpty()) {
                 lines.add("  " + database.trouble());
             }
-            for (Frame.Follower follower : database.followers()) {
+            for (TopSample.Follower follower : database.followers()) {
                 lines.add("  %-36s %-12s %s".formatted(follower.server(), follower.isInSync() ? "in sync" : "not in sync", !follower.isStreaming()
                         ? "not connected" : follower.lagRecords() == 0 ? "no lag"
-                        : Figure.number(follower.lagRecords()) + " records, " + Figure.seconds(follower.lagMs() / 1e3) + " behind"));
+                        : NumberText.number(follower.lagRecords()) + " records, " + NumberText.seconds(follower.lagMs() / 1e3) + " behind"));
             }
         }
         lines.add("");
         lines.add("%-36s %8s %8s %10s %12s".formatted("CLIENT", "FOR", "MONITORS", "SENT", "UNREAD"));
-        for (Frame.Session session : now.slowest()) {
-            lines.add("%-36s %8s %8d %10s %12s".formatted(session.connection(), Figure.age(session.ageMs()), session.monitors(),
-                    Figure.bytes(session.sentBytes()), Figure.bytes(session.queuedBytes())));
+        for (TopSample.Session session : now.slowest()) {
+            lines.add("%-36s %8s %8d %10s %12s".formatted(session.connection(), NumberText.age(session.ageMs()), session.monitors(),
+                    NumberText.bytes(session.sentBytes()), NumberText.bytes(session.queuedBytes())));
         }
         return lines;
     }
 
     private static String latency(long[] replies, double part) {
         double limit = Durations.quantile(replies, part);
-        return limit == 0 ? "-" : Figure.seconds(limit);
+        return limit == 0 ? "-" : NumberText.seconds(limit);
     }
 }

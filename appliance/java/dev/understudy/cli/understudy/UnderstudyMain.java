@@ -1,6 +1,6 @@
 package dev.understudy.cli.understudy;
 
-import dev.understudy.cli.Exit;
+import dev.understudy.cli.ProgramExit;
 import java.util.List;
 
 /** Entry point of {@code understudy}, when it was called with none of the other programs. */
@@ -11,6 +11,6 @@ public final class UnderstudyMain {
     /** Runs one command, and ends the process. */
     public static void main(String[] arguments) {
         String program = System.getProperty("understudy.program", UnderstudyProgram.MANUAL);
-        Exit.end(new UnderstudyProgram(program, System.getenv()).run(List.of(arguments)));
+        ProgramExit.end(new UnderstudyProgram(program, System.getenv()).run(List.of(arguments)));
     }
 }

@@ -1,13 +1,13 @@
 package dev.understudy.cli.understudy;
 
 import dev.understudy.cli.Command;
-import dev.understudy.cli.Directories;
-import dev.understudy.cli.Exit;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.LocalManuals;
 import dev.understudy.cli.LogOptions;
-import dev.understudy.cli.Manuals;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.OptionParser;
+import dev.understudy.cli.ProgramExit;
 import dev.understudy.cli.Terminal;
 import dev.understudy.cli.Timeout;
 import dev.understudy.cli.TlsOptions;
@@ -42,12 +42,12 @@ final class UnderstudyProgram {
     private static final List<String> LAUNCHED = List.of("server", "tool", "client", "appctl", "witness", "migrate");
 
     private final String program;
-    private final Directories directories;
+    private final DefaultDirectories directories;
     private final TlsOptions tls = new TlsOptions();
     private final Timeout timeout;
     private final PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
     private final List<Option> options = new ArrayList<>();
-    private final List<Task> tasks;
+    private final List<Subcommand> tasks;
     /** The words of the command line. */
     private List<String> arguments = List.of();
     /** The names of the options among them. */
@@ -57,11 +57,11 @@ final class UnderstudyProgram {
 
     UnderstudyProgram(String program, Map<String, String> environment) {
         this.program = program;
-        this.directories = new Directories(environment);
+        this.directories = new DefaultDirectories(environment);
         this.timeout = new Timeout(directories, 'T');
         options.addAll(tls.options());
         List<String> replayOptions = Stream.concat(Stream.of("timeout"), options.stream().map(Option::name)).toList();
-        Programs programs = new Programs(Path.of(System.getProperty("understudy.bin", "")));
+        ProgramRunner programs = new ProgramRunner(Path.of(System.getProperty("understudy.bin", "")));
         Instances instances = new Instances(directories, programs);
         ServerCommands servers = new ServerCommands(program, directories, instances, timeout, out);
         Dialog dialog = new Dialog(Terminal.is(0), new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)), System.err);
@@ -77,9 +77,9 @@ final class UnderstudyProgram {
         options.add(Option.answer("version", 'V', () -> Version.lines(program)));
         this.tasks = new ArrayList<>(servers.tasks());
         tasks.addAll(List.of(setup.task(), remove.task()));
-        tasks.add(new Task(new ReplayCommand(this::connect, out).command(), replayOptions));
-        tasks.add(new Task(new MirrorCommand(this::connect, out).command(), replayOptions));
-        tasks.add(new Task(new Command("help", "[COMMAND]", 0, Command.ANY, words -> {
+        tasks.add(new Subcommand(new ReplayCommand(this::connect, out).command(), replayOptions));
+        tasks.add(new Subcommand(new MirrorCommand(this::connect, out).command(), replayOptions));
+        tasks.add(new Subcommand(new Command("help", "[COMMAND]", 0, Command.ANY, words -> {
             out.print(help(words));
             out.flush();
             return 0;
@@ -99,14 +99,14 @@ final class UnderstudyProgram {
         Map<String, List<String>> known = new HashMap<>();
         LAUNCHED.forEach(name -> known.put(name, List.of()));
         tasks.forEach(task -> known.put(task.command().name(), task.options()));
-        return words.stream().filter(known::containsKey).findFirst().map(name -> Manuals.of(MANUAL, program, directories, name, known.get(name)))
-                .orElseGet(() -> Manuals.of(MANUAL, program, directories));
+        return words.stream().filter(known::containsKey).findFirst().map(name -> LocalManuals.of(MANUAL, program, directories, name, known.get(name)))
+                .orElseGet(() -> LocalManuals.of(MANUAL, program, directories));
     }
 
     /** Runs one command; returns the exit status. */
     int run(List<String> words) {
         arguments = words;
-        return Exit.statusOf(program, () -> command(new OptionParser(options, words, true).parse()));
+        return ProgramExit.statusOf(program, () -> command(new OptionParser(options, words, true).parse()));
     }
 
     /** All options. */
@@ -115,12 +115,12 @@ final class UnderstudyProgram {
     }
 
     private int command(List<String> words) {
-        Command command = Command.of(words, tasks.stream().map(Task::command).toList(), LAUNCHED.toArray(String[]::new));
+        Command command = Command.of(words, tasks.stream().map(Subcommand::command).toList(), LAUNCHED.toArray(String[]::new));
         int count = words.size() - 1;
         if (count < command.fewest() || count > command.most()) {
             throw new FatalException("invalid syntax for '" + command.name() + "' (use --help for help)");
         }
-        Task task = tasks.stream().filter(each -> each.command() == command).findFirst().orElseThrow();
+        Subcommand task = tasks.stream().filter(each -> each.command() == command).findFirst().orElseThrow();
         boolean isOfInstances = task.options().stream().anyMatch(ofInstances::contains);
         for (String option : given) {
             // The other commands have always taken the options of each other, and scripts may give them.

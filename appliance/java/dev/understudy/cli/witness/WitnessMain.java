@@ -1,6 +1,6 @@
 package dev.understudy.cli.witness;
 
-import dev.understudy.cli.Exit;
+import dev.understudy.cli.ProgramExit;
 import java.util.List;
 
 /** Entry point of {@code understudy witness} (understudy-witness(8)). */
@@ -9,6 +9,6 @@ public final class WitnessMain {
 
     public static void main(String[] arguments) {
         String program = System.getProperty("understudy.program", WitnessOptions.MANUAL);
-        Exit.end(new WitnessProgram(program, System.getenv()).run(List.of(arguments)));
+        ProgramExit.end(new WitnessProgram(program, System.getenv()).run(List.of(arguments)));
     }
 }

@@ -1,10 +1,10 @@
 package dev.understudy.cli.witness;
 
 import dev.understudy.cli.DaemonOptions;
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.LocalManuals;
 import dev.understudy.cli.LogOptions;
-import dev.understudy.cli.Manuals;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.OptionParser;
 import dev.understudy.control.Version;
@@ -22,7 +22,7 @@ import java.util.List;
 final class WitnessOptions {
     static final String MANUAL = "understudy-witness";
 
-    private final Directories directories;
+    private final DefaultDirectories directories;
     private final String program;
     private final LogOptions logging;
     private final DaemonOptions daemon;
@@ -32,7 +32,7 @@ final class WitnessOptions {
     private String voters;
     private String unixctl;
 
-    WitnessOptions(String program, Directories directories, LogOptions logging) {
+    WitnessOptions(String program, DefaultDirectories directories, LogOptions logging) {
         this.program = program;
         this.directories = directories;
         this.logging = logging;
@@ -48,7 +48,7 @@ final class WitnessOptions {
                 Option.required("unixctl", value -> unixctl = value)));
         options.addAll(daemon.options());
         options.addAll(logging.options());
-        options.add(Option.answer("help", 'h', () -> Manuals.of(MANUAL, program, directories)));
+        options.add(Option.answer("help", 'h', () -> LocalManuals.of(MANUAL, program, directories)));
         options.add(Option.answer("version", 'V', () -> Version.lines(program)));
         return options;
     }

@@ -1,12 +1,12 @@
 package dev.understudy.cli.witness;
 
-import dev.understudy.cli.Daemon;
+import dev.understudy.cli.CrashRestarts;
+import dev.understudy.cli.DaemonLifecycle;
+import dev.understudy.cli.Detachment;
 import dev.understudy.cli.FatalException;
-import dev.understudy.cli.Monitor;
-import dev.understudy.cli.Readiness;
 import dev.understudy.cli.ServiceManager;
 import dev.understudy.control.Command;
-import dev.understudy.control.Commands;
+import dev.understudy.control.CommandTable;
 import dev.understudy.control.CoverageCommands;
 import dev.understudy.control.GeneralCommands;
 import dev.understudy.control.LogCommands;
@@ -35,11 +35,11 @@ final class WitnessProgram {
     private static final Publication PUBLICATION = new Publication(List.of(), "witness", List.of());
 
     private final String program;
-    private final Daemon daemon;
+    private final DaemonLifecycle daemon;
 
     WitnessProgram(String program, Map<String, String> environment) {
         this.program = program;
-        this.daemon = new Daemon(program, environment);
+        this.daemon = new DaemonLifecycle(program, environment);
     }
 
     /** Runs until it is told to end; returns the exit status. */
@@ -50,7 +50,7 @@ final class WitnessProgram {
     /** What a script may rely on once it sees the pidfile, the control socket, or the end of {@code --detach}: the vote is ready. */
     private void serve(WitnessSettings settings) {
         if (settings.daemon().monitor()) {
-            Monitor.tellOfLastProcess();
+            CrashRestarts.tellOfLastProcess();
         }
         daemon.begin(settings.daemon(), true);
         Group group = join(settings);
@@ -63,7 +63,7 @@ final class WitnessProgram {
         });
         daemon.listen(settings.unixctl(), commands(program, new WitnessStatus(group, registers::status), daemon::end), Tape.NONE);
         if (settings.daemon().detach()) {
-            Readiness.announce(settings.daemon().changeDirectory(), false);
+            Detachment.announce(settings.daemon().changeDirectory(), false);
         }
         daemon.teardown().add(ServiceManager.of(daemon.directories())).ready(() -> "voting");
         LOG.info("{}", Version.line(program));
@@ -87,8 +87,8 @@ final class WitnessProgram {
     }
 
     /** All commands of a witness's control socket. */
-    static Commands commands(String program, WitnessStatus status, Runnable exit) {
-        Commands commands = new Commands();
+    static CommandTable commands(String program, WitnessStatus status, Runnable exit) {
+        CommandTable commands = new CommandTable();
         GeneralCommands.registerBasic(commands, program, exit);
         LogCommands.register(commands, Vlog.system());
         CoverageCommands.register(commands, CoverageRates.start());

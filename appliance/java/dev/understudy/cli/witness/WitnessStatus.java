@@ -1,7 +1,7 @@
 package dev.understudy.cli.witness;
 
 import dev.understudy.control.CommandException;
-import dev.understudy.control.Reply;
+import dev.understudy.control.CommandReply;
 import dev.understudy.control.ReplyOptions;
 import dev.understudy.failover.Register;
 import dev.understudy.failover.ServerId;
@@ -33,7 +33,7 @@ final class WitnessStatus {
         this.votes = votes;
     }
 
-    Reply reply(ReplyOptions options, List<String> arguments) {
+    CommandReply reply(ReplyOptions options, List<String> arguments) {
         for (String argument : arguments) {
             if (!argument.equals(CHECK) && !argument.equals(JSON)) {
                 throw new CommandException("unrecognized argument '" + argument + "'");
@@ -42,10 +42,10 @@ final class WitnessStatus {
         VoteStatus vote = votes.get();
         byte[] json = json(vote);
         if (arguments.isEmpty()) {
-            return new Reply(text(vote), json, () -> { });
+            return new CommandReply(text(vote), json, () -> { });
         }
         String report = arguments.contains(JSON) ? new String(json, StandardCharsets.UTF_8) : text(vote);
-        return Reply.text(arguments.contains(CHECK) ? health(vote).word() + "\n" + report : report);
+        return CommandReply.text(arguments.contains(CHECK) ? health(vote).word() + "\n" + report : report);
     }
 
     /** How well this witness does the one thing that it is for. When a voter is missing, the next that goes may leave too few. */

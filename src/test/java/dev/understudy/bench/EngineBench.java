@@ -3,8 +3,8 @@ package dev.understudy.bench;
 import dev.understudy.engine.AccessControl;
 import dev.understudy.engine.BulkLoad;
 import dev.understudy.engine.Database;
-import dev.understudy.engine.Effort;
-import dev.understudy.engine.Outcome;
+import dev.understudy.engine.EffortLimit;
+import dev.understudy.engine.TransactOutcome;
 import dev.understudy.engine.TransactRequest;
 import dev.understudy.engine.TransactionContext;
 import dev.understudy.engine.UuidSource;
@@ -33,7 +33,7 @@ final class EngineBench {
     private static final int ROUNDS = 8;
     private static final int PARAMETERS_AT = "{\"id\":##########,\"method\":\"transact\",\"params\":".length();
     private static final TransactionContext CONTEXT =
-            new TransactionContext(false, false, lock -> false, AccessControl.NONE, 0, Effort.UNLIMITED);
+            new TransactionContext(false, false, lock -> false, AccessControl.NONE, 0, EffortLimit.UNLIMITED);
 
     private final DatabaseSchema schema = SchemaReader.read(BenchSchema.TEXT.getBytes(StandardCharsets.UTF_8));
     private final SplittableRandom random = new SplittableRandom(7);
@@ -72,7 +72,7 @@ final class EngineBench {
                 results.truncate(0);
                 JsonReader reader = new JsonReader(buffer.array(), 0, template.length());
                 reader.seek(PARAMETERS_AT);
-                if (!(TransactRequest.execute(database, CONTEXT, reader, results) instanceof Outcome.Committed)) {
+                if (!(TransactRequest.execute(database, CONTEXT, reader, results) instanceof TransactOutcome.Committed)) {
                     throw new IllegalStateException(results.toString());
                 }
             }

@@ -37,7 +37,7 @@ class ServiceManagerTest {
         String socket = directory.resolve("notify").toString();
         Process process = new ProcessBuilder("python3", "-c", LISTENER, socket).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         try (BufferedReader heard = process.inputReader();
-                ServiceManager manager = ServiceManager.of(new Directories(Map.of("NOTIFY_SOCKET", socket)))) {
+                ServiceManager manager = ServiceManager.of(new DefaultDirectories(Map.of("NOTIFY_SOCKET", socket)))) {
             assertEquals("full", heard.readLine());
             manager.ready(() -> "serves");
             assertEquals("done", manager.reloading(() -> "done"));

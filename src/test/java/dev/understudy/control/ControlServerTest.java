@@ -45,7 +45,7 @@ class ControlServerTest {
         directory = Files.createTempDirectory("ctl");
         socket = directory.resolve("c.ctl");
         leaveSocketBehind();
-        Commands commands = new Commands();
+        CommandTable commands = new CommandTable();
         GeneralCommands.register(commands, "ovsdb-server", administration, exited::countDown);
         LogCommands.register(commands, Vlog.system());
         CoverageCommands.register(commands, CoverageRates.start());
@@ -53,7 +53,7 @@ class ControlServerTest {
         ConfigurationCommands.register(commands, administration, new Configurator(administration, FailoverSettings.DEFAULT, kept::add), null,
                 name -> name.replace("relative", "absolute"));
         RemoteCommands.register(commands, administration);
-        StatusCommands.register(commands);
+        ConstantCommands.register(commands);
         server = ControlServer.listen(socket, commands);
     }
 
@@ -190,7 +190,7 @@ class ControlServerTest {
     @Test
     void aFileThatIsNoSocketStays() throws IOException {
         Path precious = Files.writeString(directory.resolve("precious.db"), "data");
-        assertThrows(IOException.class, () -> ControlServer.listen(precious, new Commands()));
+        assertThrows(IOException.class, () -> ControlServer.listen(precious, new CommandTable()));
         assertEquals("data", Files.readString(precious));
         Files.delete(precious);
     }
@@ -289,7 +289,7 @@ class ControlServerTest {
     void aStuckCommandHoldsUpNobodyElse() throws IOException, InterruptedException {
         CountDownLatch release = new CountDownLatch(1);
         CountDownLatch running = new CountDownLatch(1);
-        Commands commands = new Commands();
+        CommandTable commands = new CommandTable();
         commands.add(new Command("stick", "", 0, 0, (options, arguments) -> {
             running.countDown();
             try {
@@ -297,9 +297,9 @@ class ControlServerTest {
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
-            return Reply.empty();
+            return CommandReply.empty();
         }));
-        StatusCommands.register(commands);
+        ConstantCommands.register(commands);
         server.close();
         server = ControlServer.listen(socket, commands);
         Process stuck = new ProcessBuilder("ovs-appctl", "-t", socket.toString(), "stick").start();

@@ -6,9 +6,9 @@ import dev.understudy.configuration.PairSettings;
 import dev.understudy.configuration.RemoteSettings;
 import dev.understudy.configuration.SourceSettings;
 import dev.understudy.failover.RoleChange;
-import dev.understudy.pair.Ranking;
+import dev.understudy.pair.PromotionRanking;
 import dev.understudy.pair.SyncState;
-import dev.understudy.peering.Pairing;
+import dev.understudy.peering.PairAdministration;
 import dev.understudy.server.Administration;
 import dev.understudy.server.Observation;
 import java.util.ArrayList;
@@ -146,12 +146,12 @@ public final class FakeAdministration implements Administration {
     }
 
     @Override
-    public Pairing pairing() {
+    public PairAdministration pairing() {
         throw new AdministrationException("no other server has to do with it");
     }
 
     @Override
-    public List<Ranking> rankings() {
+    public List<PromotionRanking> rankings() {
         return List.of();
     }
 

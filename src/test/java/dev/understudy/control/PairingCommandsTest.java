@@ -14,11 +14,11 @@ import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
 import dev.understudy.group.Health;
 import dev.understudy.health.Finding;
-import dev.understudy.health.Judgement;
+import dev.understudy.health.HealthJudgement;
 import dev.understudy.peering.DatabaseStatus;
-import dev.understudy.peering.Outcome;
-import dev.understudy.peering.Pairing;
+import dev.understudy.peering.PairAdministration;
 import dev.understudy.peering.PeerStatus;
+import dev.understudy.peering.RequestOutcome;
 import dev.understudy.record.Position;
 import dev.understudy.value.UuidAtom;
 import java.util.ArrayList;
@@ -37,9 +37,9 @@ class PairingCommandsTest {
 
     private final List<String> orders = new ArrayList<>();
     private final List<DatabaseStatus> databases = new ArrayList<>();
-    private final SortedMap<String, Judgement> health = new TreeMap<>();
-    private final Commands commands = new Commands();
-    private Outcome outcome = new Outcome(true, "done");
+    private final SortedMap<String, HealthJudgement> health = new TreeMap<>();
+    private final CommandTable commands = new CommandTable();
+    private RequestOutcome outcome = new RequestOutcome(true, "done");
     /** A database of which no promotion ends, or null. */
     private String endless;
 
@@ -48,7 +48,7 @@ class PairingCommandsTest {
                 new RoleChange(1_000, "active", new Epoch(1, A), "started as active")));
     }
 
-    private final class Group implements Pairing {
+    private final class Group implements PairAdministration {
         @Override
         public ServerId server() {
             return A;
@@ -64,29 +64,29 @@ class PairingCommandsTest {
             return databases;
         }
 
-        private CompletableFuture<Outcome> take(String order) {
+        private CompletableFuture<RequestOutcome> take(String order) {
             orders.add(order);
             return CompletableFuture.completedFuture(outcome);
         }
 
         @Override
-        public CompletableFuture<Outcome> promote(String database, boolean force, String reason) {
-            CompletableFuture<Outcome> promotion = take("promote " + database + " " + force + " " + reason);
+        public CompletableFuture<RequestOutcome> promote(String database, boolean force, String reason) {
+            CompletableFuture<RequestOutcome> promotion = take("promote " + database + " " + force + " " + reason);
             return database.equals(endless) ? new CompletableFuture<>() : promotion;
         }
 
         @Override
-        public CompletableFuture<Outcome> demote(String database) {
+        public CompletableFuture<RequestOutcome> demote(String database) {
             return take("demote " + database);
         }
 
         @Override
-        public CompletableFuture<Outcome> switchOver(String database, String target) {
+        public CompletableFuture<RequestOutcome> switchOver(String database, String target) {
             return take("switchover " + database + " " + target);
         }
 
         @Override
-        public CompletableFuture<Outcome> rejoin(String database, Rejoin how) {
+        public CompletableFuture<RequestOutcome> rejoin(String database, Rejoin how) {
             return take("rejoin " + database + " " + how);
         }
     }
@@ -110,7 +110,7 @@ class PairingCommandsTest {
     void aRefusalForOneDatabaseEndsTheWaitForTheOthers() {
         databases.addAll(List.of(status("nb", 1, A, B), status("sb", 1, A, B)));
         endless = "nb";
-        outcome = new Outcome(false, "not promoted");
+        outcome = new RequestOutcome(false, "not promoted");
         assertEquals("nb: not waited for, as another database was refused; see understudy/status\nsb: not promoted",
                 assertThrows(CommandException.class, () -> run("understudy/promote")).getMessage());
     }
@@ -118,7 +118,8 @@ class PairingCommandsTest {
     @Test
     void statusIsATable() {
         databases.add(status("nb", 2, A, B));
-        health.put("nb", new Judgement(true, true, 1, List.of(new Finding("backups", Health.DEGRADED, "1 of 2 backups in sync", "start it: command", 1_000))));
+        health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding("backups", Health.DEGRADED, "1 of 2 backups in sync", "start it: command",
+                1_000))));
         assertEquals("""
                 database nb: degraded, epoch 2/a, policy sync:2
                   degraded: 1 of 2 backups in sync, since 1970-01-01T00:00:01Z
@@ -143,7 +144,7 @@ class PairingCommandsTest {
     @Test
     void statusBeginsWithTheWordOfTheWorstWhereThatIsAskedFor() {
         databases.addAll(List.of(status("nb", 1, A, B), status("sb", 1, A, B)));
-        health.put("nb", new Judgement(true, true, 1, List.of(new Finding("backups", Health.DEGRADED, "1 of 2 backups in sync", "", 1_000))));
+        health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding("backups", Health.DEGRADED, "1 of 2 backups in sync", "", 1_000))));
         assertEquals("degraded\n" + run("understudy/status"), run("understudy/status", "--check"));
         assertEquals("degraded\n" + run("understudy/status", "--json", "nb"), run("understudy/status", "--check", "--json", "nb"));
         assertEquals("ok\n" + run("understudy/status", "sb"), run("understudy/status", "--check", "sb"));
@@ -194,7 +195,7 @@ class PairingCommandsTest {
     @Test
     void aRefusalIsAnError() {
         databases.add(status("nb", 1, A, B));
-        outcome = new Outcome(false, "not promoted");
+        outcome = new RequestOutcome(false, "not promoted");
         assertEquals("nb: not promoted", assertThrows(CommandException.class, () -> run("understudy/promote")).getMessage());
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.understudy.failover.ServerId;
-import dev.understudy.pair.Ranking;
+import dev.understudy.pair.PromotionRanking;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -16,21 +16,21 @@ class RankingCommandTest {
     private static final ServerId B = new ServerId("b");
     private static final ServerId C = new ServerId("c");
 
-    private static String answer(List<Ranking> rankings, String... arguments) {
-        Commands commands = new Commands();
+    private static String answer(List<PromotionRanking> rankings, String... arguments) {
+        CommandTable commands = new CommandTable();
         RankingCommand.register(commands, () -> rankings);
         return commands.run(new ReplyOptions(), "understudy/ranking", Arrays.asList(arguments)).text();
     }
 
     @Test
     void aServerIsWorthWhatItIsForAll() {
-        Ranking nb = new Ranking("nb", "active", A, List.of(A, C, B), Set.of(A, B, C));
+        PromotionRanking nb = new PromotionRanking("nb", "active", A, List.of(A, C, B), Set.of(A, B, C));
         assertEquals("active a a c b", answer(List.of(nb)));
-        assertEquals("active a a b", answer(List.of(nb, new Ranking("sb", "active", A, List.of(A, B), Set.of(A, B)))));
-        assertEquals("active a b a", answer(List.of(nb, new Ranking("sb", "active", A, List.of(A, B), Set.of(B)))));
-        assertEquals("mixed -", answer(List.of(nb, new Ranking("sb", "backup", B, List.of(), Set.of()))));
-        assertEquals("broken -", answer(List.of(nb, new Ranking("sb", "broken", null, List.of(), Set.of()))));
-        assertEquals("backup b", answer(List.of(nb, new Ranking("sb", "backup", B, List.of(), Set.of())), "sb"));
+        assertEquals("active a a b", answer(List.of(nb, new PromotionRanking("sb", "active", A, List.of(A, B), Set.of(A, B)))));
+        assertEquals("active a b a", answer(List.of(nb, new PromotionRanking("sb", "active", A, List.of(A, B), Set.of(B)))));
+        assertEquals("mixed -", answer(List.of(nb, new PromotionRanking("sb", "backup", B, List.of(), Set.of()))));
+        assertEquals("broken -", answer(List.of(nb, new PromotionRanking("sb", "broken", null, List.of(), Set.of()))));
+        assertEquals("backup b", answer(List.of(nb, new PromotionRanking("sb", "backup", B, List.of(), Set.of())), "sb"));
         assertThrows(CommandException.class, () -> answer(List.of()));
     }
 }

@@ -22,7 +22,7 @@ class PartwiseResultsTest {
 
     private String inParts(String operations, int partBytes) {
         JsonWriter text = new JsonWriter();
-        TransactionContext context = new TransactionContext(true, false, lock -> false, AccessControl.NONE, 0, Effort.UNLIMITED);
+        TransactionContext context = new TransactionContext(true, false, lock -> false, AccessControl.NONE, 0, EffortLimit.UNLIMITED);
         TransactRequest request = TransactRequest.read(stage.database, context, new JsonReader(Stage.bytes(Stage.json("['D'," + operations + "]"))), text);
         StringBuilder all = new StringBuilder();
         int from = 0;
@@ -63,9 +63,9 @@ class PartwiseResultsTest {
     @Test
     void aTransactionMaySelectOnlySoMuchInOnePiece() {
         stage.play(Stage.insert("Ship", 1, "'name':'" + "a".repeat(500) + "'"), Stage.insert("Ship", 2, "'name':'" + "b".repeat(500) + "'"));
-        stage.effort = new Effort(Integer.MAX_VALUE, 400);
+        stage.effort = new EffortLimit(Integer.MAX_VALUE, 400);
         assertEquals("", stage.play(Stage.insert("Ship", 3, ""), "{'op':'select','table':'Ship','where':[]}"));
-        assertEquals(new Outcome.TooLong(), stage.outcome);
+        assertEquals(new TransactOutcome.TooLong(), stage.outcome);
         assertEquals(2, stage.database.rowCount(stage.database.schema().table("Ship")));
     }
 }

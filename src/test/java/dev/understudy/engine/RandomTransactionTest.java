@@ -71,7 +71,7 @@ class RandomTransactionTest {
         }
         assertEquals("[" + String.join(",", expected) + "]", results);
         assertEquals(next.contents(), stage.contents());
-        Changes changes = assertInstanceOf(Outcome.Committed.class, stage.outcome).changes();
+        Changes changes = assertInstanceOf(TransactOutcome.Committed.class, stage.outcome).changes();
         assertEquals(before.equals(next.contents()), changes.isEmpty());
         if (random.nextInt(4) == 0) {
             stage.database.revert(changes);

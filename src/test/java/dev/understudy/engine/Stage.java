@@ -16,12 +16,12 @@ import java.util.TreeMap;
 final class Stage {
     final Database database;
     /** How the last transaction ended. */
-    Outcome outcome;
+    TransactOutcome outcome;
     boolean readOnly;
     boolean reserved;
     String lock = "";
     long elapsedMillis;
-    Effort effort = Effort.UNLIMITED;
+    EffortLimit effort = EffortLimit.UNLIMITED;
     AccessControl access = AccessControl.NONE;
 
     Stage(Database database) {
@@ -88,7 +88,7 @@ final class Stage {
 
     /** What the last transaction changed. */
     Changes changes() {
-        return ((Outcome.Committed) outcome).changes();
+        return ((TransactOutcome.Committed) outcome).changes();
     }
 
     static String abbreviated(String json) {

@@ -30,7 +30,7 @@ class TransactionStoriesTest {
     void commentsAreJoinedAndDurabilityIsAskedForOnce() {
         stage.play(Stage.insert("Actor", 1, ""), "{'op':'comment','comment':'one'}", "{'op':'commit','durable':true}",
                 "{'op':'commit','durable':false}", "{'op':'comment','comment':'two'}");
-        Outcome.Committed committed = assertInstanceOf(Outcome.Committed.class, stage.outcome);
+        TransactOutcome.Committed committed = assertInstanceOf(TransactOutcome.Committed.class, stage.outcome);
         assertEquals("one\ntwo", committed.comment());
         assertTrue(committed.durable());
         assertEquals(1, committed.changes().rowCount());
@@ -91,7 +91,7 @@ class TransactionStoriesTest {
         String before = stage.contents();
         assertEquals("[{'uuid':@2},{'count':1},{'details':'aborted by request','error':'aborted'},null]", stage.play(
                 Stage.insert("Actor", 2, "'friends':@1"), "{'op':'delete','table':'Actor'," + where(1) + "}", "{'op':'abort'}", "{'op':'abort'}"));
-        assertInstanceOf(Outcome.Failed.class, stage.outcome);
+        assertInstanceOf(TransactOutcome.Failed.class, stage.outcome);
         assertEquals(before, stage.contents());
     }
 
@@ -101,7 +101,7 @@ class TransactionStoriesTest {
             "{'op':'wait','table':'Actor','where':[['name','==','Bob']],'columns':['age'],'until':'==','rows':[{'age':7}],'timeout':500}"};
         stage.elapsedMillis = 499;
         assertEquals("", stage.play(operations));
-        assertEquals(new Outcome.Waiting(500), stage.outcome);
+        assertEquals(new TransactOutcome.Waiting(500), stage.outcome);
         assertEquals("", stage.contents());
         stage.elapsedMillis = 0;
         stage.play(Stage.insert("Actor", 2, "'name':'Bob','age':7"));
@@ -114,7 +114,7 @@ class TransactionStoriesTest {
         String wait = "{'op':'wait','table':'Actor','where':[],'columns':['age'],'until':'!=','rows':[]";
         stage.elapsedMillis = 1_000_000_000L;
         stage.play(wait + "}");
-        assertEquals(new Outcome.Waiting(Long.MAX_VALUE), stage.outcome);
+        assertEquals(new TransactOutcome.Waiting(Long.MAX_VALUE), stage.outcome);
         stage.elapsedMillis = 1234;
         assertEquals("[{'details':'\\'wait\\' timed out after 1234 ms','error':'timed out'}]", stage.play(wait + ",'timeout':1000}"));
         assertEquals("[{'details':'\\'where\\' clause test failed','error':'timed out'}]", stage.play(wait + ",'timeout':0}"));
@@ -149,9 +149,9 @@ class TransactionStoriesTest {
     @Test
     void lookingAtTooManyRowsIsRefusedUntilItIsAllowed() {
         stage.play(Stage.insert("Actor", 1, "'name':'Ann'"), Stage.insert("Actor", 2, "'name':'Bob'"));
-        stage.effort = new Effort(1, Integer.MAX_VALUE);
+        stage.effort = new EffortLimit(1, Integer.MAX_VALUE);
         assertEquals("", stage.play(Stage.insert("Actor", 3, ""), "{'op':'delete','table':'Actor','where':[['age','==',0]]}"));
-        assertEquals(new Outcome.TooLong(), stage.outcome);
+        assertEquals(new TransactOutcome.TooLong(), stage.outcome);
         assertEquals(2, stage.database.rowCount(stage.database.schema().table("Actor")));
         assertEquals("[{'count':1},{'count':1}]", stage.play("{'op':'delete','table':'Actor'," + where(1) + "}",
                 "{'op':'delete','table':'Actor','where':[['name','==','Bob']]}"), "an index and a UUID need no look at all rows");

@@ -14,7 +14,7 @@ class AppointedTest extends ParticipantStage {
     private static final CommitPolicy SYNC = new CommitPolicy.Sync(1);
 
     private void knowingToBeInSync() {
-        facts = new Facts(new Epoch(1, B), register(3, 1, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(new Epoch(1, B), register(3, 1, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(SYNC);
     }
 
@@ -33,13 +33,13 @@ class AppointedTest extends ParticipantStage {
     void writersWaitWhileAServerIsPromotedButNotForEver() {
         knowingToBeInSync();
         take(new Event.Promote(false, "test"));
-        assertEquals(new Service.Draining(new Epoch(2, A)), service);
-        nowMs += Timing.DEFAULT.switchoverLimitMs();
+        assertEquals(new ClientService.Draining(new Epoch(2, A)), service);
+        nowMs += Timeouts.DEFAULT.switchoverLimitMs();
         assertTrue(has(Effect.Propose.class, take(new Event.Tick())));
-        assertInstanceOf(Service.Backup.class, service);
+        assertInstanceOf(ClientService.Backup.class, service);
         take(new Event.Answered(promoted(4, 2), nowMs));
         take(new Event.Durable(log.last()));
-        assertEquals(new Service.Active(new Epoch(2, A)), service);
+        assertEquals(new ClientService.Active(new Epoch(2, A)), service);
     }
 
     @Test
@@ -93,7 +93,7 @@ class AppointedTest extends ParticipantStage {
         assertEquals(RoleStatus.Role.PROMOTING, server.role());
         take(new Event.Answered(promoted(4, 2), nowMs));
         take(new Event.Durable(log.last()));
-        assertEquals(new Service.Active(new Epoch(2, A)), service);
+        assertEquals(new ClientService.Active(new Epoch(2, A)), service);
     }
 
     @Test
@@ -107,20 +107,20 @@ class AppointedTest extends ParticipantStage {
 
     @Test
     void anActiveServerOutlivesItsRegister() {
-        timing = Timing.DEFAULT.withLease(3_000);
+        timing = Timeouts.DEFAULT.withLease(3_000);
         nowMs = 1_000;
         lead(SYNC);
         take(new Event.Answered(Register.NONE, nowMs - 1));
         assertEquals(RoleStatus.Role.ACTIVE, server.role(), "that was before");
         nowMs += 1_000;
         assertTrue(has(Effect.ReadRegister.class, take(new Event.Answered(Register.NONE, nowMs))));
-        assertEquals(new Service.Draining(new Epoch(3, A)), service);
+        assertEquals(new ClientService.Draining(new Epoch(3, A)), service);
         Register first = only(Effect.Propose.class, take(new Event.Answered(Register.NONE, nowMs))).next();
         assertEquals(register(1, 3, A, A).holding(log.last()), first);
         take(new Event.Drained(log.last()));
         take(new Event.Answered(first, nowMs));
         take(new Event.Durable(log.last()));
-        assertEquals(new Service.Active(new Epoch(3, A)), service);
+        assertEquals(new ClientService.Active(new Epoch(3, A)), service);
     }
 
     @Test
@@ -130,11 +130,11 @@ class AppointedTest extends ParticipantStage {
         write();
         take(new Event.Durable(log.last()));
         take(new Event.Demote());
-        assertInstanceOf(Service.Draining.class, service);
+        assertInstanceOf(ClientService.Draining.class, service);
         take(new Event.Drained(log.last()));
         assertEquals(RoleStatus.Role.ACTIVE, server.role());
         assertTrue(has(Effect.Release.class, hear(B, new Message.Held(server.epoch(), log.last()))));
-        assertInstanceOf(Service.Backup.class, service);
+        assertInstanceOf(ClientService.Backup.class, service);
         assertTrue(server.register().inSync().contains(B));
     }
 
@@ -157,7 +157,7 @@ class AppointedTest extends ParticipantStage {
         write();
         take(new Event.Demote());
         take(new Event.Drained(log.last()));
-        nowMs += Timing.DEFAULT.switchoverLimitMs();
+        nowMs += Timeouts.DEFAULT.switchoverLimitMs();
         List<Effect> effects = take(new Event.Tick());
         assertFalse(has(Effect.Release.class, effects));
         assertEquals(RoleStatus.Role.BACKUP, server.role());
@@ -190,10 +190,10 @@ class AppointedTest extends ParticipantStage {
         lead(SYNC);
         join(B);
         take(new Event.Disconnected(B));
-        nowMs += Timing.DEFAULT.graceMs();
+        nowMs += Timeouts.DEFAULT.graceMs();
         assertTrue(has(Effect.Propose.class, take(new Event.Tick())));
         take(new Event.Unanswered("b was not fenced"));
-        nowMs += Timing.DEFAULT.answerLimitMs();
+        nowMs += Timeouts.DEFAULT.answerLimitMs();
         assertEquals("writes wait: the register does not answer: b was not fenced", server.standing(nowMs).state());
     }
 }

@@ -17,9 +17,9 @@ class LastActiveTest extends ParticipantStage {
     @BeforeEach
     void restart() {
         log.add(1, 5);
-        facts = new Facts(EPOCH, register(3, 2, B, A, B), Epoch.NONE, new TreeSet<>(List.of(A, B)), log.last(), EPOCH, 1, false, false,
+        facts = new PersistentFacts(EPOCH, register(3, 2, B, A, B), Epoch.NONE, new TreeSet<>(List.of(A, B)), log.last(), EPOCH, 1, false, false,
                 new TreeSet<>(List.of("tcp:b")));
-        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timing.DEFAULT, false, Beginning.FOLLOWER), log, facts, nowMs);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.FOLLOWER), log, facts, nowMs);
         take(new Event.Tick());
         take(new Event.Answered(server.register(), nowMs));
     }
@@ -34,7 +34,7 @@ class LastActiveTest extends ParticipantStage {
     }
 
     private List<Effect> giveUp() {
-        nowMs += Promoting.ASKING_LIMIT_MS;
+        nowMs += PromotingRole.ASKING_LIMIT_MS;
         return take(new Event.Tick());
     }
 
@@ -42,7 +42,7 @@ class LastActiveTest extends ParticipantStage {
         Register next = server.register().promoting(A, new TreeSet<>(List.of(A)), EPOCH, log.last());
         assertTrue(has(Effect.AppendFork.class, take(new Event.Answered(next, nowMs))));
         take(new Event.Durable(log.last()));
-        assertEquals(new Service.Active(new Epoch(3, A)), service);
+        assertEquals(new ClientService.Active(new Epoch(3, A)), service);
     }
 
     @Test
@@ -160,8 +160,8 @@ class LastActiveTest extends ParticipantStage {
     @Test
     void whoWasActiveLastSaysWhoIsInSyncAndSendsWhatItHas() {
         Epoch own = new Epoch(2, A);
-        facts = new Facts(own, register(3, 2, A, A, B), own, new TreeSet<>(List.of(A, B)), position(1, 4), Epoch.NONE, 1, false, false);
-        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timing.DEFAULT, false, Beginning.FOLLOWER), log, facts, nowMs);
+        facts = new PersistentFacts(own, register(3, 2, A, A, B), own, new TreeSet<>(List.of(A, B)), position(1, 4), Epoch.NONE, 1, false, false);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.FOLLOWER), log, facts, nowMs);
         take(new Event.Connected(B));
         List<Effect> answer = hear(B, new Message.Follow(own, 1, List.of(position(1, 3)), false, null));
         assertEquals(log.last(), said(Message.Held.class, answer).upTo());

@@ -40,7 +40,7 @@ class LostCopyTest extends ParticipantStage {
         log.add(1, 9);
         Position had = log.last();
         log.cut(5);
-        facts = new Facts(EPOCH, register(4, 2, B, A, B), Epoch.NONE, new TreeSet<>(), had, Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(EPOCH, register(4, 2, B, A, B), Epoch.NONE, new TreeSet<>(), had, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         assertTrue(take(new Event.Tick()).toString().contains("an older copy, or another one"));
         assertTrue(facts.hasLost());
@@ -59,7 +59,7 @@ class LostCopyTest extends ParticipantStage {
         log.add(1, 9);
         Register present = register(4, 2, B, A, B).holding(log.last());
         log.cut(5);
-        facts = new Facts(EPOCH, register(3, 2, B, A, B), Epoch.NONE, new TreeSet<>(), log.last(), Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(EPOCH, register(3, 2, B, A, B), Epoch.NONE, new TreeSet<>(), log.last(), Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         assertNotPromoted(present, "its copy lacks what it once had");
     }
@@ -70,7 +70,7 @@ class LostCopyTest extends ParticipantStage {
         Register present = register(4, 2, B, A, B).holding(log.at(7));
         List<Record> rest = log.read(5, 9);
         log.cut(5);
-        facts = new Facts(EPOCH, register(3, 2, B, B), Epoch.NONE, new TreeSet<>(), log.last(), Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(EPOCH, register(3, 2, B, B), Epoch.NONE, new TreeSet<>(), log.last(), Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         follow(log.last());
         hear(B, new Message.Committed(EPOCH, 9, true, present));
@@ -84,7 +84,7 @@ class LostCopyTest extends ParticipantStage {
     @Test
     void whoRemembersToHaveHadMoreThanThereIsIsNotPromotedWithoutForce() {
         log.add(1, 9);
-        facts = new Facts(EPOCH, register(4, 2, B, A, B).holding(log.at(7)), Epoch.NONE, new TreeSet<>(), log.at(5), Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(EPOCH, register(4, 2, B, A, B).holding(log.at(7)), Epoch.NONE, new TreeSet<>(), log.at(5), Epoch.NONE, 1, false, false);
         log.cut(5);
         start(new CommitPolicy.Sync(1));
         take(new Event.Tick());
@@ -96,8 +96,8 @@ class LostCopyTest extends ParticipantStage {
         log.add(1, 9);
         Position end = log.last();
         log.cut(5);
-        facts = new Facts(new Epoch(1, B), register(2, 1, B, A, B), Epoch.NONE, new TreeSet<>(), log.last(), Epoch.NONE, 1, false, false);
-        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timing.DEFAULT, false, Beginning.BACKUP), log, facts, nowMs);
+        facts = new PersistentFacts(new Epoch(1, B), register(2, 1, B, A, B), Epoch.NONE, new TreeSet<>(), log.last(), Epoch.NONE, 1, false, false);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.BACKUP), log, facts, nowMs);
         take(new Event.Connected(B));
         hear(B, new Message.HandOver(new Epoch(2, A), register(3, 2, A, A, B).holding(end), end));
         assertNotPromoted(server.register(), "its copy lacks what it once had");
@@ -107,7 +107,7 @@ class LostCopyTest extends ParticipantStage {
     void whoIsPromotedRightAfterItsStartHasWhatTheRegisterSaysThatAllInSyncHave() {
         log.add(1, 9);
         Register present = register(4, 2, B, A, B).holding(log.at(7));
-        facts = new Facts(EPOCH, register(3, 2, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(EPOCH, register(3, 2, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         take(new Event.Answered(present, nowMs));
         assertEquals(log.at(7), only(Effect.Propose.class, take(new Event.Promote(false, "operator"))).next().held());
@@ -116,7 +116,7 @@ class LostCopyTest extends ParticipantStage {
     @Test
     void whoIsPromotedRightAfterItsStartHasWhatItRemembers() {
         log.add(1, 9);
-        facts = new Facts(EPOCH, register(4, 2, B, A, B), Epoch.NONE, new TreeSet<>(), log.at(7), Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(EPOCH, register(4, 2, B, A, B), Epoch.NONE, new TreeSet<>(), log.at(7), Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         assertEquals(log.at(7), only(Effect.Propose.class, take(new Event.Promote(false, "operator"))).next().held());
     }
@@ -126,7 +126,7 @@ class LostCopyTest extends ParticipantStage {
         log.add(1, 9);
         Register present = register(4, 2, A, A).holding(log.last());
         log.cut(5);
-        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timing.DEFAULT, false, Beginning.REGISTERED), log, facts, nowMs);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.REGISTERED), log, facts, nowMs);
         assertTrue(only(Effect.Say.class, take(new Event.Answered(present, nowMs))).text().contains("its copy lacks what it once had"));
         assertTrue(service.toString().contains("broken: not active again"), service::toString);
         assertEquals(RoleStatus.Role.BACKUP, server.role());
@@ -138,7 +138,7 @@ class LostCopyTest extends ParticipantStage {
     @Test
     void whoHasCaughtUpMayBePromotedAgain() {
         log.add(1, 5);
-        facts = new Facts(EPOCH, register(4, 2, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, true);
+        facts = new PersistentFacts(EPOCH, register(4, 2, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, true);
         start(new CommitPolicy.Sync(1));
         follow(log.last());
         Position end = position(1, 6);
@@ -154,7 +154,7 @@ class LostCopyTest extends ParticipantStage {
     @Test
     void whoHasWhatTheActiveServerKnowsToBeCommittedAfterItsOwnRestartHasNotCaughtUpYet() {
         log.add(1, 5);
-        facts = new Facts(EPOCH, register(4, 2, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, true);
+        facts = new PersistentFacts(EPOCH, register(4, 2, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, true);
         start(new CommitPolicy.Sync(1));
         follow(log.last());
         hear(B, new Message.Committed(EPOCH, 5, false, register(4, 2, B, A, B)));
@@ -167,8 +167,8 @@ class LostCopyTest extends ParticipantStage {
     @Test
     void anActiveServerThatHasStartedAgainIsNotSureWhatItHadCommitted() {
         log.add(1, 9);
-        facts = new Facts(new Epoch(1, A), register(2, 1, A, A, B), new Epoch(1, A), new TreeSet<>(), log.at(3), Epoch.NONE, 1, false, false);
-        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timing.DEFAULT, false, Beginning.ACTIVE), log, facts, nowMs);
+        facts = new PersistentFacts(new Epoch(1, A), register(2, 1, A, A, B), new Epoch(1, A), new TreeSet<>(), log.at(3), Epoch.NONE, 1, false, false);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.ACTIVE), log, facts, nowMs);
         take(new Event.Tick());
         take(new Event.Durable(log.last()));
         assertEquals(new Message.Committed(server.epoch(), 3, false, server.register()), said(Message.Committed.class, take(new Event.Connected(B))));
@@ -183,7 +183,7 @@ class LostCopyTest extends ParticipantStage {
         take(new Event.Connected(B));
         long early = said(Message.Follow.class, take(new Event.Lead(B))).question();
         log.add(1, 9);
-        facts = Facts.NONE;
+        facts = PersistentFacts.NONE;
         start(new CommitPolicy.Sync(1));
         take(new Event.Connected(B));
         long late = said(Message.Follow.class, take(new Event.Lead(B))).question();
@@ -191,17 +191,17 @@ class LostCopyTest extends ParticipantStage {
     }
 
     /** A server whose file was replaced by an older copy, and which was active in the latest epoch. */
-    private void startWithAnOlderFile(Beginning beginning, ServerId... inSync) {
+    private void startWithAnOlderFile(InitialRole beginning, ServerId... inSync) {
         log.add(1, 9);
         Position had = log.last();
         log.cut(5);
-        facts = new Facts(new Epoch(4, A), register(7, 4, A, inSync), new Epoch(4, A), new TreeSet<>(), had, Epoch.NONE, 1, false, false);
-        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timing.DEFAULT, false, beginning), log, facts, nowMs);
+        facts = new PersistentFacts(new Epoch(4, A), register(7, 4, A, inSync), new Epoch(4, A), new TreeSet<>(), had, Epoch.NONE, 1, false, false);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, beginning), log, facts, nowMs);
     }
 
     @Test
     void anOlderFileIsWhatAServerServesThatStandsAlone() {
-        startWithAnOlderFile(Beginning.STANDALONE, A);
+        startWithAnOlderFile(InitialRole.STANDALONE, A);
         take(new Event.Tick());
         Register next = only(Effect.Propose.class, take(new Event.Answered(register(7, 4, A, A), nowMs))).next();
         assertEquals(new Epoch(5, A), next.epoch(), "who has more puts it aside when it returns");
@@ -209,13 +209,13 @@ class LostCopyTest extends ParticipantStage {
 
     @Test
     void anOlderFileIsNotServedWhileAnotherServerIsInSync() {
-        startWithAnOlderFile(Beginning.STANDALONE, A, B);
+        startWithAnOlderFile(InitialRole.STANDALONE, A, B);
         assertTrue(take(new Event.Tick()).toString().contains("stays a backup although it is to be active"));
     }
 
     @Test
     void anActiveServerWithAnOlderFileStaysABackup() {
-        startWithAnOlderFile(Beginning.ACTIVE, A);
+        startWithAnOlderFile(InitialRole.ACTIVE, A);
         assertTrue(take(new Event.Tick()).toString().contains("stays a backup although it is to be active"));
         assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
@@ -249,7 +249,7 @@ class LostCopyTest extends ParticipantStage {
         join(B);
         join(C);
         take(new Event.Disconnected(C));
-        nowMs += Timing.DEFAULT.graceMs();
+        nowMs += Timeouts.DEFAULT.graceMs();
         write();
         take(new Event.Durable(log.last()));
         hear(B, new Message.Held(server.epoch(), log.last()));
@@ -271,7 +271,7 @@ class LostCopyTest extends ParticipantStage {
         take(new Event.Durable(log.last()));
         hear(B, new Message.Held(server.epoch(), log.last()));
         take(new Event.Disconnected(B));
-        nowMs += Timing.DEFAULT.graceMs();
+        nowMs += Timeouts.DEFAULT.graceMs();
         Register next = only(Effect.Propose.class, take(new Event.Tick())).next();
         assertEquals(new TreeSet<>(List.of(A, B)), next.inSync());
         assertEquals(log.last(), next.held());
@@ -281,7 +281,7 @@ class LostCopyTest extends ParticipantStage {
     @Test
     void aConversionWhileABackupWasDownIsNothingThatItsActiveServerHasLost() {
         log.add(1, 5);
-        facts = new Facts(EPOCH, register(4, 2, B, A, B), Epoch.NONE, new TreeSet<>(), log.last(), EPOCH, 1, false, false);
+        facts = new PersistentFacts(EPOCH, register(4, 2, B, A, B), Epoch.NONE, new TreeSet<>(), log.last(), EPOCH, 1, false, false);
         log.begin(position(2, 6));
         start(new CommitPolicy.Sync(1));
         take(new Event.Durable(log.last()));
@@ -294,7 +294,7 @@ class LostCopyTest extends ParticipantStage {
     void whoTookACopyOfLessThanItHadIsNotPromotedBeforeItHasCaughtUp() {
         log.add(1, 9);
         Register inSync = register(4, 2, B, A, B);
-        facts = new Facts(EPOCH, inSync, Epoch.NONE, new TreeSet<>(), log.last(), EPOCH, 1, false, false);
+        facts = new PersistentFacts(EPOCH, inSync, Epoch.NONE, new TreeSet<>(), log.last(), EPOCH, 1, false, false);
         log.begin(position(2, 10));
         start(new CommitPolicy.Sync(1));
         follow(null);
@@ -308,7 +308,7 @@ class LostCopyTest extends ParticipantStage {
     void aBackupKeepsWhatItsActiveServerHasLostOfItsOwnReign() {
         log.add(1, 9);
         Register register = register(4, 2, B, A, B).holding(log.at(7));
-        facts = new Facts(EPOCH, register, Epoch.NONE, new TreeSet<>(), log.last(), Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(EPOCH, register, Epoch.NONE, new TreeSet<>(), log.last(), Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         List<Effect> effects = follow(log.at(5));
         assertFalse(has(Effect.Cut.class, effects), effects::toString);

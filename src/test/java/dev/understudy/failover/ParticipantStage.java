@@ -67,9 +67,9 @@ abstract class ParticipantStage {
     final Log log = new Log();
     Participant server;
     long nowMs;
-    Facts facts = Facts.NONE;
-    Service service;
-    Timing timing = Timing.DEFAULT;
+    PersistentFacts facts = PersistentFacts.NONE;
+    ClientService service;
+    Timeouts timing = Timeouts.DEFAULT;
 
     static Position position(int branch, long index) {
         return new Position(LINEAGE, index, UuidAtom.of(branch, index));
@@ -80,7 +80,7 @@ abstract class ParticipantStage {
     }
 
     Participant start(CommitPolicy policy) {
-        server = new Participant(new Settings(A, policy, timing, false, Beginning.EXTERNAL), log, facts, nowMs);
+        server = new Participant(new Settings(A, policy, timing, false, InitialRole.EXTERNAL), log, facts, nowMs);
         return server;
     }
 
@@ -89,8 +89,8 @@ abstract class ParticipantStage {
         List<Effect> effects = server.step(event, nowMs);
         for (Effect effect : effects) {
             switch (effect) {
-                case Effect.SaveFacts(Facts saved) -> facts = saved;
-                case Effect.Serve(Service next) -> service = next;
+                case Effect.SaveFacts(PersistentFacts saved) -> facts = saved;
+                case Effect.Serve(ClientService next) -> service = next;
                 case Effect.AppendFork fork -> log.add(9, 1);
                 case Effect.Append(List<? extends LogEntry> entries) -> entries.forEach(entry -> log.positions.add(entry.position()));
                 default -> { }

@@ -30,7 +30,7 @@ class ParticipantTest extends ParticipantStage {
 
     @Test
     void whoeverStartsIsABackup() {
-        facts = new Facts(new Epoch(4, A), register(7, 4, A, A, B), new Epoch(4, A), new TreeSet<>(), null, Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(new Epoch(4, A), register(7, 4, A, A, B), new Epoch(4, A), new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         take(new Event.Tick());
         assertEquals(RoleStatus.Role.BACKUP, server.role());
@@ -47,7 +47,7 @@ class ParticipantTest extends ParticipantStage {
         take(new Event.Durable(log.at(0)));
         assertEquals(RoleStatus.Role.PROMOTING, server.role());
         take(new Event.Durable(log.last()));
-        assertEquals(new Service.Active(new Epoch(2, A)), service);
+        assertEquals(new ClientService.Active(new Epoch(2, A)), service);
     }
 
     @Test
@@ -63,7 +63,7 @@ class ParticipantTest extends ParticipantStage {
 
     @Test
     void rule5ASuccessorProposesAtOnceAndGivesWayToWhateverHappenedMeanwhile() {
-        facts = new Facts(new Epoch(1, B), register(3, 1, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(new Epoch(1, B), register(3, 1, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         assertEquals(register(4, 2, A, A).holding(log.last()), only(Effect.Propose.class, take(new Event.Succeed("test"))).next());
         assertEquals(RoleStatus.Role.PROMOTING, server.role());
@@ -76,7 +76,7 @@ class ParticipantTest extends ParticipantStage {
 
     @Test
     void rule5ASuccessorMustBeInSyncAsFarAsItKnows() {
-        facts = new Facts(new Epoch(1, B), register(3, 1, B, B, C), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(new Epoch(1, B), register(3, 1, B, B, C), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         assertFalse(has(Effect.Propose.class, take(new Event.Succeed("test"))));
         assertEquals(RoleStatus.Role.BACKUP, server.role());
@@ -95,7 +95,7 @@ class ParticipantTest extends ParticipantStage {
     @Test
     void rule1WhatIsSentAgainIsNotOnDiskBecauseItOnceWas() {
         for (boolean hasLost : new boolean[] {false, true}) {
-            facts = new Facts(new Epoch(1, B), register(3, 1, B, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, hasLost);
+            facts = new PersistentFacts(new Epoch(1, B), register(3, 1, B, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, hasLost);
             start(new CommitPolicy.Sync(1));
             take(new Event.Lead(B));
             hear(B, new Message.Committed(new Epoch(1, B), 0, true, register(4, 1, B, A, B).holding(log.last())));
@@ -116,7 +116,7 @@ class ParticipantTest extends ParticipantStage {
     /** A process that was stopped finds writes when it wakes up, and perhaps another server was promoted meanwhile. */
     @Test
     void rule1AsyncCountsOnlyWhileTheRegisterConfirmsTheReign() {
-        timing = Timing.DEFAULT.withLease(3_000);
+        timing = Timeouts.DEFAULT.withLease(3_000);
         lead(new CommitPolicy.Async(10));
         join(B);
         assertTrue(has(Effect.Release.class, write()));
@@ -140,7 +140,7 @@ class ParticipantTest extends ParticipantStage {
         join(B);
         write();
         take(new Event.Durable(log.last()));
-        nowMs += Timing.DEFAULT.answerLimitMs();
+        nowMs += Timeouts.DEFAULT.answerLimitMs();
         List<Effect> effects = take(new Event.Tick());
         Register next = only(Effect.Propose.class, effects).next();
         assertEquals(new TreeSet<>(List.of(A)), next.inSync());
@@ -151,13 +151,13 @@ class ParticipantTest extends ParticipantStage {
     @Test
     void rule3StrictKeepsItsBackupAndRefuses() {
         lead(new CommitPolicy.SyncStrict(1));
-        assertEquals(new Service.Refusing(new Epoch(2, A), "0 of 1 backups in sync, and sync-strict demands them"), service);
+        assertEquals(new ClientService.Refusing(new Epoch(2, A), "0 of 1 backups in sync, and sync-strict demands them"), service);
         join(B);
-        assertEquals(new Service.Active(new Epoch(2, A)), service);
+        assertEquals(new ClientService.Active(new Epoch(2, A)), service);
         take(new Event.Disconnected(B));
-        nowMs += 10 * Timing.DEFAULT.answerLimitMs();
+        nowMs += 10 * Timeouts.DEFAULT.answerLimitMs();
         assertFalse(has(Effect.Propose.class, take(new Event.Tick())));
-        assertEquals(new Service.Refusing(new Epoch(2, A), "0 of 1 backups in sync, and sync-strict demands them"), service);
+        assertEquals(new ClientService.Refusing(new Epoch(2, A), "0 of 1 backups in sync, and sync-strict demands them"), service);
     }
 
     @Test
@@ -178,7 +178,7 @@ class ParticipantTest extends ParticipantStage {
     @Test
     void rule4ABackupCountsWhenItHasWhatAnEarlierReignAcknowledged() {
         log.add(1, 5);
-        facts = new Facts(new Epoch(1, B), register(1, 1, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(new Epoch(1, B), register(1, 1, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         take(new Event.Connected(B));
         hear(B, new Message.HandOver(new Epoch(2, A), register(2, 2, A, A, B), log.last()));
@@ -194,7 +194,7 @@ class ParticipantTest extends ParticipantStage {
 
     @Test
     void whoAsksToFollowAServerThatIsBeingPromotedIsAnsweredOnceItIsActive() {
-        facts = new Facts(new Epoch(1, B), register(1, 1, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(new Epoch(1, B), register(1, 1, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         take(new Event.Connected(B));
         hear(B, new Message.HandOver(new Epoch(2, A), register(2, 2, A, A, B), log.last()));
@@ -218,7 +218,7 @@ class ParticipantTest extends ParticipantStage {
 
     @Test
     void rule5AnOldSwitchoverIsNotBelieved() {
-        facts = new Facts(new Epoch(2, A), register(3, 2, A, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(new Epoch(2, A), register(3, 2, A, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         assertFalse(has(Effect.AppendFork.class, hear(B, new Message.HandOver(new Epoch(2, A), register(2, 2, A, A), log.last()))));
         assertEquals(RoleStatus.Role.BACKUP, server.role());
@@ -271,7 +271,7 @@ class ParticipantTest extends ParticipantStage {
         hear(B, new Message.Superseded(new Epoch(3, B)));
         assertEquals(RoleStatus.Role.BACKUP, server.role());
         assertEquals(new Epoch(3, B), facts.seen());
-        assertTrue(service instanceof Service.Backup, service.toString());
+        assertTrue(service instanceof ClientService.Backup, service.toString());
     }
 
     @Test
@@ -323,7 +323,7 @@ class ParticipantTest extends ParticipantStage {
     @Test
     void aFollowerReportsWhatIsOnDiskBeforeItShowsWhatIsCommitted() {
         log.add(1, 1);
-        facts = new Facts(new Epoch(2, B), register(1, 2, B, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(new Epoch(2, B), register(1, 2, B, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         take(new Event.Connected(B));
         Message.Follow question = said(Message.Follow.class, take(new Event.Lead(B)));
@@ -337,7 +337,7 @@ class ParticipantTest extends ParticipantStage {
     @Test
     void rule7AnotherLineageIsLeftAlone() {
         log.add(1, 3);
-        facts = new Facts(new Epoch(2, B), register(1, 2, B, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
+        facts = new PersistentFacts(new Epoch(2, B), register(1, 2, B, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
         take(new Event.Connected(B));
         Message.Follow question = said(Message.Follow.class, take(new Event.Lead(B)));
@@ -354,7 +354,7 @@ class ParticipantTest extends ParticipantStage {
         take(new Event.Connected(B));
         take(new Event.Lead(B));
         take(new Event.Failed("no space left on device"));
-        assertEquals(new Service.Backup("broken: no space left on device"), service);
+        assertEquals(new ClientService.Backup("broken: no space left on device"), service);
         assertFalse(has(Effect.ReadRegister.class, take(new Event.Promote(false, "test"))));
         assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
@@ -366,7 +366,7 @@ class ParticipantTest extends ParticipantStage {
         write();
         take(new Event.Durable(log.last()));
         take(new Event.SwitchOver(B));
-        assertEquals(new Service.Draining(new Epoch(2, A)), service);
+        assertEquals(new ClientService.Draining(new Epoch(2, A)), service);
         assertFalse(has(Effect.Propose.class, hear(B, new Message.Held(server.epoch(), log.last()))));
         Register next = only(Effect.Propose.class, take(new Event.Drained(log.last()))).next();
         assertEquals(register(4, 3, B, A, B).holding(log.last()), next);
@@ -374,7 +374,7 @@ class ParticipantTest extends ParticipantStage {
         assertEquals(next, said(Message.HandOver.class, effects).register());
         assertEquals(log.last(), said(Message.Start.class, effects).from(), "follows at once");
         assertEquals(RoleStatus.Role.BACKUP, server.role());
-        nowMs += Timing.DEFAULT.retryMs();
+        nowMs += Timeouts.DEFAULT.retryMs();
         List<Effect> again = take(new Event.Tick());
         assertEquals(next, said(Message.HandOver.class, again).register());
         assertEquals(log.last(), said(Message.Follow.class, again).probes().getLast(), "compares after all");
@@ -386,10 +386,10 @@ class ParticipantTest extends ParticipantStage {
         join(B);
         take(new Event.Disconnected(B));
         take(new Event.SwitchOver(B));
-        assertEquals(new Service.Active(new Epoch(2, A)), service, "there is nobody to hand over to");
+        assertEquals(new ClientService.Active(new Epoch(2, A)), service, "there is nobody to hand over to");
         take(new Event.Connected(B));
         take(new Event.SwitchOver(B));
-        assertEquals(new Service.Draining(new Epoch(2, A)), service);
+        assertEquals(new ClientService.Draining(new Epoch(2, A)), service);
         assertFalse(has(Effect.Propose.class, take(new Event.Drained(log.last()))));
         assertEquals(B, only(Effect.Propose.class, hear(B, new Message.Start(server.epoch(), false, log.last()))).next().epoch().active());
     }
@@ -400,8 +400,8 @@ class ParticipantTest extends ParticipantStage {
         join(B);
         write();
         take(new Event.SwitchOver(B));
-        nowMs += Timing.DEFAULT.switchoverLimitMs();
+        nowMs += Timeouts.DEFAULT.switchoverLimitMs();
         take(new Event.Tick());
-        assertEquals(new Service.Active(new Epoch(2, A)), service);
+        assertEquals(new ClientService.Active(new Epoch(2, A)), service);
     }
 }

@@ -135,7 +135,7 @@ class GroupTest {
     /** Has the threads hang on which JGroups takes messages, as those of a machine without memory or disk may; nothing but JGroups knows them. */
     private static void hang(Group group, CountDownLatch end) throws ReflectiveOperationException {
         Field outer = Group.class.getDeclaredField("channel");
-        Field inner = Channel.class.getDeclaredField("channel");
+        Field inner = JGroupsChannel.class.getDeclaredField("channel");
         outer.setAccessible(true);
         inner.setAccessible(true);
         JChannel channel = (JChannel) inner.get(outer.get(group));

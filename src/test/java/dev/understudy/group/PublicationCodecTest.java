@@ -33,7 +33,7 @@ class PublicationCodecTest {
                 text, true);
         Publication large = new Publication(Collections.nCopies(100, text), text, Collections.nCopies(1_000, report));
         byte[] bytes = PublicationCodec.encode(large);
-        assertTrue(bytes.length < Channel.MESSAGE_LIMIT_BYTES, bytes.length + " bytes");
+        assertTrue(bytes.length < JGroupsChannel.MESSAGE_LIMIT_BYTES, bytes.length + " bytes");
         Publication arrived = decode(bytes).publication();
         assertEquals(Publication.DATABASES_LIMIT, arrived.databases().size());
         assertEquals(Publication.REMOTES_LIMIT, arrived.remotes().size());

@@ -193,7 +193,7 @@ class StrangersTest {
                 try (Socket socket = real.accept()) {
                     handshake.accept(socket, greeting -> {
                         answered.set(true);
-                        return new Answer("b", Incarnation.NONE, false, "");
+                        return new GreetingAnswer("b", Incarnation.NONE, false, "");
                     });
                 } catch (IOException expected) {
                     assertTrue(expected instanceof Handshake.StrangerException, expected.toString());

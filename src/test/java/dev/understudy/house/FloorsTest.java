@@ -33,8 +33,8 @@ class FloorsTest {
             entry("health", 10),
             entry("session", 11), entry("pair", 11),
             entry("server", 12),
-            entry("control", 13), entry("observe", 13),
-            entry("cli", 14),
+            entry("control", 13), entry("metrics", 13),
+            entry("cli", 14), entry("observe", 14),
             entry("cli/appctl", 15), entry("cli/client", 15), entry("cli/server", 15), entry("cli/tool", 15),
             entry("cli/understudy", 15), entry("cli/witness", 15));
 

@@ -3,9 +3,9 @@ package dev.understudy.house;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
+import dev.understudy.cli.LocalManuals;
 import dev.understudy.cli.ManPages;
-import dev.understudy.cli.Manuals;
 import dev.understudy.manual.Manual;
 import dev.understudy.manual.Section;
 import dev.understudy.real.Program;
@@ -52,7 +52,7 @@ class ManPagesTest {
     void everyProgramPrintsItsHelp() {
         for (String program : ManPages.PROGRAMS) {
             String help = Program.of(House.ROOT.resolve("appliance/bin/" + program).toString(), "--help").output();
-            assertEquals(Manuals.of(program, program, new Directories(System.getenv())), help);
+            assertEquals(LocalManuals.of(program, program, new DefaultDirectories(System.getenv())), help);
             Manual manual = Manual.of(program);
             for (Section.Kind kind : List.of(Section.Kind.OPTIONS, Section.Kind.COMMANDS)) {
                 manual.entries(kind).stream().flatMap(entry -> entry.terms().stream())

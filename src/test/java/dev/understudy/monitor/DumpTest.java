@@ -52,7 +52,7 @@ class DumpTest {
     }
 
     private static JsonNode expected(TheatreDatabase db, String params) {
-        ViewKey key = MonitorParameters.read(MonitorMethod.MONITOR_COND, TheatreDatabase.json(params)).request(TheatreDatabase.SCHEMA).key();
+        SharedViewKey key = MonitorParameters.read(MonitorMethod.MONITOR_COND, TheatreDatabase.json(params)).request(TheatreDatabase.SCHEMA).key();
         return new Expectation(key.spec(), key.format()).initial(db.database.snapshot(), List.of(Condition.ALL, Condition.ALL));
     }
 
@@ -97,7 +97,7 @@ class DumpTest {
     void anOldMomentIsStillToldAsItWas() {
         JsonNode before = expected(db, EVERYTHING);
         Monitor monitor = watch(db, EVERYTHING);
-        Moment moment = db.moment();
+        HistorySnapshot moment = db.moment();
         db.commit(now -> {
             now.delete("T", 3);
             now.update("T", 4, "b", "'new'");
@@ -241,7 +241,7 @@ class DumpTest {
     void dumpsAtOnceEncodeEachPageOnce() throws Exception {
         try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
             Monitors monitors = new Monitors(db.history, threads::execute);
-            Moment moment = db.moment();
+            HistorySnapshot moment = db.moment();
             CountDownLatch finished = new CountDownLatch(20);
             List<TestSink> sinks = new ArrayList<>();
             for (int i = 0; i < 20; i++) {

@@ -50,8 +50,8 @@ final class Expectation {
             WatchedTable watched = spec.get(i);
             ObjectNode rows = JSON.createObjectNode();
             for (Row row : visible(now, watched, conditions.get(i)).values()) {
-                if (watched.tells(Select.INITIAL)) {
-                    rows.set(row.uuid().toString(), whole(row, watched, Select.INITIAL, format == UpdateFormat.OLD_AND_NEW ? "new" : "initial"));
+                if (watched.tells(MonitorSelect.INITIAL)) {
+                    rows.set(row.uuid().toString(), whole(row, watched, MonitorSelect.INITIAL, format == UpdateFormat.OLD_AND_NEW ? "new" : "initial"));
                 }
             }
             put(tables, watched, rows);
@@ -96,7 +96,7 @@ final class Expectation {
         return rows;
     }
 
-    private ObjectNode whole(Row row, WatchedTable watched, Select select, String word) {
+    private ObjectNode whole(Row row, WatchedTable watched, MonitorSelect select, String word) {
         ObjectNode columns = JSON.createObjectNode();
         for (ColumnSchema column : watched.columns(select)) {
             if (format == UpdateFormat.OLD_AND_NEW || !row.get(column).equals(column.defaultDatum())) {
@@ -107,19 +107,19 @@ final class Expectation {
     }
 
     private JsonNode insert(Row row, WatchedTable watched) {
-        return watched.tells(Select.INSERT) ? whole(row, watched, Select.INSERT, format == UpdateFormat.OLD_AND_NEW ? "new" : "insert") : null;
+        return watched.tells(MonitorSelect.INSERT) ? whole(row, watched, MonitorSelect.INSERT, format == UpdateFormat.OLD_AND_NEW ? "new" : "insert") : null;
     }
 
     private JsonNode delete(Row row, WatchedTable watched) {
-        if (!watched.tells(Select.DELETE)) {
+        if (!watched.tells(MonitorSelect.DELETE)) {
             return null;
         }
-        return format == UpdateFormat.OLD_AND_NEW ? whole(row, watched, Select.DELETE, "old") : JSON.createObjectNode().set("delete", null);
+        return format == UpdateFormat.OLD_AND_NEW ? whole(row, watched, MonitorSelect.DELETE, "old") : JSON.createObjectNode().set("delete", null);
     }
 
     private JsonNode modify(Row before, Row after, WatchedTable watched) {
         ObjectNode changed = JSON.createObjectNode();
-        for (ColumnSchema column : watched.columns(Select.MODIFY)) {
+        for (ColumnSchema column : watched.columns(MonitorSelect.MODIFY)) {
             Datum old = before.get(column);
             Datum now = after.get(column);
             if (!old.equals(now)) {
@@ -134,7 +134,7 @@ final class Expectation {
         }
         ObjectNode both = JSON.createObjectNode();
         both.set("old", changed);
-        both.set("new", whole(after, watched, Select.MODIFY, "new").get("new"));
+        both.set("new", whole(after, watched, MonitorSelect.MODIFY, "new").get("new"));
         return both;
     }
 

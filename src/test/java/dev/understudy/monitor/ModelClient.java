@@ -139,14 +139,14 @@ final class ModelClient {
             Map<String, Map<String, Object>> held = new TreeMap<>();
             Expectation.visible(snapshot, watched, conditions.get(i)).forEach((uuid, row) -> {
                 Map<String, Object> columns = new TreeMap<>();
-                for (ColumnSchema column : watched.columns(Select.MODIFY)) {
+                for (ColumnSchema column : watched.columns(MonitorSelect.MODIFY)) {
                     columns.put(column.name(), contents(column.type(), Expectation.parse(row.get(column))));
                 }
                 expected.put(uuid.toString(), columns);
             });
             tables.getOrDefault(table.name(), Map.of()).forEach((uuid, row) -> {
                 Map<String, Object> columns = new TreeMap<>();
-                for (ColumnSchema column : watched.columns(Select.MODIFY)) {
+                for (ColumnSchema column : watched.columns(MonitorSelect.MODIFY)) {
                     columns.put(column.name(), row.get(column.name()));
                 }
                 held.put(uuid, columns);

@@ -242,7 +242,7 @@ class MonitorRandomTest {
         client.monitor = db.monitors.open(request);
         client.spec = request.key().spec();
         client.expectation = new Expectation(client.spec, request.key().format());
-        Moment moment = db.moment();
+        HistorySnapshot moment = db.moment();
         switch (client.monitor.begin(moment)) {
             case Monitor.Whole whole -> {
                 JsonNode told = Expectation.parse(TestSink.textOf(client.monitor, moment));
@@ -270,7 +270,7 @@ class MonitorRandomTest {
         for (Condition.Clause clause : condition.clauses()) {
             text.append(text.length() > 1 ? "," : "").append(switch (clause) {
                 case Condition.Constant constant -> Boolean.toString(constant.value());
-                case Condition.Comparison(ColumnSchema column, dev.understudy.engine.Function function, Datum argument) ->
+                case Condition.Comparison(ColumnSchema column, dev.understudy.engine.ConditionFunction function, Datum argument) ->
                         "['" + column.name() + "','" + function.word() + "'," + dev.understudy.schema.DatumWriter.text(argument) + "]";
             });
         }
@@ -318,7 +318,7 @@ class MonitorRandomTest {
             assertEquals(null, change.finish());
             return;
         }
-        Moment moment = db.moment();
+        HistorySnapshot moment = db.moment();
         DatabaseSnapshot then = moment.snapshot();
         for (int i = random.nextInt(6); i > 0; i--) {
             transaction();

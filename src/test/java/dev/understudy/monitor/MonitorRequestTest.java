@@ -87,28 +87,28 @@ class MonitorRequestTest {
     @Test
     void withoutColumnsAllAreMeantButTheUuid() {
         WatchedTable watched = request("{'T':{}}").key().spec().get(0);
-        assertEquals("[_version, a, b, e, f, m, o, s]", java.util.Arrays.toString(watched.columns(Select.INITIAL)));
+        assertEquals("[_version, a, b, e, f, m, o, s]", java.util.Arrays.toString(watched.columns(MonitorSelect.INITIAL)));
     }
 
     @Test
     void selectsBelongToTheColumnsOfTheirRequest() {
         WatchedTable watched = request("{'T':[{'columns':['b'],'select':{'modify':false}},{'columns':['a'],'select':{'initial':false,'delete':false}}]}")
                 .key().spec().get(0);
-        assertEquals("[b]", java.util.Arrays.toString(watched.columns(Select.INITIAL)));
-        assertEquals("[a, b]", java.util.Arrays.toString(watched.columns(Select.INSERT)));
-        assertEquals("[a]", java.util.Arrays.toString(watched.columns(Select.MODIFY)));
-        assertTrue(watched.tells(Select.DELETE) && watched.tells(Select.INITIAL));
+        assertEquals("[b]", java.util.Arrays.toString(watched.columns(MonitorSelect.INITIAL)));
+        assertEquals("[a, b]", java.util.Arrays.toString(watched.columns(MonitorSelect.INSERT)));
+        assertEquals("[a]", java.util.Arrays.toString(watched.columns(MonitorSelect.MODIFY)));
+        assertTrue(watched.tells(MonitorSelect.DELETE) && watched.tells(MonitorSelect.INITIAL));
     }
 
     @Test
     void noRequestsForATableTellNothingOfIt() {
         WatchedTable watched = request("{'T':[]}").key().spec().get(0);
-        assertFalse(watched.tells(Select.INITIAL) || watched.tells(Select.INSERT) || watched.tells(Select.DELETE));
+        assertFalse(watched.tells(MonitorSelect.INITIAL) || watched.tells(MonitorSelect.INSERT) || watched.tells(MonitorSelect.DELETE));
     }
 
     @Test
     void equalRequestsAreKnownAsEqualHoweverTheyAreSpelled() {
-        ViewKey key = request("{'U':{},'T':[{'columns':['a','b'],'where':[['a','==',1],['a','==',2],false]}]}").key();
+        SharedViewKey key = request("{'U':{},'T':[{'columns':['a','b'],'where':[['a','==',1],['a','==',2],false]}]}").key();
         assertEquals(key, request("{'T':{'columns':['b','a'],'where':[['a','==',2],['a','==',1]]},'U':[{'select':{}}]}").key());
         assertNotEquals(key, request("{'T':{'columns':['b','a'],'where':[['a','==',2]]},'U':{}}").key());
         assertNotEquals(key, request("{'T':{'columns':['a'],'where':[['a','==',2],['a','==',1]]},'U':{}}").key());
@@ -148,7 +148,7 @@ class MonitorRequestTest {
                 + "Member 'foo' is present but not allowed here.','error':'syntax error','syntax':'{`foo`:1}'}",
     })
     void changesThatMakeNoSense(String requests, String error) {
-        ViewKey key = request("{'T':{}}").key();
+        SharedViewKey key = request("{'T':{}}").key();
         ConditionChange change = ConditionChange.read(json("['m','n'," + requests + "]"));
         assertEquals(error, text(assertThrows(OvsdbException.class, () -> change.filters(key))));
     }

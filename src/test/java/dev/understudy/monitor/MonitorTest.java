@@ -236,7 +236,7 @@ class MonitorTest {
         ConditionSwitch change = monitor.prepare(ConditionChange.read(TheatreDatabase.json("['m','m',{'T':[{'where':[['a','==',1]]}]}]")));
         db.commit(now -> now.insert("T", 1, "a", "1"));
         assertNull(flush(monitor));
-        Moment moment = db.moment();
+        HistorySnapshot moment = db.moment();
         assertNull(change.catchUp(moment));
         db.commit(now -> now.insert("T", 2, "a", "1"));
         assertNull(flush(monitor));

@@ -31,7 +31,7 @@ class MonitorThreadsTest {
     }
 
     private final History history = new History(dev.understudy.value.UuidAtom.of(1, 1), 100, 1 << 20);
-    private final AtomicReference<Moment> latest = new AtomicReference<>();
+    private final AtomicReference<HistorySnapshot> latest = new AtomicReference<>();
     private volatile boolean done;
 
     @Test
@@ -111,7 +111,7 @@ class MonitorThreadsTest {
     private void begin(Client client, Monitors monitors, Random random) {
         String params = "['P','m'," + REQUESTS.get(random.nextInt(REQUESTS.size())) + "]";
         MonitorRequest request = MonitorParameters.read(MonitorMethod.MONITOR_COND, TheatreDatabase.json(params)).request(TheatreDatabase.SCHEMA);
-        Moment moment = latest.get();
+        HistorySnapshot moment = latest.get();
         client.spec = request.key().spec();
         client.monitor = monitors.open(request);
         client.monitor.begin(moment);

@@ -67,7 +67,7 @@ final class RandomTexts {
             return "";
         }
         StringBuilder select = new StringBuilder();
-        for (Select kind : Select.values()) {
+        for (MonitorSelect kind : MonitorSelect.values()) {
             if (random.nextInt(3) == 0) {
                 select.append(select.isEmpty() ? "" : ",").append("'").append(kind.word()).append("':").append(random.nextBoolean());
             }

@@ -33,7 +33,7 @@ class TestSink implements DumpSink {
     }
 
     /** The whole text of a dump whose encoders run at once. */
-    static byte[] textOf(Monitor monitor, Moment moment) {
+    static byte[] textOf(Monitor monitor, HistorySnapshot moment) {
         TestSink sink = new TestSink();
         monitor.dump(moment, sink).start();
         if (sink.failure != null) {

@@ -132,7 +132,7 @@ final class TheatreDatabase {
         return monitors.open(MonitorParameters.read(method, json(params)).request(SCHEMA));
     }
 
-    Moment moment() {
-        return new Moment(database.snapshot(), history.head());
+    HistorySnapshot moment() {
+        return new HistorySnapshot(database.snapshot(), history.head());
     }
 }

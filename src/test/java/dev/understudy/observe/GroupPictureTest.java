@@ -12,6 +12,7 @@ import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.Health;
 import dev.understudy.group.Presence;
 import dev.understudy.group.ToldMembers;
+import dev.understudy.metrics.CopyStatus;
 import dev.understudy.peering.DatabaseStatus;
 import dev.understudy.record.Position;
 import dev.understudy.value.UuidAtom;
@@ -39,7 +40,8 @@ class GroupPictureTest {
                 ToldMembers.member("a", false, Presence.PRESENT, report(DatabaseReport.Role.ACTIVE, Health.GOOD, "read and write", "")),
                 ToldMembers.member("c", false, Presence.PRESENT, ofC)));
         Html page = new Html();
-        GroupPicture.draw(new DatabaseStatus("nb", own, List.of(), 0, ""), new Copy("nb", "backup", true, true, 0, Health.GOOD, true, ""), B, group, page);
+        GroupPicture.draw(new DatabaseStatus("nb", own, List.of(), 0, ""), new CopyStatus("nb", "backup", true, true, 0, Health.GOOD, true, ""), B, group,
+                page);
         return page.toString();
     }
 

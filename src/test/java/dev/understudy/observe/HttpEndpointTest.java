@@ -117,7 +117,7 @@ class HttpEndpointTest {
 
     @Test
     void whoTakesTooLongForARequestIsDisconnected() {
-        Connections connections = new Connections();
+        HttpConnections connections = new HttpConnections();
         HttpConnection slow = new HttpConnection(connections, (request, taker) -> { });
         EmbeddedChannel channel = new EmbeddedChannel(slow);
         connections.closeLate(System.nanoTime() + TimeUnit.SECONDS.toNanos(HttpConnection.PATIENCE_SECONDS - 1));

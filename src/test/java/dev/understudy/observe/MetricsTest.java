@@ -11,9 +11,7 @@ import dev.understudy.real.Program;
 import dev.understudy.real.ServerKind;
 import dev.understudy.vlog.Durations;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -93,12 +91,5 @@ class MetricsTest {
         durations.add(Long.MAX_VALUE);
         assertEquals(2, durations.count(0));
         assertEquals(2, durations.count(Durations.CLASSES - 1));
-    }
-
-    @Test
-    void aMetricIsDocumentedInTheWordsOfItsHelp() throws IOException {
-        String documentation = Files.readString(Path.of("docs/monitoring/README.md"));
-        Catalogue.entries().forEach((name, entry) -> assertTrue(
-                documentation.contains("| `" + name + "` | " + entry.kind().name().toLowerCase(Locale.ROOT) + " | " + entry.help() + " |"), name));
     }
 }

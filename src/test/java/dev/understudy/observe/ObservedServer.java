@@ -4,11 +4,12 @@ import dev.understudy.configuration.Durability;
 import dev.understudy.configuration.ServerOptions;
 import dev.understudy.configuration.TlsNames;
 import dev.understudy.harness.pair.Waiting;
+import dev.understudy.metrics.ProgramFacts;
 import dev.understudy.real.DatabaseFile;
 import dev.understudy.real.ServerKind;
 import dev.understudy.server.Server;
 import dev.understudy.vlog.CoverageRates;
-import dev.understudy.wire.NoObjects;
+import dev.understudy.wire.DeserializationGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -41,9 +42,9 @@ final class ObservedServer implements AutoCloseable {
 
     ObservedServer(Path directory, HttpSettings settings, TlsNames tls) {
         this.directory = directory;
-        NoObjects.enforce(); // As servers in a group do.
+        DeserializationGuard.enforce(); // As servers in a group do.
         server = new Server(new ServerOptions(directory, Durability.PEER, tls, true, 1));
-        endpoint = HttpEndpoint.open(settings, server, new Program("3.7.1", directory, CoverageRates.start()));
+        endpoint = HttpEndpoint.open(settings, server, new ProgramFacts("3.7.1", directory, CoverageRates.start()));
     }
 
     /** Says that the databases are there that shall be. */
@@ -56,7 +57,7 @@ final class ObservedServer implements AutoCloseable {
     /** Serves a new database with the schema of that name, and returns when the endpoint knows it. */
     void serve(String name) {
         server.addDatabase(DatabaseFile.create(ServerKind.PEER, directory, name, SCHEMA.replace("\"T\"", "\"" + name + "\"")).toString());
-        awaitStatus("/health?db=" + name, Answer.OK);
+        awaitStatus("/health?db=" + name, HttpAnswer.OK);
     }
 
     boolean isListening() {

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.failover.CopyEvents;
 import dev.understudy.real.Json;
 import dev.understudy.real.JsonRpcClient;
-import dev.understudy.record.Chain;
+import dev.understudy.record.HashChain;
 import dev.understudy.record.LogRecord;
 import dev.understudy.record.Position;
 import dev.understudy.server.TestServer;
@@ -108,7 +108,7 @@ final class CopyOnStage implements CopyEvents, AutoCloseable {
         Position before = last();
         source.copy.advanceLog();
         List<LogRecord> records = source.copy.log().read(before.index(), source.last().index()).stream().map(LogRecord.class::cast).toList();
-        Chain chain = new Chain(before);
+        HashChain chain = new HashChain(before);
         List<LogRecord> arrived = records.stream().map(record -> chain.next(record.text(), 0, record.text().length)).toList();
         copy.append(arrived);
         assertEquals(source.last(), last());

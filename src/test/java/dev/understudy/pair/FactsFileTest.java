@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.disk.LocalDisk;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.Facts;
+import dev.understudy.failover.PersistentFacts;
 import dev.understudy.failover.Register;
 import dev.understudy.failover.RoleChange;
 import dev.understudy.failover.ServerId;
@@ -39,10 +39,10 @@ class FactsFileTest {
         return new Position(UuidAtom.of(-1, 1), index, UuidAtom.of(2, index));
     }
 
-    private static Facts facts() {
+    private static PersistentFacts facts() {
         Epoch epoch = new Epoch(7, NORTH);
         Register register = new Register(12, epoch, new TreeSet<>(Set.of(NORTH, SOUTH)), position(7));
-        return new Facts(new Epoch(8, SOUTH), register, epoch, new TreeSet<>(Set.of(NORTH, SOUTH)), position(1L << 40), Epoch.NONE, 3, false, true);
+        return new PersistentFacts(new Epoch(8, SOUTH), register, epoch, new TreeSet<>(Set.of(NORTH, SOUTH)), position(1L << 40), Epoch.NONE, 3, false, true);
     }
 
     @Test
@@ -61,8 +61,8 @@ class FactsFileTest {
         assertEquals("key", again.key());
         assertEquals(facts(), again.facts());
         assertEquals(List.of(change), again.history());
-        again.save(Facts.NONE);
-        assertEquals(Facts.NONE, open().facts());
+        again.save(PersistentFacts.NONE);
+        assertEquals(PersistentFacts.NONE, open().facts());
     }
 
     @Test
@@ -81,7 +81,7 @@ class FactsFileTest {
                 {"later":[1],"facts":{"committed":{"lineage":"00000000-0000-0000-0000-000000000001","index":5,
                 "later":1,"id":"00000000-0000-0000-0000-000000000002"},
                 "later":{"a":null},"register":{"later":1,"version":0}},"history":[{"later":true,"role":"backup"}]}""");
-        assertEquals(Facts.alone(new Position(UuidAtom.of(0, 1), 5, UuidAtom.of(0, 2))), open().facts());
+        assertEquals(PersistentFacts.alone(new Position(UuidAtom.of(0, 1), 5, UuidAtom.of(0, 2))), open().facts());
         assertEquals("backup", open().history().getFirst().role());
     }
 

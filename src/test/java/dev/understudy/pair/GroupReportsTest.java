@@ -11,7 +11,7 @@ import dev.understudy.failover.ServerId;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.Health;
 import dev.understudy.health.HealthFacts;
-import dev.understudy.health.Judgement;
+import dev.understudy.health.HealthJudgement;
 import dev.understudy.peering.DatabaseStatus;
 import dev.understudy.record.Position;
 import dev.understudy.value.UuidAtom;
@@ -33,7 +33,8 @@ class GroupReportsTest {
                 List.of());
         DatabaseStatus status = new DatabaseStatus("T", standing, List.of(), 0, "");
         HealthFacts.Storage storage = new HealthFacts.Storage(Path.of("/data/T.db"), fileFailure, false, false, true, List.of(), null);
-        Judgement judgement = Judgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, FailoverMode.VOTE, Set.of(), null, null, storage),
+        HealthJudgement judgement = HealthJudgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, FailoverMode.VOTE, Set.of(), null, null,
+                storage),
                 List.of(), true));
         return GroupReports.report(self, status, judgement);
     }

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.configuration.PairModel;
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Service;
 import dev.understudy.harness.pair.Waiting;
 import dev.understudy.real.Json;
 import dev.understudy.real.JsonRpcClient;
@@ -52,8 +52,8 @@ class ServedCopyTest {
         backup = new CopyOnStage(b, copy);
         assertEquals(0, active.copy.begin().join().index());
         assertEquals(0, backup.copy.begin().join().index());
-        active.copy.serve(new Service.Active(FIRST));
-        backup.copy.serve(new Service.Backup("following a"));
+        active.copy.serve(new ClientService.Active(FIRST));
+        backup.copy.serve(new ClientService.Backup("following a"));
     }
 
     @AfterEach
@@ -99,7 +99,7 @@ class ServedCopyTest {
         CompletableFuture<Void> converted = active.server.server.convert(active.server.served("T"),
                 SchemaReader.read(TestServer.SCHEMA.replace("1.0.0", "1.0.1").getBytes(StandardCharsets.UTF_8)));
         active.expect("installed 1");
-        active.copy.serve(new Service.Backup("following b"));
+        active.copy.serve(new ClientService.Backup("following b"));
         assertThrows(CompletionException.class, converted::join);
     }
 
@@ -164,11 +164,11 @@ class ServedCopyTest {
     void aReleaseOfRecordsThatCannotBeAppendedDoesNotCountForOthersInTheirPlace() {
         active.releases = true;
         active.client.reply(active.insert(1)).expectResult();
-        backup.copy.serve(new Service.Active(FIRST));
+        backup.copy.serve(new ClientService.Active(FIRST));
         CountDownLatch end = keepBusy(backup);
         backup.insert(2);
         backup.client.call("echo", Json.of("[]")).expectResult();
-        backup.copy.serve(new Service.Backup("following a"));
+        backup.copy.serve(new ClientService.Backup("following a"));
         backup.follow(active);
         backup.copy.release(1);
         end.countDown();
@@ -200,12 +200,12 @@ class ServedCopyTest {
     void aClientThatIsAheadOfAStartingServerResumesWhenThatHasCaughtUp() {
         active.releases = true;
         active.client.reply(active.insert(1)).expectResult();
-        backup.copy.serve(new Service.Draining(Epoch.NONE));
+        backup.copy.serve(new ClientService.Draining(Epoch.NONE));
         assertEquals("", backup.keys());
         try (JsonRpcClient ahead = backup.server.connect()) {
             JsonNode request = ahead.request("monitor_cond_since", Json.of("['T',1,{'a':{'columns':['k']}},'%s']".formatted(active.last().id())));
             Waiting.until(TestServer.PATIENCE, () -> backup.server.served("T").monitors().viewCount() > 0, () -> "the request has not arrived");
-            backup.copy.serve(new Service.Backup("following a"));
+            backup.copy.serve(new ClientService.Backup("following a"));
             assertEquals("", backup.keys());
             backup.follow(active);
             backup.copy.release(1);
@@ -215,7 +215,7 @@ class ServedCopyTest {
 
     @Test
     void aClientWhoseTransactionNeverArrivesIsSentEverythingInTheEnd() {
-        backup.copy.serve(new Service.Draining(Epoch.NONE));
+        backup.copy.serve(new ClientService.Draining(Epoch.NONE));
         JsonNode params = Json.of("['T',1,{'a':{'columns':['k']}},'11111111-1111-1111-1111-111111111111']");
         assertEquals(Json.of("false"), backup.client.call("monitor_cond_since", params).expectResult().get(0));
     }
@@ -231,7 +231,7 @@ class ServedCopyTest {
         backup.copy.appendFork(new Epoch(2, new ServerId("b")), backup.last(), "as the test wants");
         backup.expect("durable 3");
         assertEquals("1", backup.keys());
-        backup.copy.serve(new Service.Active(new Epoch(2, new ServerId("b"))));
+        backup.copy.serve(new ClientService.Active(new Epoch(2, new ServerId("b"))));
         JsonNode three = backup.insert(3);
         backup.expect("written 4");
         try (JsonRpcClient reader = backup.server.connect()) {
@@ -246,14 +246,14 @@ class ServedCopyTest {
     @Test
     void whileAnActiveServerDrainsNothingIsAddedToItsLog() {
         active.releases = true;
-        active.copy.serve(new Service.Draining(FIRST));
+        active.copy.serve(new ClientService.Draining(FIRST));
         active.expect("drained 0");
         JsonNode waiting = active.insert(1);
         try (JsonRpcClient reader = active.server.connect()) {
             assertEquals(0, reader.transact("['T',{'op':'select','table':'a','where':[]}]").get(0).get("rows").size());
         }
         assertEquals(0, active.last().index());
-        active.copy.serve(new Service.Active(FIRST));
+        active.copy.serve(new ClientService.Active(FIRST));
         active.client.reply(waiting).expectResult();
         assertEquals(1, active.last().index());
     }
@@ -276,7 +276,7 @@ class ServedCopyTest {
         active.insert(2);
         active.expect("written 2");
         try (JsonRpcClient reader = active.server.connect()) {
-            active.copy.serve(new Service.Backup("b is active"));
+            active.copy.serve(new ClientService.Backup("b is active"));
             assertTrue(active.client.closedWithin(TestServer.PATIENCE));
             assertEquals(1, reader.transact("['T',{'op':'select','table':'a','where':[]}]").get(0).get("rows").size());
             assertEquals(2, active.last().index());
@@ -289,7 +289,7 @@ class ServedCopyTest {
         active.releases = true;
         active.client.reply(active.insert(1)).expectResult();
         try (JsonRpcClient reader = active.server.connect()) {
-            active.copy.serve(new Service.Backup("b is active"));
+            active.copy.serve(new ClientService.Backup("b is active"));
             assertEquals("not allowed", reader.transact("['T',{'op':'insert','table':'a','row':{}}]").get(0).get("error").asText());
             assertEquals(1, reader.transact("['T',{'op':'select','table':'a','where':[]}]").get(0).get("rows").size());
             assertEquals("1", active.keys());
@@ -313,7 +313,7 @@ class ServedCopyTest {
         assertEquals("{\"connected\":true,\"leader\":true,\"model\":\"standalone\"}", shown(backup, question));
         backup.copy.setModel(PairModel.CLUSTERED);
         assertEquals("{\"connected\":true,\"leader\":false,\"model\":\"clustered\"}", shown(backup, question));
-        backup.copy.serve(new Service.Active(FIRST));
+        backup.copy.serve(new ClientService.Active(FIRST));
         assertEquals("{\"connected\":true,\"leader\":true,\"model\":\"clustered\"}", shown(backup, question));
     }
 

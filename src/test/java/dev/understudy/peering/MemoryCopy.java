@@ -1,14 +1,14 @@
 package dev.understudy.peering;
 
 import dev.understudy.engine.Database;
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.CopyEvents;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.Facts;
 import dev.understudy.failover.LocalCopy;
+import dev.understudy.failover.PersistentFacts;
 import dev.understudy.failover.RecordLog;
-import dev.understudy.failover.Service;
-import dev.understudy.monitor.Moment;
-import dev.understudy.record.Chain;
+import dev.understudy.monitor.HistorySnapshot;
+import dev.understudy.record.HashChain;
 import dev.understudy.record.LogEntry;
 import dev.understudy.record.LogRecord;
 import dev.understudy.record.Position;
@@ -29,8 +29,8 @@ final class MemoryCopy implements LocalCopy {
     private CopyEvents events;
     private List<LogRecord> seen = List.of();
     private Position seenFirst;
-    volatile Facts saved = Facts.NONE;
-    volatile Service service;
+    volatile PersistentFacts saved = PersistentFacts.NONE;
+    volatile ClientService service;
     volatile long released;
     volatile int installed;
     volatile int discarded;
@@ -69,7 +69,7 @@ final class MemoryCopy implements LocalCopy {
 
     synchronized Position add(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        records.add(new Chain(last()).next(bytes, 0, bytes.length));
+        records.add(new HashChain(last()).next(bytes, 0, bytes.length));
         return last();
     }
 
@@ -145,12 +145,12 @@ final class MemoryCopy implements LocalCopy {
     }
 
     @Override
-    public void withReleased(BiConsumer<Position, Moment> reader) {
+    public void withReleased(BiConsumer<Position, HistorySnapshot> reader) {
         Position at;
-        Moment moment;
+        HistorySnapshot moment;
         synchronized (this) {
             at = released == first.index() ? first : records.get((int) (released - first.index() - 1)).position();
-            moment = new Moment(database.snapshot(), null);
+            moment = new HistorySnapshot(database.snapshot(), null);
         }
         reader.accept(at, moment);
     }
@@ -161,9 +161,9 @@ final class MemoryCopy implements LocalCopy {
     }
 
     @Override
-    public void serve(Service next) {
+    public void serve(ClientService next) {
         service = next;
-        if (next instanceof Service.Draining) {
+        if (next instanceof ClientService.Draining) {
             disk.execute(() -> events.drained(last()));
         }
     }
@@ -179,7 +179,7 @@ final class MemoryCopy implements LocalCopy {
     }
 
     @Override
-    public void save(Facts facts) {
+    public void save(PersistentFacts facts) {
         if (isFull) {
             throw new OvsdbException(ErrorTag.IO_ERROR, "no space, as this test wants");
         }

@@ -57,7 +57,7 @@ class OutgoingSnapshotTest {
                 .getBytes(StandardCharsets.UTF_8));
         Database database = new Database(schema, new Random(1)::nextLong);
         BulkLoad load = new BulkLoad(database);
-        String text = "x".repeat(2 * Limits.COPY_WINDOW_PARTS * Limits.COPY_PART_BYTES / ROWS);
+        String text = "x".repeat(2 * MessageLimits.COPY_WINDOW_PARTS * MessageLimits.COPY_PART_BYTES / ROWS);
         for (int i = 0; i < ROWS; i++) {
             load.add(schema.table("T"), UuidAtom.of(1, i), new Datum[] {StringAtom.of(text)});
         }

@@ -4,18 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.understudy.failover.Beginning;
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.CommitPolicy;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.Event;
-import dev.understudy.failover.Facts;
+import dev.understudy.failover.InitialRole;
 import dev.understudy.failover.Message;
 import dev.understudy.failover.OwnRegister;
+import dev.understudy.failover.PersistentFacts;
 import dev.understudy.failover.Register;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Service;
 import dev.understudy.failover.Settings;
-import dev.understudy.failover.Timing;
+import dev.understudy.failover.Timeouts;
 import dev.understudy.record.Position;
 import java.util.List;
 import java.util.SortedSet;
@@ -40,7 +40,7 @@ class ParticipationTest {
     /** From whom a copy is coming, or null. */
     private volatile ServerId arrivingFrom;
     private final Participation participation = new Participation("D",
-            new Settings(new ServerId("a"), new CommitPolicy.Async(100), Timing.DEFAULT, false, Beginning.STANDALONE), new Silence(),
+            new Settings(new ServerId("a"), new CommitPolicy.Async(100), Timeouts.DEFAULT, false, InitialRole.STANDALONE), new Silence(),
             new Participation.Means(timer, own, () -> System.nanoTime() / 1_000_000, System::currentTimeMillis, (standing, why) -> { }));
 
     /** What the log was when others were asked where theirs parts from it. */
@@ -72,12 +72,12 @@ class ParticipationTest {
 
     private void begin() {
         copy.tell(participation);
-        participation.begin(copy, Facts.alone(copy.last()), participant -> new OwnRegister(participant::register));
+        participation.begin(copy, PersistentFacts.alone(copy.last()), participant -> new OwnRegister(participant::register));
     }
 
     private void beActive() {
         begin();
-        Site.await("active", () -> copy.service instanceof Service.Active);
+        Site.await("active", () -> copy.service instanceof ClientService.Active);
     }
 
     @AfterEach
@@ -107,7 +107,7 @@ class ParticipationTest {
         CountDownLatch end = new CountDownLatch(1);
         disk.submit(() -> end.await(20, TimeUnit.SECONDS));
         participation.tell(new Event.Received(OTHER, new Message.Committed(new Epoch(9, OTHER), 0, true, Register.NONE)));
-        Site.await("a backup", () -> copy.service instanceof Service.Backup);
+        Site.await("a backup", () -> copy.service instanceof ClientService.Backup);
         own.submit(() -> { }).get();
         Position last = copy.add("{}");
         end.countDown();
@@ -127,7 +127,7 @@ class ParticipationTest {
         beActive();
         copy.isFull = true;
         participation.tell(new Event.Received(OTHER, new Message.Superseded(new Epoch(9, OTHER))));
-        CompletableFuture<Outcome> asked = participation.demote();
+        CompletableFuture<RequestOutcome> asked = participation.demote();
         assertFalse(Site.outcome(asked).done());
         participation.end().orTimeout(20, TimeUnit.SECONDS).join();
     }

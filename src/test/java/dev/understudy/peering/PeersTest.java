@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Service;
 import dev.understudy.wire.CloseReason;
 import dev.understudy.wire.Connection;
 import dev.understudy.wire.ConnectionHandler;
@@ -66,9 +66,9 @@ class PeersTest {
             Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
             a.copy.write("{\"T\":{}}");
             awaitEqual(a, b);
-            Outcome outcome = Site.outcome(b.participation.promote(false, "test"));
+            RequestOutcome outcome = Site.outcome(b.participation.promote(false, "test"));
             assertTrue(outcome.done(), outcome.text());
-            Site.await("a follows b", () -> a.role().equals("backup") && a.copy.service instanceof Service.Backup);
+            Site.await("a follows b", () -> a.role().equals("backup") && a.copy.service instanceof ClientService.Backup);
             b.copy.write("{\"T\":{\"after\":1}}");
             awaitEqual(b, a);
             Site.await("a in sync", () -> b.hasInSync("a"));
@@ -95,15 +95,15 @@ class PeersTest {
             b.dial(a);
             Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
             a.copy.write("{\"T\":{}}");
-            Outcome there = Site.outcome(a.participation.switchOver(new ServerId("b")));
+            RequestOutcome there = Site.outcome(a.participation.switchOver(new ServerId("b")));
             assertTrue(there.done(), there.text());
             Site.await("b active", () -> b.isActive() && b.hasInSync("a"));
             b.copy.write("{\"T\":{\"b\":1}}");
             awaitEqual(b, a);
-            Outcome back = Site.outcome(b.participation.switchOver(new ServerId("a")));
+            RequestOutcome back = Site.outcome(b.participation.switchOver(new ServerId("a")));
             assertTrue(back.done(), back.text());
             Site.await("a active", () -> a.isActive() && a.hasInSync("b"));
-            Outcome none = Site.outcome(a.participation.switchOver(new ServerId("c")));
+            RequestOutcome none = Site.outcome(a.participation.switchOver(new ServerId("c")));
             assertFalse(none.done());
             assertEquals("no switchover: c is not in sync", none.text());
         }
@@ -272,8 +272,8 @@ class PeersTest {
         try (Site a = Site.active(directory, "a", Site.start(1, 10), 5); Site b = Site.backup(directory, "b", Site.start(2, 10), Site.SCHEMA)) {
             b.dialWithoutPart(a);
             Site.await("it says so", () -> b.troubles.stream().anyMatch(trouble -> trouble.contains("is of lineage")));
-            PairingOfPeers pairing = new PairingOfPeers(b.peers, () -> List.of("D"), Participation::promote, status -> status);
-            Outcome outcome = Site.outcome(pairing.rejoin("D", Pairing.Rejoin.REPLACE));
+            PeersAdministration pairing = new PeersAdministration(b.peers, () -> List.of("D"), Participation::promote, status -> status);
+            RequestOutcome outcome = Site.outcome(pairing.rejoin("D", PairAdministration.Rejoin.REPLACE));
             assertTrue(outcome.done(), outcome.text());
             assertEquals(1, b.copy.installed);
             Site.await("b in sync", () -> a.hasInSync("b"));
@@ -288,7 +288,7 @@ class PeersTest {
             connection.close();
             Site.await("a goes on without b", () -> !a.hasInSync("b"));
             a.copy.write("{\"T\":{\"lost\":1}}");
-            Outcome refused = Site.outcome(b.participation.promote(false, "test"));
+            RequestOutcome refused = Site.outcome(b.participation.promote(false, "test"));
             assertTrue(refused.done(), "b does not know that it was left out: " + refused.text());
             b.copy.write("{\"T\":{\"new\":1}}");
             b.dial(a);

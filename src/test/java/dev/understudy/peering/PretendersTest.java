@@ -9,7 +9,7 @@ import dev.understudy.failover.Register;
 import dev.understudy.failover.ServerId;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.real.Certificates;
-import dev.understudy.record.Chain;
+import dev.understudy.record.HashChain;
 import dev.understudy.record.LogRecord;
 import dev.understudy.record.Position;
 import dev.understudy.tls.TlsSettings;
@@ -70,8 +70,8 @@ class PretendersTest {
         @Override
         public void onMessage(Connection from, JsonRpcMessage message) {
             heard.add(new String(message.text(), StandardCharsets.UTF_8));
-            if (Method.CHALLENGE.equals(message.method())) {
-                say(Method.PROOF, "\"a guess\"");
+            if (PeerMethod.CHALLENGE.equals(message.method())) {
+                say(PeerMethod.PROOF, "\"a guess\"");
             }
         }
 
@@ -152,7 +152,7 @@ class PretendersTest {
                     .map(epoch -> new Register(99, epoch, new TreeSet<>(Set.of(epoch.active())), null)).toList();
         } else if (type == List.class && component.getGenericType().getTypeName().contains("LogEntry")) {
             byte[] text = "{\"T\":{\"forged\":1}}".getBytes(StandardCharsets.UTF_8);
-            LogRecord record = new Chain(last).next(text, 0, text.length);
+            LogRecord record = new HashChain(last).next(text, 0, text.length);
             return List.of(List.of(record));
         } else if (type == List.class) {
             return List.of(List.of(last), List.of(Site.start(1, 0)));
@@ -167,10 +167,10 @@ class PretendersTest {
             String epoch = new String(MessageWriter.epoch(new JsonWriter(), contents.epoch()).toByteArray(), StandardCharsets.UTF_8);
             String at = new String(MessageWriter.position(new JsonWriter(), contents.at()).toByteArray(), StandardCharsets.UTF_8);
             String schema = new String(a.find(Site.DATABASE).schema().text(), StandardCharsets.UTF_8);
-            stranger.say(Method.CONTENTS, "\"D\",1," + epoch + "," + at + "," + schema + ",0");
-            stranger.say(Method.ROWS, "\"D\",1,{}");
-            stranger.say(Method.CONTENTS_END, "\"D\",1,1");
-            stranger.say(Method.TAKEN, "\"D\",1,1");
+            stranger.say(PeerMethod.CONTENTS, "\"D\",1," + epoch + "," + at + "," + schema + ",0");
+            stranger.say(PeerMethod.ROWS, "\"D\",1,{}");
+            stranger.say(PeerMethod.CONTENTS_END, "\"D\",1,1");
+            stranger.say(PeerMethod.TAKEN, "\"D\",1,1");
         } else {
             stranger.connection.send(MessageWriter.text(Site.DATABASE, message));
         }

@@ -3,13 +3,13 @@ package dev.understudy.peering;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.Transaction;
 import dev.understudy.engine.UuidSource;
-import dev.understudy.failover.Beginning;
 import dev.understudy.failover.CommitPolicy;
-import dev.understudy.failover.Facts;
+import dev.understudy.failover.InitialRole;
 import dev.understudy.failover.OwnRegister;
+import dev.understudy.failover.PersistentFacts;
 import dev.understudy.failover.ServerId;
 import dev.understudy.failover.Settings;
-import dev.understudy.failover.Timing;
+import dev.understudy.failover.Timeouts;
 import dev.understudy.record.Position;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.SchemaReader;
@@ -42,7 +42,7 @@ import java.util.function.BooleanSupplier;
 final class Site implements LocalServer, AutoCloseable {
     private static final int PATIENCE_SECONDS = 20;
     static final String DATABASE = "D";
-    private static final Timing TIMING = new Timing(100, 2_000, 500, 300, 300, 0, 2_000, 10_000);
+    private static final Timeouts TIMING = new Timeouts(100, 2_000, 500, 300, 300, 0, 2_000, 10_000);
 
     final String name;
     final MemoryCopy copy;
@@ -58,7 +58,7 @@ final class Site implements LocalServer, AutoCloseable {
     private final ExecutorService workers = Executors.newFixedThreadPool(2);
     private final DatabaseSchema schema;
     private final List<AutoCloseable> open = new ArrayList<>();
-    private final Beginning lazily;
+    private final InitialRole lazily;
     /** Why its file cannot be written, or null. */
     volatile String failure;
     private final boolean isReplica;
@@ -71,7 +71,7 @@ final class Site implements LocalServer, AutoCloseable {
     /** By what others know it again. */
     volatile String key;
 
-    private Site(Path directory, String name, Position start, Beginning lazily, boolean isReplica, int rows, String schemaText) {
+    private Site(Path directory, String name, Position start, InitialRole lazily, boolean isReplica, int rows, String schemaText) {
         this.directory = directory;
         this.name = name;
         this.key = "key of " + name;
@@ -94,23 +94,23 @@ final class Site implements LocalServer, AutoCloseable {
     }
 
     static Site active(Path directory, String name) {
-        return new Site(directory, name, start(1, 0), Beginning.ACTIVE, false, 0, SCHEMA);
+        return new Site(directory, name, start(1, 0), InitialRole.ACTIVE, false, 0, SCHEMA);
     }
 
     static Site active(Path directory, String name, Position start, int rows) {
-        return new Site(directory, name, start, Beginning.ACTIVE, false, rows, SCHEMA);
+        return new Site(directory, name, start, InitialRole.ACTIVE, false, rows, SCHEMA);
     }
 
     static Site backup(Path directory, String name) {
-        return new Site(directory, name, start(1, 0), Beginning.BACKUP, false, 0, SCHEMA);
+        return new Site(directory, name, start(1, 0), InitialRole.BACKUP, false, 0, SCHEMA);
     }
 
     static Site backup(Path directory, String name, Position start, String schema) {
-        return new Site(directory, name, start, Beginning.BACKUP, false, 0, schema);
+        return new Site(directory, name, start, InitialRole.BACKUP, false, 0, schema);
     }
 
     static Site replica(Path directory, String name) {
-        return new Site(directory, name, start(1, 0), Beginning.BACKUP, true, 0, SCHEMA);
+        return new Site(directory, name, start(1, 0), InitialRole.BACKUP, true, 0, SCHEMA);
     }
 
     private Database contents(int rows) {
@@ -161,7 +161,7 @@ final class Site implements LocalServer, AutoCloseable {
 
         @Override
         public void onMessage(Connection connection, JsonRpcMessage message) {
-            if (message.method().equals(Method.HELLO)) {
+            if (message.method().equals(PeerMethod.HELLO)) {
                 link = peers.accept(connection, restricted, message);
             } else {
                 link.heard(message);
@@ -202,7 +202,7 @@ final class Site implements LocalServer, AutoCloseable {
 
     @Override
     public Kept find(String database) {
-        String role = lazily == Beginning.ACTIVE ? "standalone" : isReplica ? "replica" : "backup";
+        String role = lazily == InitialRole.ACTIVE ? "standalone" : isReplica ? "replica" : "backup";
         return database.equals(DATABASE) ? new Kept(copy.last(), schema, role, false, failure, participation) : null;
     }
 
@@ -215,7 +215,7 @@ final class Site implements LocalServer, AutoCloseable {
             copy.tell(made);
             copy.released = copy.last().index();
             participation = made;
-            made.begin(copy, Facts.alone(copy.last()), participant -> new OwnRegister(participant::register));
+            made.begin(copy, PersistentFacts.alone(copy.last()), participant -> new OwnRegister(participant::register));
         }
         return participation;
     }
@@ -277,7 +277,7 @@ final class Site implements LocalServer, AutoCloseable {
     }
 
     DatabaseStatus status() {
-        return new PairingOfPeers(peers, () -> List.of(DATABASE), Participation::promote, status -> status).status().getFirst();
+        return new PeersAdministration(peers, () -> List.of(DATABASE), Participation::promote, status -> status).status().getFirst();
     }
 
     static void await(String what, BooleanSupplier condition) {
@@ -294,7 +294,7 @@ final class Site implements LocalServer, AutoCloseable {
         }
     }
 
-    static Outcome outcome(java.util.concurrent.CompletableFuture<Outcome> future) {
+    static RequestOutcome outcome(java.util.concurrent.CompletableFuture<RequestOutcome> future) {
         return future.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
     }
 

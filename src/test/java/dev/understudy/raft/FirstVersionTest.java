@@ -83,7 +83,7 @@ class FirstVersionTest {
     }
 
     private static ByteString piece(String text) {
-        return Chunks.split(text.getBytes(StandardCharsets.UTF_8)).getFirst();
+        return EntryChunks.split(text.getBytes(StandardCharsets.UTF_8)).getFirst();
     }
 
     private static RaftServer start(MemberSettings settings, int port, Parameters parameters, Listener listener) throws IOException {
@@ -93,7 +93,8 @@ class FirstVersionTest {
         GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
         GrpcConfigKeys.Server.setPort(properties, port);
         RaftPeerId id = RaftPeerId.valueOf(settings.self().toString());
-        LogMachine machine = new LogMachine(listener, 0, new Elections(RaftGroupMemberId.valueOf(id, settings.group()), settings.directory()), false,
+        RatisStateMachine machine = new RatisStateMachine(listener, 0, new ElectionHistory(RaftGroupMemberId.valueOf(id, settings.group()),
+                settings.directory()), false,
                 SyncedMark.begin(Files.createDirectory(settings.directory()), 0));
         RaftServer server = RaftServer.newBuilder().setServerId(id).setGroup(RaftGroup.valueOf(settings.group())).setStateMachine(machine)
                 .setProperties(properties).setParameters(parameters).build();

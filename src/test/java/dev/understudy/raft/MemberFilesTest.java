@@ -97,7 +97,7 @@ class MemberFilesTest {
         for (int i = from; i <= to; i++) {
             int number = i;
             byte[] text = Integer.toString(i).getBytes(StandardCharsets.US_ASCII);
-            Waiting.until(LIMIT, () -> leader(members).propose(Chunks.split(text).getFirst()), () -> "not taken: " + number);
+            Waiting.until(LIMIT, () -> leader(members).propose(EntryChunks.split(text).getFirst()), () -> "not taken: " + number);
         }
         Waiting.until(LIMIT, () -> Stream.of(told).allMatch(one -> one.told.contains(to)), () -> "not told: " + to);
     }

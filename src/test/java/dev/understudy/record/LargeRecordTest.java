@@ -30,9 +30,9 @@ class LargeRecordTest {
     @TempDir
     Path directory;
 
-    private static Replay replay(Path path) throws IOException {
+    private static FileReplay replay(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path)) {
-            return new Replay(channel, "db", new SplittableRandom(SEED)::nextLong, HistoryLimits.NONE);
+            return new FileReplay(channel, "db", new SplittableRandom(SEED)::nextLong, HistoryLimits.NONE);
         }
     }
 
@@ -61,7 +61,7 @@ class LargeRecordTest {
             long size = writeSnapshot(path, database, "x".repeat(i < 12 ? i : random.nextInt(1_500_000)));
             assertEquals(size, Files.size(path));
             assertTrue(size > 2 * RecordReader.LARGE_BYTES, "size " + size);
-            Replay replay = replay(path);
+            FileReplay replay = replay(path);
             assertNull(replay.failure());
             assertEquals(POSITION, replay.chain().position());
             assertEquals(contents, Contents.of(replay.database()));
@@ -87,7 +87,7 @@ class LargeRecordTest {
                 bad[at] ^= (byte) (1 << random.nextInt(8));
             }
             Files.write(path, bad);
-            Replay replay = replay(path);
+            FileReplay replay = replay(path);
             assertNotNull(replay.failure(), "at " + at);
             assertEquals(1, replay.recordCount());
             assertEquals(0, replay.database().snapshot().rowCount());
@@ -95,7 +95,7 @@ class LargeRecordTest {
     }
 
     /** Rows that make a record large, then others. */
-    private Replay withRows(String rows) throws IOException {
+    private FileReplay withRows(String rows) throws IOException {
         Path path = directory.resolve("db");
         AppendBuffer buffer = new AppendBuffer();
         buffer.add(RandomStory.SCHEMA.text());
@@ -111,15 +111,15 @@ class LargeRecordTest {
 
     @Test
     void whatACommitWouldCorrectIsCorrected() throws IOException {
-        Replay dangling = withRows(",\"00000000-0000-0000-1111-000000000000\":{\"number\":-1,\"name\":\"weak\","
+        FileReplay dangling = withRows(",\"00000000-0000-0000-1111-000000000000\":{\"number\":-1,\"name\":\"weak\","
                 + "\"friends\":[\"uuid\",\"00000000-0000-0000-2222-000000000000\"]}}}");
         assertNull(dangling.failure());
         assertTrue(Contents.of(dangling.database()).contains("friends=[\"set\",[]] leaves=[\"set\",[]] map=[\"map\",[]] maybe=[\"set\",[]] name=\"weak\""));
         assertEquals(0, dangling.database().weakReferenceCount());
-        Replay garbage = withRows("},\"Leaf\":{\"00000000-0000-0000-3333-000000000000\":{\"text\":\"nobody refers to this\"}}}");
+        FileReplay garbage = withRows("},\"Leaf\":{\"00000000-0000-0000-3333-000000000000\":{\"text\":\"nobody refers to this\"}}}");
         assertNull(garbage.failure());
         assertEquals(1200, garbage.database().snapshot().rowCount());
-        Replay cycle = withRows("},\"Leaf\":{\"00000000-0000-0000-3333-000000000000\":{\"next\":[\"uuid\",\"00000000-0000-0000-3333-000000000000\"]}}}");
+        FileReplay cycle = withRows("},\"Leaf\":{\"00000000-0000-0000-3333-000000000000\":{\"next\":[\"uuid\",\"00000000-0000-0000-3333-000000000000\"]}}}");
         assertEquals(1200, cycle.database().snapshot().rowCount(), "a row does not keep itself");
     }
 
@@ -139,7 +139,7 @@ class LargeRecordTest {
         "},\"_is_diff\":1}"
     })
     void whatDoesNotFitIsRefused(String rows) throws IOException {
-        Replay replay = withRows(rows);
+        FileReplay replay = withRows(rows);
         assertNotNull(replay.failure());
         assertEquals(0, replay.database().snapshot().rowCount());
         assertEquals(1, replay.recordCount());

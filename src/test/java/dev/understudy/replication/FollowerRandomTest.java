@@ -46,7 +46,7 @@ class FollowerRandomTest {
     private final class Story {
         private final SourceModel source = new SourceModel(random);
         private final AtomicLong ids = new AtomicLong();
-        private final Follower follower = new Follower("D", new Terms.Relay(), ids::incrementAndGet);
+        private final Follower follower = new Follower("D", new CopyTerms.Relay(), ids::incrementAndGet);
         private final ArrayDeque<Runnable> work = new ArrayDeque<>();
         private Database database;
         private String lastId;
@@ -106,7 +106,7 @@ class FollowerRandomTest {
             }
             if (database != null && database.schema() == install.schema()) {
                 DatabaseSnapshot before = database.snapshot();
-                Staging staging = Staging.build(before, new Terms.Relay(), install.contents(), random::nextLong);
+                Staging staging = Staging.build(before, new CopyTerms.Relay(), install.contents(), random::nextLong);
                 checkIdentity(before, staging.database(), staging.changes());
                 database = staging.database();
             } else {
@@ -126,7 +126,7 @@ class FollowerRandomTest {
                 if (mayFail && random.nextInt(40) == 0) {
                     throw new InconsistentException("for a test");
                 }
-                checkIdentity(before, database, Increment.apply(database, apply.updates()));
+                checkIdentity(before, database, SourceTransaction.apply(database, apply.updates()));
                 has(apply.id());
             } catch (InconsistentException e) {
                 assertEquals("for a test", e.getMessage());

@@ -25,7 +25,7 @@ class FollowerTest {
     private static final String ROW = "8e676005-1ee7-4cc7-b359-ccf8f48b05e5";
 
     private final AtomicLong ids = new AtomicLong();
-    private final Follower follower = new Follower("D", new Terms.Relay(), ids::incrementAndGet);
+    private final Follower follower = new Follower("D", new CopyTerms.Relay(), ids::incrementAndGet);
     private final List<String> sent = new ArrayList<>();
     private final List<Effect> done = new ArrayList<>();
     private long nowMs = 1_000_000;

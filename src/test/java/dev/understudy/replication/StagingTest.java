@@ -58,7 +58,7 @@ class StagingTest {
     @Test
     void onlyWhatDiffersChangesWhenContentsAreReplaced() {
         Database before = Staging.build(schema, differences(CONTENTS), uuids).database();
-        Staging staging = Staging.build(before.snapshot(), new Terms.Relay(),
+        Staging staging = Staging.build(before.snapshot(), new CopyTerms.Relay(),
                 differences("{'T':{'" + C + "':{'initial':{'n':3}},'" + A + "':{'initial':{'s':['set',['y','x']],'n':7}}}}"), uuids);
         List<RowChange> changes = staging.changes().tables().getFirst().rows();
         assertEquals(3, changes.size());
@@ -68,22 +68,22 @@ class StagingTest {
         assertNotSame(row(before, A), a);
         assertNull(row(staging.database(), B));
 
-        Staging same = Staging.build(before.snapshot(), new Terms.Relay(), differences(CONTENTS), uuids);
+        Staging same = Staging.build(before.snapshot(), new CopyTerms.Relay(), differences(CONTENTS), uuids);
         assertSame(Changes.NONE, same.changes());
         assertSame(row(before, A), row(same.database(), A));
         assertEquals(before.atomCount(), same.database().atomCount());
-        Increment.apply(same.database(), differences("{'T':{'" + A + "':{'modify':{'n':2}},'" + B + "':{'modify':{'n':1}}}}"));
+        SourceTransaction.apply(same.database(), differences("{'T':{'" + A + "':{'modify':{'n':2}},'" + B + "':{'modify':{'n':1}}}}"));
         assertEquals("1", text(before, A, "n"));
     }
 
     @Test
     void differencesAreApplied() {
         Database database = Staging.build(schema, differences(CONTENTS), uuids).database();
-        Changes changes = Increment.apply(database, differences("{'T':{'" + A + "':{'modify':{'s':['set',['y','z']],'m':['map',[['k',1]]],'o':'v'}},'"
+        Changes changes = SourceTransaction.apply(database, differences("{'T':{'" + A + "':{'modify':{'s':['set',['y','z']],'m':['map',[['k',1]]],'o':'v'}},'"
                 + B + "':{'delete':null},'" + C + "':{'insert':{'w':['uuid','" + A + "']}}}}"));
         assertEquals(3, changes.rowCount());
         assertEquals("[x, z]", text(database, A, "s"));
-        Increment.apply(database, differences("{'T':{'" + A + "':{'modify':{'s':'z','m':['map',[['k',2],['l',3]]],'o':['set',[]]}}}}"));
+        SourceTransaction.apply(database, differences("{'T':{'" + A + "':{'modify':{'s':'z','m':['map',[['k',2],['l',3]]],'o':['set',[]]}}}}"));
         assertEquals("x", text(database, A, "s"));
         assertEquals("{k=2, l=3}", text(database, A, "m"));
         assertEquals("[]", text(database, A, "o"));
@@ -93,9 +93,10 @@ class StagingTest {
     void oldAndNewContentsAreApplied() {
         TableUpdates contents = new TableUpdates(false, bytes("{'T':{'" + A + "':{'new':{'n':1,'s':'x'}}}}"), 0);
         Database database = Staging.build(schema, contents, uuids).database();
-        Increment.apply(database, new TableUpdates(false, bytes("{'T':{'" + A + "':{'old':{'n':1},'new':{'n':2,'s':'x'}},'" + B + "':{'new':{'n':1}}}}"), 0));
+        SourceTransaction.apply(database, new TableUpdates(false, bytes("{'T':{'" + A + "':{'old':{'n':1},'new':{'n':2,'s':'x'}},'" + B
+                + "':{'new':{'n':1}}}}"), 0));
         assertEquals("2", text(database, A, "n"));
-        Increment.apply(database, new TableUpdates(false, bytes("{'T':{'" + B + "':{'old':{'n':1}}}}"), 0));
+        SourceTransaction.apply(database, new TableUpdates(false, bytes("{'T':{'" + B + "':{'old':{'n':1}}}}"), 0));
         assertNull(row(database, B));
     }
 
@@ -113,7 +114,7 @@ class StagingTest {
         Database database = Staging.build(schema, differences(CONTENTS), uuids).database();
         Row a = row(database, A);
         Row b = row(database, B);
-        assertThrows(InconsistentException.class, () -> Increment.apply(database, differences(update)));
+        assertThrows(InconsistentException.class, () -> SourceTransaction.apply(database, differences(update)));
         assertSame(a, row(database, A));
         assertSame(b, row(database, B));
         assertEquals(2, database.rowCount(table));
@@ -128,7 +129,7 @@ class StagingTest {
     void whatIsWrongIsRefusedAndChangesNothing(String update) {
         Database database = Staging.build(schema, differences(CONTENTS), uuids).database();
         Row a = row(database, A);
-        assertThrows(OvsdbException.class, () -> Increment.apply(database, differences(update)));
+        assertThrows(OvsdbException.class, () -> SourceTransaction.apply(database, differences(update)));
         assertSame(a, row(database, A));
         assertEquals(2, database.rowCount(table));
     }

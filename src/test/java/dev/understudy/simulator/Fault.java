@@ -1,7 +1,7 @@
 package dev.understudy.simulator;
 
 import dev.understudy.failover.Event;
-import dev.understudy.failover.Facts;
+import dev.understudy.failover.PersistentFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -101,7 +101,7 @@ enum Fault {
         void happen(Story story, SimulatedServer server) {
             if (story.maySpare(server)) {
                 dieFor(story, server, true);
-                Facts copy = server.disk().restore(story.random(), facts -> story.known(server, facts));
+                PersistentFacts copy = server.disk().restore(story.random(), facts -> story.known(server, facts));
                 if (copy != null) {
                     server.putBack(copy);
                 }

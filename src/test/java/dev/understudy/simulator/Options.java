@@ -1,7 +1,7 @@
 package dev.understudy.simulator;
 
-import dev.understudy.failover.Beginning;
-import dev.understudy.failover.Facts;
+import dev.understudy.failover.InitialRole;
+import dev.understudy.failover.PersistentFacts;
 import dev.understudy.failover.ServerId;
 
 /**
@@ -15,15 +15,15 @@ record Options(ServerId source, boolean isActive, boolean isAppointed) {
     static final ServerId NOBODY = new ServerId("nobody");
 
     /** What the core is told of that, given what the server remembers. */
-    Beginning beginning(Facts facts) {
+    InitialRole beginning(PersistentFacts facts) {
         if (isAppointed) {
-            return Beginning.BACKUP;
+            return InitialRole.BACKUP;
         } else if (source == null) {
-            return Beginning.STANDALONE;
+            return InitialRole.STANDALONE;
         } else if (isActive) {
-            return Beginning.ACTIVE;
+            return InitialRole.ACTIVE;
         }
-        return facts.reached().contains(source.name()) ? Beginning.PARTNER : Beginning.FOLLOWER;
+        return facts.reached().contains(source.name()) ? InitialRole.PARTNER : InitialRole.FOLLOWER;
     }
 
     /** The same for a server that leaves being active to others. */

@@ -1,6 +1,6 @@
 package dev.understudy.simulator;
 
-import dev.understudy.failover.Facts;
+import dev.understudy.failover.PersistentFacts;
 import dev.understudy.record.Position;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,10 +10,10 @@ import java.util.function.ToLongFunction;
 /** What a server has on its disk, and the copies of it that people keep for bad times. */
 final class SimulatedDisk {
     /** A copy, or what a new disk holds. */
-    private record State(SimulatedLog log, Facts facts) {}
+    private record State(SimulatedLog log, PersistentFacts facts) {}
 
     final SimulatedLog log;
-    Facts facts = Facts.NONE;
+    PersistentFacts facts = PersistentFacts.NONE;
     private final State blank;
     private final List<State> copies = new ArrayList<>();
     private boolean isSame = true;
@@ -39,7 +39,7 @@ final class SimulatedDisk {
      * @param known an index that the copy must not have come to, given what the server remembers then
      * @return what it remembers if everything is as it was once; else null
      */
-    Facts restore(SplittableRandom random, ToLongFunction<Facts> known) {
+    PersistentFacts restore(SplittableRandom random, ToLongFunction<PersistentFacts> known) {
         boolean whole = random.nextBoolean();
         List<State> old = copies.stream().filter(copy -> copy.log.last().index() < known.applyAsLong(whole ? copy.facts : facts)).toList();
         if (old.isEmpty()) {

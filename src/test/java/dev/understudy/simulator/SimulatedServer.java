@@ -1,17 +1,17 @@
 package dev.understudy.simulator;
 
-import dev.understudy.failover.Beginning;
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.Effect;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.Event;
-import dev.understudy.failover.Facts;
+import dev.understudy.failover.InitialRole;
 import dev.understudy.failover.Message;
 import dev.understudy.failover.OwnRegister;
 import dev.understudy.failover.Participant;
+import dev.understudy.failover.PersistentFacts;
 import dev.understudy.failover.Register;
 import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
-import dev.understudy.failover.Service;
 import dev.understudy.failover.Settings;
 import dev.understudy.record.LogEntry;
 import dev.understudy.record.Position;
@@ -45,7 +45,7 @@ final class SimulatedServer {
     private final SimulatedLog log;
     private final double clockRate;
     private Participant participant;
-    private Service service;
+    private ClientService service;
     private boolean isUp;
     private int incarnation;
     private long pausedUntilMs;
@@ -135,7 +135,7 @@ final class SimulatedServer {
         if (!isUp && !disk.isSame() && log.last().index() + 1 >= story.known(this, disk.facts)) {
             return;
         }
-        boolean isQuiet = isActive() && service instanceof Service.Active && !isBusy && !diskFails && writer.isIdle()
+        boolean isQuiet = isActive() && service instanceof ClientService.Active && !isBusy && !diskFails && writer.isIdle()
                 && participant.released() == log.last().index() && story.nowMs() >= pausedUntilMs && inbox.isEmpty();
         if (!isUp || isQuiet) {
             SimulatedRecord first = SimulatedRecord.after(log.last(), 0, -1_000_000 - story.random().nextInt(2), 1);
@@ -185,8 +185,8 @@ final class SimulatedServer {
         pausedUntilMs = 0;
         participant = new Participant(settings, log, disk.facts, localMs());
         service = null;
-        Facts facts = disk.facts;
-        boolean isMeant = settings.beginning() == Beginning.STANDALONE && disk.isBehind(); // An older copy on a server that is told of no other.
+        PersistentFacts facts = disk.facts;
+        boolean isMeant = settings.beginning() == InitialRole.STANDALONE && disk.isBehind(); // An older copy on a server that is told of no other.
         if (settings.beginning().begins() && facts.seen().equals(Epoch.NONE) || isMeant) {
             order = new Order(true, facts.register(), bornMs);
         }
@@ -213,7 +213,7 @@ final class SimulatedServer {
         ServerId source = options.source();
         if (source != null && !source.equals(Options.NOBODY) && !source.equals(found) && story.network().isConnected(this, story.server(source))) {
             found = source;
-            if (settings.beginning() == Beginning.FOLLOWER) {
+            if (settings.beginning() == InitialRole.FOLLOWER) {
                 askingMs = story.nowMs();
             }
             handle(new Event.Reached(new TreeSet<>(Set.of(source.name()))));
@@ -234,7 +234,7 @@ final class SimulatedServer {
     }
 
     /** Everything on the disk of this server, which is down, is as it was once. */
-    void putBack(Facts copy) {
+    void putBack(PersistentFacts copy) {
         if (story.mayGoOn(copy, this)) {
             judge.putBack(copy.seen());
         }
@@ -349,7 +349,7 @@ final class SimulatedServer {
 
     /** A client writes; returns whether the server took it, to answer it when it is committed. */
     boolean write(int number) {
-        if (!isUp || story.nowMs() < pausedUntilMs || !inbox.isEmpty() || !(service instanceof Service.Active) || diskFails) {
+        if (!isUp || story.nowMs() < pausedUntilMs || !inbox.isEmpty() || !(service instanceof ClientService.Active) || diskFails) {
             return false;
         }
         writer.execute(() -> {
@@ -423,8 +423,8 @@ final class SimulatedServer {
                     story.register().propose(this, next);
                 }
             }
-            case Effect.SaveFacts(Facts saved) -> disk.facts = saved;
-            case Effect.Serve(Service next) -> serve(next);
+            case Effect.SaveFacts(PersistentFacts saved) -> disk.facts = saved;
+            case Effect.Serve(ClientService next) -> serve(next);
             case Effect.Say say -> { }
         }
     }
@@ -435,10 +435,10 @@ final class SimulatedServer {
         story.in(0, () -> handleIn(life, new Event.Answered(current, askedMs)));
     }
 
-    private void serve(Service next) {
+    private void serve(ClientService next) {
         service = next;
         switch (next) {
-            case Service.Backup backup -> {
+            case ClientService.Backup backup -> {
                 writer.giveUp();
                 if (isResigning) {
                     ended = participant.epoch();
@@ -448,17 +448,17 @@ final class SimulatedServer {
                     order = null;
                 }
             }
-            case Service.Draining draining -> {
+            case ClientService.Draining draining -> {
                 int life = incarnation;
                 writer.execute(() -> handleIn(life, new Event.Drained(log.last())));
             }
-            case Service.Active(Epoch epoch) -> {
+            case ClientService.Active(Epoch epoch) -> {
                 judge.serves(this, epoch, bornMs, order == null ? askingMs : bornMs);
                 if (story.isManual() && epoch.equals(ended)) {
                     throw new AssertionError(id() + " is active again in epoch " + epoch + " although it was demoted");
                 }
             }
-            case Service.Refusing refusing -> { }
+            case ClientService.Refusing refusing -> { }
         }
     }
 

@@ -1,15 +1,15 @@
 package dev.understudy.simulator;
 
-import dev.understudy.failover.Beginning;
 import dev.understudy.failover.CommitPolicy;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.Event;
-import dev.understudy.failover.Facts;
+import dev.understudy.failover.InitialRole;
 import dev.understudy.failover.Participant;
+import dev.understudy.failover.PersistentFacts;
 import dev.understudy.failover.Register;
 import dev.understudy.failover.ServerId;
 import dev.understudy.failover.Settings;
-import dev.understudy.failover.Timing;
+import dev.understudy.failover.Timeouts;
 import dev.understudy.record.Position;
 import dev.understudy.value.UuidAtom;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class Story {
     private static final int REST_MS = 5_000;
     private static final int CLIENTS = 3;
     /** As servers have it, but for what is too rare there for so short a story. */
-    private static final Timing TIMING = new Timing(250, 2_000, 500, 500, 500, 0, 2_000, 5_000);
+    private static final Timeouts TIMING = new Timeouts(250, 2_000, 500, 500, 500, 0, 2_000, 5_000);
     private static final int WRITE_LIMIT_MS = 1_000;
     /** Between two writes of a client. */
     private static final int PAUSE_LIMIT_MS = 60;
@@ -82,8 +82,8 @@ final class Story {
             default -> new CommitPolicy.Sync(1);
         };
         isAsync = policy instanceof CommitPolicy.Async;
-        Beginning beginning = random.nextBoolean() ? Beginning.REGISTERED : Beginning.EXTERNAL;
-        Timing timing = isManual || random.nextBoolean() ? TIMING : TIMING.withLease(1_500);
+        InitialRole beginning = random.nextBoolean() ? InitialRole.REGISTERED : InitialRole.EXTERNAL;
+        Timeouts timing = isManual || random.nextBoolean() ? TIMING : TIMING.withLease(1_500);
         judge = new Judge(policy, isManual, servers);
         recordSize = random.nextInt(3) == 0 ? Participant.WINDOW_BYTES / 3 : 100;
         deathOneIn = random.nextBoolean() ? 0 : 200 + random.nextInt(3_000);
@@ -95,7 +95,7 @@ final class Story {
         register = new SimulatedRegister(this, judge, first);
         for (int i = 0; i < count + replicas; i++) {
             Options options = isManual ? new Options(new ServerId(i == 0 ? "s1" : "s0"), i == 0 || i < count && random.nextBoolean(), i >= count) : null;
-            Settings settings = new Settings(new ServerId("s" + i), policy, timing, i >= count, isManual ? options.beginning(Facts.NONE) : beginning);
+            Settings settings = new Settings(new ServerId("s" + i), policy, timing, i >= count, isManual ? options.beginning(PersistentFacts.NONE) : beginning);
             servers.add(new SimulatedServer(this, judge, settings, options, start, 0.98 + random.nextDouble() * 0.04));
         }
         network = new SimulatedNetwork(this, servers, random.nextInt(3) == 0);
@@ -261,7 +261,7 @@ final class Story {
      *
      * @param facts what it remembers when it comes back
      */
-    long known(SimulatedServer server, Facts facts) {
+    long known(SimulatedServer server, PersistentFacts facts) {
         if (mayGoOn(facts, server)) {
             return facts == server.disk().facts ? facts.committedIndex() : servers.stream().filter(other -> other != server && !other.isReplica())
                     .mapToLong(other -> told(other.disk().facts, facts.seen())).max().orElse(0);
@@ -281,7 +281,7 @@ final class Story {
     private long vouched(SimulatedServer server) {
         return servers.stream().filter(other -> isManual && other != server).map(other -> other.disk().facts)
                 .filter(facts -> facts.register().inSync().contains(server.id()) && facts.register().epoch().equals(facts.seen()))
-                .mapToLong(Facts::committedIndex).min().orElse(Long.MAX_VALUE);
+                .mapToLong(PersistentFacts::committedIndex).min().orElse(Long.MAX_VALUE);
     }
 
     /** The latest value of the registers that servers keep for themselves. */
@@ -291,7 +291,7 @@ final class Story {
     }
 
     /** Whether a server that remembers this may go on with an epoch of its own. */
-    boolean mayGoOn(Facts facts, SimulatedServer server) {
+    boolean mayGoOn(PersistentFacts facts, SimulatedServer server) {
         return isManual && facts.seen().active().equals(server.id());
     }
 
@@ -299,7 +299,7 @@ final class Story {
      * Up to where a server can tell that something was committed in an epoch; everything, when it knows of a later one. With async it has only what the
      * register says.
      */
-    private long told(Facts facts, Epoch epoch) {
+    private long told(PersistentFacts facts, Epoch epoch) {
         if (facts.seen().isAfter(epoch)) {
             return Long.MAX_VALUE;
         }

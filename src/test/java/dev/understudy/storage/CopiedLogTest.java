@@ -10,8 +10,8 @@ import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.record.AppendBuffer;
-import dev.understudy.record.Chain;
 import dev.understudy.record.Fork;
+import dev.understudy.record.HashChain;
 import dev.understudy.record.HistoryEntry;
 import dev.understudy.record.LogRecord;
 import dev.understudy.record.LogView;
@@ -48,7 +48,7 @@ class CopiedLogTest {
 
     /** What a message would carry: the texts in an array of their own. */
     private static List<LogRecord> carried(List<LogRecord> records, Position before) {
-        Chain chain = new Chain(before);
+        HashChain chain = new HashChain(before);
         List<LogRecord> arrived = new ArrayList<>();
         for (LogRecord record : records) {
             JsonWriter message = new JsonWriter();
@@ -114,7 +114,7 @@ class CopiedLogTest {
             assertTrue(gap.getMessage().contains(records.get(2).position().text()), gap.getMessage());
             assertTrue(gap.getMessage().contains("from " + records.get(0).position().text() + " to 2/"), gap.getMessage());
             byte[] text = records.get(0).text();
-            LogRecord changed = new Chain(log.first()).next(text, 0, text.length);
+            LogRecord changed = new HashChain(log.first()).next(text, 0, text.length);
             text[text.length / 2] ^= 1;
             assertThrows(OvsdbException.class, () -> backup.file().appendVerbatim(List.of(changed)));
             assertEquals(log.first(), backup.file().position());
@@ -305,7 +305,7 @@ class CopiedLogTest {
     }
 
     private static void check(LogView log, List<Position> positions) {
-        Chain chain = new Chain(log.first());
+        HashChain chain = new HashChain(log.first());
         for (long after = log.first().index(); after < log.last().index(); ) {
             for (LogRecord record : log.read(after, log.last().index(), MESSAGE_BYTES)) {
                 byte[] text = record.text();
@@ -340,7 +340,7 @@ class CopiedLogTest {
         long read = 0;
         while (!over.get()) {
             LogView log = records.view();
-            Chain chain = new Chain(log.first());
+            HashChain chain = new HashChain(log.first());
             for (LogRecord record : log.read(log.first().index(), log.last().index(), MESSAGE_BYTES)) {
                 byte[] text = record.text();
                 assertEquals(chain.next(text, 0, text.length).position(), record.position());
@@ -357,7 +357,7 @@ class CopiedLogTest {
             String contents = stage.contents();
             Database database = stage.database();
             byte[] text = "{\"Nowhere\":{}}".getBytes(StandardCharsets.UTF_8);
-            LogRecord record = new Chain(stage.file().position()).next(text, 0, text.length);
+            LogRecord record = new HashChain(stage.file().position()).next(text, 0, text.length);
             stage.file().appendVerbatim(List.of(record));
             stage.file().flush();
             assertThrows(OvsdbException.class, () -> stage.file().apply(record));

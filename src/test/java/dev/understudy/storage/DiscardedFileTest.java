@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.engine.AccessControl;
 import dev.understudy.engine.Database;
-import dev.understudy.engine.Effort;
-import dev.understudy.engine.Outcome;
+import dev.understudy.engine.EffortLimit;
+import dev.understudy.engine.TransactOutcome;
 import dev.understudy.engine.TransactRequest;
 import dev.understudy.engine.TransactionContext;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
-import dev.understudy.record.Chain;
+import dev.understudy.record.HashChain;
 import dev.understudy.record.LogRecord;
 import dev.understudy.record.Position;
 import dev.understudy.record.Seed;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DiscardedFileTest {
     private static final long SEED = Seed.of(DiscardedFileTest.class);
     private static final TransactionContext CONTEXT =
-            new TransactionContext(false, false, lock -> false, AccessControl.NONE, 0, Effort.UNLIMITED);
+            new TransactionContext(false, false, lock -> false, AccessControl.NONE, 0, EffortLimit.UNLIMITED);
 
     @TempDir
     Path directory;
@@ -41,9 +41,9 @@ class DiscardedFileTest {
         return path;
     }
 
-    private static Outcome execute(Database database, JsonWriter parameters) {
+    private static TransactOutcome execute(Database database, JsonWriter parameters) {
         JsonWriter results = new JsonWriter();
-        Outcome outcome = TransactRequest.execute(database, CONTEXT, new JsonReader(parameters.toByteArray()), results);
+        TransactOutcome outcome = TransactRequest.execute(database, CONTEXT, new JsonReader(parameters.toByteArray()), results);
         assertFalse(results.toString().contains("\"error\""), () -> parameters + " -> " + results);
         return outcome;
     }
@@ -55,7 +55,7 @@ class DiscardedFileTest {
             for (DiscardedTransaction next = file.next(); next != null; next = file.next()) {
                 JsonWriter parameters = new JsonWriter();
                 next.writeOperations(parameters);
-                assertInstanceOf(Outcome.Committed.class, execute(database, parameters));
+                assertInstanceOf(TransactOutcome.Committed.class, execute(database, parameters));
                 transactions++;
             }
         }
@@ -141,7 +141,7 @@ class DiscardedFileTest {
 
     private static void add(Stage stage, String operations) {
         JsonWriter parameters = new JsonWriter().raw(("[\"Story\"," + operations + "]").getBytes(StandardCharsets.UTF_8));
-        Outcome.Committed committed = assertInstanceOf(Outcome.Committed.class, execute(stage.database(), parameters));
+        TransactOutcome.Committed committed = assertInstanceOf(TransactOutcome.Committed.class, execute(stage.database(), parameters));
         stage.file().append(committed.changes(), committed.comment(), 1_700_000_000_000L);
         stage.file().flush();
     }
@@ -167,7 +167,7 @@ class DiscardedFileTest {
             stage.play(3);
             Position end = stage.file().position();
             byte[] text = "{\"Nowhere\":{}}".getBytes(StandardCharsets.UTF_8);
-            stage.file().appendVerbatim(List.of(new Chain(end).next(text, 0, text.length)));
+            stage.file().appendVerbatim(List.of(new HashChain(end).next(text, 0, text.length)));
             stage.file().flush();
             Path aside = stage.file().beginCut(end, "", 1).run().file();
             List<Exception> refusals = new ArrayList<>();

@@ -158,7 +158,7 @@ class PairStoryTest {
                 active.file().adopt(past, end);
             }
             if (log.last().index() > end.index()) {
-                Cutting.Discarded discarded = active.file().beginCut(end, "", 1).run();
+                Truncation.Discarded discarded = active.file().beginCut(end, "", 1).run();
                 assertEquals(log.last().index() - end.index(), discarded.count());
             }
             apply(backup, end.index());

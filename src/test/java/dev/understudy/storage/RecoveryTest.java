@@ -12,10 +12,10 @@ import dev.understudy.disk.FileLocks;
 import dev.understudy.disk.LocalDisk;
 import dev.understudy.engine.Changes;
 import dev.understudy.record.Contents;
+import dev.understudy.record.FileReplay;
 import dev.understudy.record.HistoryLimits;
 import dev.understudy.record.Position;
 import dev.understudy.record.RandomStory;
-import dev.understudy.record.Replay;
 import dev.understudy.record.Seed;
 import dev.understudy.schema.OvsdbException;
 import java.io.IOException;
@@ -80,11 +80,11 @@ class RecoveryTest {
         return DatabaseFile.open(path, FileOptions.readWrite(new FileLocks(), new HistoryLimits(100, 1 << 20), random::nextLong));
     }
 
-    private static Replay replay(FileChannel channel) {
-        return new Replay(channel, "log", new SplittableRandom(SEED)::nextLong, new HistoryLimits(100, 1 << 20));
+    private static FileReplay replay(FileChannel channel) {
+        return new FileReplay(channel, "log", new SplittableRandom(SEED)::nextLong, new HistoryLimits(100, 1 << 20));
     }
 
-    private static void checkPrefix(Log log, Replay replay, int records, long offset) {
+    private static void checkPrefix(Log log, FileReplay replay, int records, long offset) {
         assertEquals(records, replay.recordCount(), () -> "records at " + offset);
         assertEquals(log.contents().get(records - 1), Contents.of(replay.database()), () -> "contents at " + offset);
         assertEquals(log.positions().get(records - 1), replay.chain().position());
@@ -106,7 +106,7 @@ class RecoveryTest {
                     assertThrows(OvsdbException.class, () -> replay(channel));
                     continue;
                 }
-                Replay replay = replay(channel);
+                FileReplay replay = replay(channel);
                 if (other) {
                     checkPrefix(log, replay, records, length);
                 }
@@ -146,7 +146,7 @@ class RecoveryTest {
             } else if (good == 0) {
                 assertThrows(OvsdbException.class, () -> replay(channel), () -> "bit " + bit);
             } else {
-                Replay replay = replay(channel);
+                FileReplay replay = replay(channel);
                 assertNotNull(replay.failure(), () -> "bit " + bit);
                 checkPrefix(log, replay, good, at);
             }

@@ -3,9 +3,9 @@ package dev.understudy.transact;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.understudy.engine.Outcome;
+import dev.understudy.engine.TransactOutcome;
+import dev.understudy.failover.ClientService;
 import dev.understudy.failover.Epoch;
-import dev.understudy.failover.Service;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -40,7 +40,7 @@ class ReleaseGateTest {
         return theatre.run();
     }
 
-    private void serve(Service service) {
+    private void serve(ClientService service) {
         theatre.model.execution().serve(service);
     }
 
@@ -152,7 +152,7 @@ class ReleaseGateTest {
         gate.release(1);
         List<String> back = new ArrayList<>();
         theatre.model.execute(() -> transactor.takeBack().forEach(one -> back.add((one.isChange() ? "change " : "read ")
-                + (one.outcome() instanceof Outcome.Committed))), theatre.thread);
+                + (one.outcome() instanceof TransactOutcome.Committed))), theatre.thread);
         assertEquals(List.of("commit 1", "1 " + INSERTED, "batch"), theatre.run());
         assertEquals(List.of("change true", "read true", "change true"), back);
         assertEquals("1", theatre.keys());
@@ -172,23 +172,23 @@ class ReleaseGateTest {
 
     @Test
     void whileAServerDrainsWritersWaitAndReadersGoOn() {
-        serve(new Service.Draining(Epoch.NONE));
+        serve(new ClientService.Draining(Epoch.NONE));
         theatre.insert("writer", 1);
         theatre.submit("reader", SELECT);
         theatre.submit("writer", SELECT);
         theatre.insert("writer", 2);
         assertEquals(List.of("2 " + rows("")), theatre.run());
-        serve(new Service.Active(Epoch.NONE));
+        serve(new ClientService.Active(Epoch.NONE));
         gate.release(9);
         assertEquals(List.of("commit 1", "commit 2", "1 " + INSERTED, "3 " + rows("1"), "4 " + INSERTED, "batch"), theatre.run());
     }
 
     @Test
     void whoeverWaitedForASwitchoverIsRefusedByTheBackup() {
-        serve(new Service.Draining(Epoch.NONE));
+        serve(new ClientService.Draining(Epoch.NONE));
         theatre.insert("writer", 1);
         theatre.run();
-        serve(new Service.Backup("following b"));
+        serve(new ClientService.Backup("following b"));
         assertEquals(List.of("1 " + READ_ONLY.replace("]", ",null]")), theatre.run());
         theatre.submit("reader", SELECT);
         assertEquals(List.of("2 " + rows("")), theatre.run());
@@ -196,13 +196,13 @@ class ReleaseGateTest {
 
     @Test
     void aTransactionThatWaitsForASwitchoverCanBeCanceled() {
-        serve(new Service.Draining(Epoch.NONE));
+        serve(new ClientService.Draining(Epoch.NONE));
         PendingTransaction first = theatre.insert(1);
         theatre.insert(2);
         theatre.run();
         theatre.model.cancel(first, theatre.thread);
         assertEquals(List.of("1 canceled"), theatre.run());
-        serve(new Service.Active(Epoch.NONE));
+        serve(new ClientService.Active(Epoch.NONE));
         gate.release(9);
         assertEquals(List.of("commit 1", "2 " + INSERTED, "batch"), theatre.run());
     }

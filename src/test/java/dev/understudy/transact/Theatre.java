@@ -37,7 +37,7 @@ final class Theatre implements AutoCloseable {
     /** What was committed, "batch" at the end of a batch, and every answer as "ID ANSWER" or "ID canceled", in order. */
     final List<String> told = new ArrayList<>();
     final Set<String> locks = new HashSet<>();
-    final Standalone model;
+    final MemoryOnlyModel model;
     long nowMs;
     private Consumer<PendingTransaction> beforeAnswer = transaction -> { };
     private final Map<String, Client> clients = new HashMap<>();
@@ -213,7 +213,7 @@ final class Theatre implements AutoCloseable {
                 return timings;
             }
         };
-        model = new Standalone(database, journal, listener, false, alwaysDurable,
+        model = new MemoryOnlyModel(database, journal, listener, false, alwaysDurable,
                 new Execution.Means(writer, readers, timer, () -> nowMs));
     }
 

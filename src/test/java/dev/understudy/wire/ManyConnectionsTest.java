@@ -29,7 +29,7 @@ class ManyConnectionsTest {
 
     @Test
     void areServedAndCostLittleAndTheNextIsTurnedAway() {
-        int count = (int) Math.min(WANTED, (OpenFiles.softLimit() - OTHER_FILES) / 2);
+        int count = (int) Math.min(WANTED, (OpenFileLimit.softLimit() - OTHER_FILES) / 2);
         AtomicInteger open = new AtomicInteger();
         WireLimits limits = new WireLimits(1 << 20, 64 << 20, 1 << 20, count);
         try (WireFixture wire = new WireFixture(directory, limits)) {

@@ -23,7 +23,7 @@ class BackupCommandTest {
 
     private String backup(String answer) {
         printed.reset();
-        Output out = new Output(printed);
+        StandardOutput out = new StandardOutput(printed);
         byte[] bytes = ("{\"id\":0,\"result\":" + SCHEMA + ",\"error\":null}" + PROBE + answer).getBytes(StandardCharsets.UTF_8);
         ByteArrayInputStream in = new ByteArrayInputStream(bytes);
         ByteStream server = new ByteStream() {
@@ -39,7 +39,7 @@ class BackupCommandTest {
             public void close() {}
         };
         try {
-            new BackupCommand(out).run(new Connected(new RpcConnection("test", server), "db"));
+            new BackupCommand(out).run(new ServerRequests(new RpcConnection("test", server), "db"));
         } finally {
             out.flush();
         }

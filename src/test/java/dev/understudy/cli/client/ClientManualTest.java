@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** The manual of ovsdb-client names what the program has. */
 class ClientManualTest {
-    private final ClientProgram client = new ClientProgram("ovsdb-client", Map.of(), new Output(OutputStream.nullOutputStream()));
+    private final ClientProgram client = new ClientProgram("ovsdb-client", Map.of(), new StandardOutput(OutputStream.nullOutputStream()));
 
     @Test
     void everyOptionIsInTheManual() {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.LogOptions;
 import dev.understudy.configuration.Configuration;
@@ -38,7 +38,7 @@ class ServerCommandLineTest {
     private final Map<String, String> environment = new HashMap<>();
 
     private ServerSettings read(String... words) {
-        Directories directories = new Directories(environment);
+        DefaultDirectories directories = new DefaultDirectories(environment);
         return new ServerCommandLine("ovsdb-server", directories, new LogOptions(Vlog.system(), directories, "ovsdb-server"))
                 .read(List.of(words));
     }

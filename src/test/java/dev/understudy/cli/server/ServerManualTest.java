@@ -1,6 +1,6 @@
 package dev.understudy.cli.server;
 
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.LogOptions;
 import dev.understudy.cli.ManualCheck;
 import dev.understudy.configuration.FailoverSettings;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The manual of ovsdb-server names what the program has. */
 class ServerManualTest {
     private static ServerCommandLine commandLine() {
-        Directories directories = new Directories(Map.of());
+        DefaultDirectories directories = new DefaultDirectories(Map.of());
         return new ServerCommandLine("ovsdb-server", directories, new LogOptions(Vlog.system(), directories, "ovsdb-server"));
     }
 

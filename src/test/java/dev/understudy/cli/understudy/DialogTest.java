@@ -20,7 +20,7 @@ class DialogTest {
     }
 
     private static int port(Dialog dialog, String given) {
-        return dialog.ask("Port", given, "6641", Endpoint::port, port -> port == 80 ? "80 is in use" : "");
+        return dialog.ask("Port", given, "6641", ListenAddress::port, port -> port == 80 ? "80 is in use" : "");
     }
 
     @Test

@@ -1,6 +1,6 @@
 package dev.understudy.cli.witness;
 
-import dev.understudy.cli.Directories;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.LogOptions;
 import dev.understudy.cli.ManualCheck;
 import dev.understudy.manual.Section;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class WitnessManualTest {
     @Test
     void everyOptionIsInTheManual() {
-        Directories directories = new Directories(Map.of());
+        DefaultDirectories directories = new DefaultDirectories(Map.of());
         ManualCheck.options(WitnessOptions.MANUAL,
                 new WitnessOptions(WitnessOptions.MANUAL, directories, new LogOptions(Vlog.system(), directories, WitnessOptions.MANUAL)).options());
     }

@@ -1,0 +1,65 @@
+package dev.understudy.cli.understudy;
+
+import dev.understudy.cli.FatalException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The ways to run an instance, from which docs/models.md helps to choose. */
+enum DeploymentModel {
+    /** One server. */
+    ALONE("one server", List.of(), List.of("schema", "listen", "server-name")),
+    /** Two servers, without anybody who decides. */
+    PAIR("two servers; you decide which of them is written to", List.of("partner", "active"), List.of("schema", "listen", "server-name")),
+    /** Servers that vote, perhaps with a witness. */
+    GROUP("two servers and a witness, or more servers, which decide that by themselves", List.of("group", "group-secret"),
+            List.of("schema", "listen", "server-name")),
+    /** The voter that has no database. */
+    WITNESS("the witness of such a group, without a database", List.of("witness"), List.of("group", "group-secret", "server-name")),
+    /** Servers of which a majority has each write. */
+    CLUSTER("three servers or more, of which a majority has each write", List.of("cluster", "address", "join", "cluster-secret"), List.of("schema", "listen"));
+
+    private final String description;
+    /** The options that only this one has, but for those that another one names, too. */
+    private final List<String> own;
+    private final List<String> others;
+
+    DeploymentModel(String description, List<String> own, List<String> others) {
+        this.description = description;
+        this.own = own;
+        this.others = others;
+    }
+
+    /** What it is called in questions and answers. */
+    String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** All of them, a line each. */
+    static String descriptions() {
+        return String.join("\n", Stream.of(values()).map(model -> "  %-8s %s".formatted(model.word(), model.description)).toList());
+    }
+
+    /** Reads its word. */
+    static DeploymentModel read(String word) {
+        return Stream.of(values()).filter(model -> model.word().equals(word)).findFirst()
+                .orElseThrow(() -> new FatalException("'" + word + "' is none of " + String.join(", ",
+                Stream.of(values()).map(DeploymentModel::word).toList())));
+    }
+
+    /** The one that options speak of, by their names; null when they may be about any. */
+    static DeploymentModel of(Set<String> options) {
+        return Stream.of(WITNESS, CLUSTER, GROUP, PAIR).filter(model -> model.own.stream().anyMatch(options::contains)).findFirst().orElse(null);
+    }
+
+    /** Refuses options that say nothing of it. */
+    void check(Map<String, String> given) {
+        for (String option : given.keySet()) {
+            if (!own.contains(option) && !others.contains(option)) {
+                throw new FatalException("--" + option + " says nothing of " + description);
+            }
+        }
+    }
+}

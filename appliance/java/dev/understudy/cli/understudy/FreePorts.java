@@ -1,0 +1,53 @@
+package dev.understudy.cli.understudy;
+
+import dev.understudy.cli.FatalException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Which TCP ports of this machine a new instance may have: those that no other has, whether it runs or not, and on which nobody listens. */
+final class FreePorts {
+    private final Map<Integer, String> owners = new HashMap<>();
+
+    FreePorts(Instances instances) {
+        for (String name : instances.names()) {
+            try {
+                instances.read(name).ports().forEach(port -> reserve(port, name));
+            } catch (FatalException e) {
+                // Something is wrong with its file, as its start will say; it has no port before that is mended.
+            }
+        }
+    }
+
+    /** From now on a port is that of an instance. */
+    void reserve(int port, String name) {
+        owners.put(port, name);
+    }
+
+    /** The first one from a number on that is free. */
+    int free(int from) {
+        int port = from;
+        while (owners.containsKey(port) || !ThisHost.isFree(port)) {
+            port++;
+        }
+        return port;
+    }
+
+    /** Reads one, and refuses that of an instance. */
+    int read(String text) {
+        int port = ListenAddress.port(text);
+        check(port);
+        return port;
+    }
+
+    /** Refuses that of an instance. */
+    void check(int port) {
+        if (owners.containsKey(port)) {
+            throw new FatalException("port " + port + " is that of the instance " + owners.get(port) + "; " + free(port) + " is free");
+        }
+    }
+
+    /** That somebody listens on a port now; empty when nobody does. */
+    String use(int port) {
+        return ThisHost.isFree(port) ? "" : "port " + port + " is in use now; 'ss -ltnp' shows by whom, and " + free(port) + " is free";
+    }
+}

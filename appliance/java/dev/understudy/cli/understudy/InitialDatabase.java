@@ -1,0 +1,206 @@
+package dev.understudy.cli.understudy;
+
+import dev.understudy.cli.DefaultDirectories;
+import dev.understudy.cli.FatalException;
+import dev.understudy.cli.SchemaFile;
+import dev.understudy.disk.IoErrors;
+import dev.understudy.record.FileKind;
+import dev.understudy.record.RecordFile;
+import dev.understudy.schema.Identifier;
+import dev.understudy.schema.OvsdbException;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** Finds out what is to be in the database of a new instance, and makes it: an empty one, or the file with which a server begins or joins a cluster. */
+final class InitialDatabase {
+    private static final String SCHEMA_ENDING = ".ovsschema";
+    private static final int FIRST_CLUSTER_PORT = 6643;
+
+    private final Path database;
+    private final Map<String, String> given;
+    private final Dialog dialog;
+    private final ProgramRunner programs;
+    private final Map<String, Path> schemas;
+    /** What makes it; empty when it stays as it is. */
+    private List<String> command = List.of();
+
+    /** @param given what the command line says, by the names of the options */
+    InitialDatabase(Path database, Map<String, String> given, Dialog dialog, ProgramRunner programs, DefaultDirectories directories) {
+        this.database = database;
+        this.given = given;
+        this.dialog = dialog;
+        this.programs = programs;
+        this.schemas = schemas(directories);
+    }
+
+    /** The schemas that packages have installed, by the names of their files. */
+    static Map<String, Path> schemas(DefaultDirectories directories) {
+        Map<String, Path> schemas = new TreeMap<>();
+        for (Path directory : List.of(directories.packageData(), directories.packageData().resolveSibling("ovn"))) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SCHEMA_ENDING)) {
+                files.forEach(file -> schemas.put(file.getFileName().toString().replace(SCHEMA_ENDING, ""), file));
+            } catch (IOException | DirectoryIteratorException e) {
+                // That package is not installed.
+            }
+        }
+        return schemas;
+    }
+
+    /** An empty database, unless there is one. */
+    void single(String instance) {
+        if (Files.notExists(database)) {
+            command = programs.own("ovsdb-tool", "create", database.toString(), schema(instance, false).toString());
+        }
+    }
+
+    /**
+     * One of a cluster: a new cluster, or one that has a member already.
+     *
+     * @param scheme {@code tcp} or {@code ssl}
+     * @param isReplacement whether there must be other members
+     * @param isGuided whether to ask for what can also do without an answer
+     */
+    void clustered(String instance, String scheme, FreePorts ports, boolean isReplacement, boolean isGuided) {
+        if (Instance.membership(database) != null) {
+            if (given.containsKey("address") || given.containsKey("join")) {
+                throw new FatalException(database + " is that of a member already: leave out --address and --join, or move it away");
+            }
+            return;
+        }
+        int port = ports.free(FIRST_CLUSTER_PORT);
+        String offered = new ListenAddress(ThisHost.addresses().stream().findFirst().orElse(ThisHost.name()), port).toString();
+        if (isGuided) {
+            dialog.tell("This host is " + ThisHost.name() + ", with the addresses " + String.join(", ", ThisHost.addresses()));
+        }
+        Function<String, ListenAddress> reading = text -> {
+            ListenAddress place = ListenAddress.read(text, port);
+            ports.check(place.port());
+            return place;
+        };
+        ListenAddress own = dialog.ask("Where the other members of the cluster reach this one", given.getOrDefault("address", isGuided ? null : offered),
+                offered,
+                reading, place -> ThisHost.isOwn(place) ? ports.use(place.port()) : place.host() + " is no address of this host");
+        String address = scheme + ":" + own;
+        String question = "Where one reaches a member that is there" + (isReplacement ? "" : "; Enter to begin a new cluster");
+        ListenAddress other = dialog.ask(question, given.getOrDefault("join", isGuided || isReplacement ? null : ""), "",
+                text -> text.isEmpty() && !isReplacement ? null : ListenAddress.read(text, own.port()), place -> place == null ? ""
+                : ThisHost.unreachable(place));
+        if (other == null) {
+            Path contents = Files.exists(database) ? kept() : schema(instance, true);
+            command = programs.own("ovsdb-tool", "create-cluster", database.toString(), contents.toString(), address);
+        } else if (Files.exists(database)) {
+            throw new FatalException(database + " is there, and who joins a cluster gets its contents from the others: move it away");
+        } else {
+            command = programs.own("ovsdb-tool", "join-cluster", database.toString(), databaseName(instance), address, scheme + ":" + other);
+        }
+    }
+
+    /** Where a standalone database stays whose contents a cluster begins with. */
+    private Path kept() {
+        return database.resolveSibling(database.getFileName() + ".standalone");
+    }
+
+    private Path schema(String instance, boolean mayBeDatabase) {
+        return dialog.ask(schemaQuestion("The schema of its database"), given.get("schema"), offeredSchema(instance), text -> readSchema(text, mayBeDatabase));
+    }
+
+    private String schemaQuestion(String question) {
+        return question + (schemas.isEmpty() ? "" : ": a file, or one of " + String.join(", ", schemas.keySet()));
+    }
+
+    private String offeredSchema(String instance) {
+        return schemas.containsKey(instance) ? instance : "";
+    }
+
+    private Path readSchema(String text, boolean mayBeDatabase) {
+        Path file = Files.isRegularFile(Path.of(text)) ? Path.of(text) : schemas.getOrDefault(text, Path.of(text));
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            throw new FatalException("--schema='" + text + "': no such file");
+        }
+        if (!mayBeDatabase || !isDatabase(file)) {
+            SchemaFile.read(file);
+        }
+        return file;
+    }
+
+    private static boolean isDatabase(Path file) {
+        try (RecordFile _ = RecordFile.open(file, EnumSet.allOf(FileKind.class))) {
+            return true;
+        } catch (OvsdbException e) {
+            return false;
+        }
+    }
+
+    /** Who joins needs no schema, but the name that is in it. */
+    private String databaseName(String instance) {
+        return dialog.ask(schemaQuestion("The name of the database, such as OVN_Northbound, or its schema"), given.get("schema"), offeredSchema(instance),
+                text -> !schemas.containsKey(text) && Identifier.isValid(text) ? text : SchemaFile.read(readSchema(text, false)).name());
+    }
+
+    /** Makes the database, in a place where the account of the server can keep it. */
+    void make(ServiceAccount account) {
+        if (command.isEmpty()) {
+            System.out.println("found " + database + ", which stays as it is");
+        } else {
+            Path directory = database.toAbsolutePath().getParent();
+            if (!Files.isDirectory(directory)) {
+                throw new FatalException("there is no directory " + directory);
+            } else if (!Files.isWritable(directory)) {
+                throw new FatalException("no right to write to " + directory + ": this takes root");
+            } else if (!account.mayWrite(directory)) {
+                takeNewDisk(directory, account);
+            }
+            create();
+            System.out.println("made " + database);
+        }
+        // Also one that was there: a setup that was broken off left it to root, or somebody has copied it.
+        account.own(database);
+        account.own(database.resolveSibling("." + database.getFileName() + ".~lock~"));
+    }
+
+    private void create() {
+        boolean isConverted = Files.exists(database);
+        if (isConverted) {
+            move(database, kept());
+        }
+        try {
+            programs.ask(command);
+        } catch (FatalException e) {
+            if (isConverted) {
+                move(kept(), database);
+            }
+            throw e;
+        }
+        if (isConverted) {
+            System.out.println("the database that was there is " + kept() + " now");
+        }
+    }
+
+    private static void move(Path from, Path to) {
+        try {
+            Files.move(from, to);
+        } catch (IOException e) {
+            throw new FatalException(from + " cannot be called " + to + ": " + IoErrors.reason(e));
+        }
+    }
+
+    /** A new disk belongs to root. */
+    private static void takeNewDisk(Path directory, ServiceAccount account) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, file -> !file.endsWith("lost+found"))) {
+            if (files.iterator().hasNext()) {
+                throw new FatalException("the user understudy may not write to " + directory + ", as the server has to");
+            }
+            account.own(directory);
+        } catch (IOException e) {
+            throw new FatalException(directory + ": " + IoErrors.reason(e));
+        }
+    }
+}

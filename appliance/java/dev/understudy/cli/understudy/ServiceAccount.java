@@ -1,0 +1,61 @@
+package dev.understudy.cli.understudy;
+
+import dev.understudy.cli.FatalException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.UserPrincipalLookupService;
+import java.util.List;
+
+/** The account under which servers run: the user that the packages make, if root sets them up; else whoever does. */
+final class ServiceAccount {
+    private static final String USER = "understudy";
+
+    private final ProgramRunner programs;
+    private final boolean isOther;
+
+    /** @throws FatalException when root has no such user */
+    ServiceAccount(ProgramRunner programs) {
+        this.programs = programs;
+        try {
+            isOther = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+            if (isOther) {
+                users().lookupPrincipalByName(USER);
+            }
+        } catch (IOException e) {
+            throw new FatalException("there is no user " + USER + ", as whom the server runs: the package makes it");
+        }
+    }
+
+    private static UserPrincipalLookupService users() {
+        return Path.of("/").getFileSystem().getUserPrincipalLookupService();
+    }
+
+    /** Whether it may read a file. */
+    boolean mayRead(Path file) {
+        return isOther ? succeeds("-r", file) : Files.isReadable(file);
+    }
+
+    /** Whether it may write to a directory. */
+    boolean mayWrite(Path directory) {
+        return isOther ? succeeds("-w", directory) : Files.isWritable(directory);
+    }
+
+    private boolean succeeds(String test, Path file) {
+        return programs.succeeds(List.of("setpriv", "--reuid=" + USER, "--regid=" + USER, "--init-groups", "test", test, file.toString()));
+    }
+
+    /** Gives it a file or a directory. */
+    void own(Path file) {
+        if (isOther && Files.exists(file)) {
+            try {
+                PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+                view.setOwner(users().lookupPrincipalByName(USER));
+                view.setGroup(users().lookupPrincipalByGroupName(USER));
+            } catch (IOException e) {
+                throw new FatalException(file + ": cannot be given to the user " + USER + ": " + e.getMessage());
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.understudy.cli.understudy;
+
+import dev.understudy.cli.FatalException;
+import dev.understudy.json.JsonReader;
+import dev.understudy.json.JsonText;
+import dev.understudy.json.JsonToken;
+import dev.understudy.wire.JsonRpcMessage;
+import java.nio.charset.StandardCharsets;
+
+/** What a server has answered to a transaction. */
+final class TransactResults {
+    private TransactResults() {}
+
+    /** How many operations had no row to work on. If it was refused, the program ends with the error and a hint. */
+    static int missingRows(JsonRpcMessage answer, String hint) {
+        if (answer.kind() == JsonRpcMessage.Kind.ERROR) {
+            throw new FatalException("transaction refused: " + text(answer.error()) + hint);
+        }
+        int missing = 0;
+        JsonReader results = answer.result();
+        results.beginArray();
+        while (results.nextElement()) {
+            if (results.peek() == JsonToken.OBJECT) {
+                int start = results.position();
+                missing += hasNoRow(results, start, hint) ? 1 : 0;
+            } else {
+                results.skipValue();
+            }
+        }
+        return missing;
+    }
+
+    private static boolean hasNoRow(JsonReader result, int start, String hint) {
+        boolean none = false;
+        boolean refused = false;
+        result.beginObject();
+        while (result.nextMember()) {
+            String name = result.name();
+            refused |= name.equals("error");
+            if (name.equals("count") && result.peek() == JsonToken.NUMBER) {
+                none = result.readLong() == 0;
+            } else {
+                result.skipValue();
+            }
+        }
+        if (refused) {
+            result.seek(start);
+            throw new FatalException("transaction refused: " + text(result) + hint);
+        }
+        return none;
+    }
+
+    static String text(JsonReader value) {
+        return new String(JsonText.canonical(value), StandardCharsets.UTF_8);
+    }
+}

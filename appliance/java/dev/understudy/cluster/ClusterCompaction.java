@@ -1,0 +1,213 @@
+package dev.understudy.cluster;
+
+import dev.understudy.engine.Changes;
+import dev.understudy.engine.DatabaseSnapshot;
+import dev.understudy.monitor.History;
+import dev.understudy.raft.Member;
+import dev.understudy.record.EphemeralColumns;
+import dev.understudy.record.Position;
+import dev.understudy.schema.OvsdbException;
+import dev.understudy.storage.LoggedDatabase;
+import dev.understudy.transact.CommitListener;
+import dev.understudy.transact.Timings;
+import dev.understudy.value.UuidAtom;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the log of a clustered database by a snapshot when it has grown, while everything goes on. The last transactions stay in the log, and the snapshot
+ * is of the time before them: so a client may resume after this server was restarted, and a member that was away for a moment needs no snapshot. Hears of
+ * every transaction that is shown. Used on the database's writer.
+ */
+final class ClusterCompaction {
+    /** The log may always grow to this before it is replaced. */
+    private static final long LOG_MIN_BYTES = 16L << 20;
+    /** How many times longer than the last snapshot the log may be. */
+    private static final long LOG_FACTOR = 2;
+    /** A start takes far longer for many short entries than for their bytes in a snapshot, so entries are counted too. So many there may always be. */
+    private static final long LOG_MIN_ENTRIES = 5_000;
+    /** One entry is allowed for so much of the last snapshot: snapshots then write no more than the page that the sync of each entry writes anyway. */
+    private static final long PAGE_BYTES = 4 << 10;
+    /** How much of the log stays in any case. */
+    private static final long KEPT_LIMIT_BYTES = 4L << 20;
+    private static final int KEPT_LIMIT_ENTRIES = History.TRANSACTIONS_LIMIT;
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
+
+    /**
+     * An entry of the log.
+     *
+     * @param position the position after it
+     * @param changes what it changed
+     * @param bytes how long it is
+     */
+    private record Passed(long term, long index, Position position, List<Changes> changes, long bytes) {}
+
+    private final ClusterHost host;
+    private final Runnable onCompacted;
+    private final ArrayDeque<Passed> kept = new ArrayDeque<>();
+    /** The entry before those. */
+    private Passed start;
+    private long keptBytes;
+    private List<Changes> changes = new ArrayList<>();
+    private long entryBytes;
+    /** How long the log is since the last snapshot. */
+    private long logBytes;
+    /** How many entries a snapshot would replace; less than none while it would be older than the last one. */
+    private long replaceableEntries;
+    private volatile long snapshotBytes = 1;
+    /** Done when the snapshot that is being written is in use; or null. */
+    private CompletableFuture<Void> running;
+
+    /** @param onCompacted called after each replacement, on any thread */
+    ClusterCompaction(ClusterHost host, Runnable onCompacted) {
+        this.host = host;
+        this.onCompacted = onCompacted;
+    }
+
+    /** The database is known as it is after an entry, and not how it came there. */
+    void begin(long term, long index, Position position) {
+        kept.clear();
+        keptBytes = 0;
+        replaceableEntries = 0;
+        changes = new ArrayList<>();
+        start = new Passed(term, index, position, List.of(), 0);
+    }
+
+    /** Notes what a database is told, and tells it. */
+    CommitListener before(CommitListener database) {
+        return new CommitListener() {
+            @Override
+            public void committed(UuidAtom id, Changes change, boolean persistent) {
+                changes.add(change);
+                database.committed(id, change, persistent);
+            }
+
+            @Override
+            public void batchEnded() {
+                database.batchEnded();
+            }
+
+            @Override
+            public Timings timings() {
+                return database.timings();
+            }
+        };
+    }
+
+    /** The log has so many bytes more. */
+    void grown(long bytes) {
+        entryBytes += bytes;
+        logBytes += bytes;
+    }
+
+    /** All is done that an entry said. */
+    void passed(long term, long index, Position position) {
+        kept.addLast(new Passed(term, index, position, changes, entryBytes));
+        keptBytes += entryBytes;
+        changes = new ArrayList<>();
+        entryBytes = 0;
+        while (kept.size() > KEPT_LIMIT_ENTRIES || keptBytes > KEPT_LIMIT_BYTES && kept.size() > 1) {
+            start = kept.removeFirst();
+            keptBytes -= start.bytes();
+            replaceableEntries++;
+        }
+        // While a start goes through the log, each snapshot would be out of date at once.
+        if (running == null && isDue(logBytes, replaceableEntries, snapshotBytes) && host.presence().isAvailable()) {
+            compact(false);
+        }
+    }
+
+    static boolean isDue(long logBytes, long replaceableEntries, long snapshotBytes) {
+        return replaceableEntries > 0 && logBytes > Math.max(LOG_MIN_BYTES, LOG_FACTOR * snapshotBytes)
+                || replaceableEntries > Math.max(LOG_MIN_ENTRIES, snapshotBytes / PAGE_BYTES);
+    }
+
+    /** A snapshot of so many bytes was read. Any thread. */
+    void restored(long bytes) {
+        snapshotBytes = bytes;
+    }
+
+    /**
+     * Begins to replace the log, while nothing else does.
+     *
+     * @param all whether nothing of it is to stay
+     * @return done when that is durable; fails with an {@link IOException}
+     */
+    private CompletableFuture<Void> compact(boolean all) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        running = done;
+        Passed base = all && !kept.isEmpty() ? kept.getLast() : start;
+        replaceableEntries = all ? -kept.size() : 0;
+        List<Changes> newestFirst = new ArrayList<>();
+        if (base == start) {
+            for (Iterator<Passed> backward = kept.descendingIterator(); backward.hasNext(); ) {
+                newestFirst.addAll(backward.next().changes().reversed());
+            }
+        }
+        long before = logBytes - (base == start ? keptBytes : 0);
+        EphemeralColumns ephemeral = host.copy().ephemeral();
+        DatabaseSnapshot present = host.model().execution().transactor().releasedContents();
+        Thread.ofPlatform().daemon().name("raft-compact").priority(Thread.MIN_PRIORITY).start(() -> run(base, present, newestFirst, ephemeral, before, done));
+        return done;
+    }
+
+    /** As {@link ClusterHost#compact}. */
+    void compactAll() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        host.onWriter(() -> compactAll(done));
+        try {
+            done.join();
+        } catch (CompletionException e) {
+            throw OvsdbException.io(host.name() + ": compaction failed", String.valueOf(e.getCause().getMessage()));
+        }
+    }
+
+    private void compactAll(CompletableFuture<Void> done) {
+        if (running != null) {
+            // That one leaves some of the log, and may fail.
+            running.whenComplete((nothing, failure) -> host.onWriter(() -> compactAll(done)));
+            return;
+        }
+        compact(true).whenComplete((nothing, failure) -> {
+            if (failure == null) {
+                done.complete(null);
+            } else {
+                done.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private void run(Passed base, DatabaseSnapshot present, List<Changes> newestFirst, EphemeralColumns ephemeral, long replacedBytes,
+            CompletableFuture<Void> done) {
+        Throwable failure = null;
+        try {
+            Member member = host.member();
+            if (member == null) {
+                throw new IOException("not a member");
+            }
+            member.compact(base.term(), base.index(), file ->
+                    snapshotBytes = LoggedDatabase.write(file, present, newestFirst, ephemeral, base.position(), host.dateMs(), snapshotBytes));
+            onCompacted.run();
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("{}: the log was not replaced by a snapshot: {}", host.served().name(), e.getMessage());
+            failure = e;
+        }
+        Throwable reason = failure;
+        host.onWriter(() -> {
+            running = null;
+            logBytes -= replacedBytes;
+        });
+        if (reason == null) {
+            done.complete(null);
+        } else {
+            done.completeExceptionally(reason);
+        }
+    }
+}

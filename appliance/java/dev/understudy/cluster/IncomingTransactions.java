@@ -1,0 +1,208 @@
+package dev.understudy.cluster;
+
+import dev.understudy.engine.AccessControl;
+import dev.understudy.engine.Database;
+import dev.understudy.engine.RoleBasedAccess;
+import dev.understudy.json.JsonReader;
+import dev.understudy.json.JsonToken;
+import dev.understudy.json.JsonWriter;
+import dev.understudy.raft.Entry;
+import dev.understudy.raft.Member;
+import dev.understudy.transact.MessageId;
+import dev.understudy.transact.PendingTransaction;
+import dev.understudy.value.UuidAtom;
+import dev.understudy.wire.JsonRpcMessage;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The transactions that other members of the cluster pass on to this one while it leads. Each is taken once, however often it is sent. Used on the database's
+ * writer.
+ */
+final class IncomingTransactions {
+    private final ClusterHost host;
+    private final Map<String, Origin> origins = new HashMap<>();
+
+    /** One start of one member. */
+    private static final class Origin {
+        private final UuidAtom member;
+        private final Map<Long, PendingTransaction> open = new HashMap<>();
+        private long last;
+
+        Origin(UuidAtom member) {
+            this.member = member;
+        }
+    }
+
+    IncomingTransactions(ClusterHost host) {
+        this.host = host;
+    }
+
+    /** Another member's client. */
+    final class Client implements PendingTransaction.Client {
+        private final Origin origin;
+        private final String name;
+        private final long serial;
+        private final PendingTransaction.Identity identity;
+
+        private Client(Origin origin, String name, long serial, PendingTransaction.Identity identity) {
+            this.origin = origin;
+            this.name = name;
+            this.serial = serial;
+            this.identity = identity;
+        }
+
+        /** What the log says to the client. */
+        Entry.Reply reply(byte[] message) {
+            return new Entry.Reply(name, serial, message);
+        }
+
+        @Override
+        public boolean holdsLock(String lock) {
+            Long number = identity.locks().get(lock);
+            return number != null && host.locks().isHeldBy(name, number, lock);
+        }
+
+        @Override
+        public boolean isReadOnly() {
+            return false;
+        }
+
+        @Override
+        public AccessControl accessTo(Database database) {
+            return identity.role().isEmpty() ? AccessControl.NONE : RoleBasedAccess.of(database, identity.role(), identity.name());
+        }
+
+        /** The answer to what changed something is in the log. */
+        @Override
+        public void answer(PendingTransaction transaction, byte[] text, int from, int to) {
+            byte[] message = Arrays.copyOfRange(text, from, to);
+            boolean isInLog = transaction.fate() == PendingTransaction.Fate.CHANGED;
+            host.onWriter(() -> {
+                origin.open.remove(serial);
+                if (!isInLog) {
+                    send(origin, serial, message, host.copy().leading());
+                }
+            });
+        }
+
+        @Override
+        public void canceled(PendingTransaction transaction) {}
+
+        @Override
+        public void outcomeUnknown(PendingTransaction transaction) {}
+
+        @Override
+        public void stopReading() {}
+
+        @Override
+        public void goOnReading() {}
+    }
+
+    /** Tells a member what became of a transaction, until it has heard that or another term has begun, in which it asks again. */
+    private void send(Origin origin, long serial, byte[] message, long term) {
+        Member member = host.member();
+        if (member == null || term == 0 || term != host.copy().leading()) {
+            return;
+        }
+        JsonWriter text = new JsonWriter(message.length + 64).beginObject().name(ClusterMessage.ANSWERS.word()).beginArray();
+        text.beginArray().value(serial).value(host.copy().committed().index()).raw(message).endArray().endArray().endObject();
+        member.ask(origin.member, text.toByteArray()).whenComplete((answer, failure) -> {
+            if (failure != null) {
+                host.later(() -> send(origin, serial, message, term));
+            }
+        });
+    }
+
+    /** Takes what another member sends; returns whether it was taken. The reader is at the object. */
+    boolean take(JsonReader message) {
+        UuidAtom from = null;
+        String name = null;
+        message.beginObject();
+        while (message.nextMember()) {
+            switch (message.name()) {
+                case "from" -> from = UuidAtom.parse(message.readString());
+                case "origin" -> name = message.readString();
+                case "term" -> {
+                    if (message.readLong() != host.copy().leading()) {
+                        return false;
+                    }
+                }
+                default -> {
+                    UuidAtom member = from;
+                    Optional.ofNullable(host.member()).ifPresent(self -> self.hurry(member));
+                    takeAll(origins.computeIfAbsent(name, key -> new Origin(member)), name, message);
+                }
+            }
+        }
+        return true;
+    }
+
+    private void takeAll(Origin origin, String name, JsonReader all) {
+        all.beginArray();
+        while (all.nextElement()) {
+            all.beginArray();
+            all.nextElement();
+            long serial = all.readLong();
+            all.nextElement();
+            long startNs = TimeUnit.MILLISECONDS.toNanos(host.nowMs() - all.readLong());
+            all.nextElement();
+            String role = all.readString();
+            all.nextElement();
+            String commonName = readOptional(all);
+            all.nextElement();
+            PendingTransaction.Identity identity = new PendingTransaction.Identity(role, commonName, readLocks(all));
+            all.nextElement();
+            JsonRpcMessage request = JsonRpcMessage.parse(ClusterMessage.raw(all));
+            all.nextElement();
+            if (serial > origin.last) {
+                origin.last = serial;
+                MessageId id = new MessageId(request.text(), request.idFrom(), request.idTo());
+                Client client = new Client(origin, name, serial, identity);
+                PendingTransaction transaction = new PendingTransaction(client, host.served(), request, id, startNs);
+                origin.open.put(serial, transaction);
+                host.model().transact(transaction, null);
+            }
+        }
+    }
+
+    private static String readOptional(JsonReader reader) {
+        if (reader.peek() == JsonToken.NULL) {
+            reader.readNull();
+            return null;
+        }
+        return reader.readString();
+    }
+
+    private static Map<String, Long> readLocks(JsonReader reader) {
+        Map<String, Long> locks = new HashMap<>();
+        reader.beginObject();
+        while (reader.nextMember()) {
+            locks.put(reader.name(), reader.readLong());
+        }
+        return locks;
+    }
+
+    /** A client of another member has withdrawn a transaction. The reader is at the array. */
+    void cancel(JsonReader which) {
+        which.beginArray();
+        which.nextElement();
+        Origin origin = origins.get(which.readString());
+        which.nextElement();
+        PendingTransaction transaction = origin == null ? null : origin.open.remove(which.readLong());
+        if (transaction != null) {
+            host.model().cancel(transaction, null);
+        }
+    }
+
+    /** This server does not lead any more: the others will pass on anew what it has not answered. */
+    void forget() {
+        List<PendingTransaction> open = origins.values().stream().flatMap(origin -> origin.open.values().stream()).toList();
+        origins.clear();
+        open.forEach(transaction -> host.model().cancel(transaction, null));
+    }
+}

@@ -1,0 +1,16 @@
+package dev.understudy.failover;
+
+/** What clients may do with a copy of a database. */
+public sealed interface ClientService {
+    /** Read and write. */
+    record Active(Epoch epoch) implements ClientService {}
+
+    /** Read; writers wait for a moment: this server is about to be active, or not to be. {@link Event.Drained} follows. */
+    record Draining(Epoch epoch) implements ClientService {}
+
+    /** Read; writers are refused although this server is active. */
+    record Refusing(Epoch epoch, String reason) implements ClientService {}
+
+    /** Read what the active server has committed; writers are refused. */
+    record Backup(String state) implements ClientService {}
+}

@@ -1,0 +1,67 @@
+package dev.understudy.observe;
+
+import dev.understudy.failover.FollowerStatus;
+import dev.understudy.json.JsonWriter;
+import dev.understudy.metrics.CopyStatus;
+import dev.understudy.peering.DatabaseStatus;
+import dev.understudy.server.Administration;
+import dev.understudy.server.ObservedDatabase;
+import dev.understudy.session.ObservedSession;
+import dev.understudy.vlog.Durations;
+import dev.understudy.vlog.LongWork;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * What a server does, in JSON, for programs that draw it again and again: numbers count from the start, so that two of them tell what happened between. Its
+ * members are part of the interface (the manual of ovsdb-server, {@code understudy/figures}).
+ */
+public final class OverviewJson {
+    private static final int SESSIONS_TOLD = 50;
+
+    private OverviewJson() {
+    }
+
+    /** Asks nobody who could be busy. */
+    public static String json(Administration server) {
+        Map<String, DatabaseStatus> together = server.shared().stream().collect(Collectors.toMap(DatabaseStatus::database, Function.identity()));
+        Map<String, CopyStatus> copies = CopyStatus.all(server).stream().collect(Collectors.toMap(CopyStatus::database, Function.identity()));
+        JsonWriter out = new JsonWriter().beginObject().name("server").value(server.pairing().server().name()).name("databases").beginArray();
+        for (ObservedDatabase database : server.observation().databases()) {
+            CopyStatus copy = copies.get(database.name());
+            if (copy != null) {
+                write(database, copy, together.get(database.name()), out);
+            }
+        }
+        List<ObservedSession> sessions = server.observation().sessions();
+        out.endArray().name("sessions").value(sessions.size()).name("slowest").beginArray();
+        sessions.stream().sorted(Comparator.comparingLong(ObservedSession::queuedBytes).thenComparingLong(ObservedSession::sentBytes).reversed())
+                .limit(SESSIONS_TOLD).forEach(session -> out.beginObject().name("connection").value(session.name()).name("age_ms").value(session.ageMs())
+                        .name("monitors").value(session.monitors()).name("sent_bytes").value(session.sentBytes())
+                        .name("queued_bytes").value(session.queuedBytes()).endObject());
+        out.endArray().name("work").beginArray();
+        LongWork.all().forEach(work -> out.value(work.toString()));
+        return out.endArray().endObject().toString();
+    }
+
+    private static void write(ObservedDatabase database, CopyStatus copy, DatabaseStatus status, JsonWriter out) {
+        out.beginObject().name("database").value(database.name()).name("role").value(copy.role()).name("ready").value(copy.isReady())
+                .name("state").value(status != null ? status.standing().state() : copy.trouble())
+                .name("health").value(copy.health().word()).name("trouble").value(copy.trouble())
+                .name("commits").value(database.commits()).name("replies").beginArray();
+        for (int i = 0; i < Durations.CLASSES; i++) {
+            out.value(database.timings().reply().count(i));
+        }
+        out.endArray().name("monitors").value(database.monitors()).name("file_bytes").value(database.file() == null ? 0 : database.file().sizeBytes())
+                .name("followers").beginArray();
+        for (FollowerStatus follower : status == null ? List.<FollowerStatus>of() : status.standing().followers()) {
+            out.beginObject().name("server").value(follower.id().name()).name("in_sync").value(status.standing().register().inSync().contains(follower.id()))
+                    .name("streaming").value(follower.isStreaming()).name("lag_records").value(follower.lagRecords()).name("lag_ms").value(follower.lagMs())
+                    .endObject();
+        }
+        out.endArray().endObject();
+    }
+}

@@ -1,0 +1,134 @@
+package dev.understudy.pair;
+
+import dev.understudy.configuration.FailoverMode;
+import dev.understudy.failover.Candidate;
+import dev.understudy.failover.CommitPolicy;
+import dev.understudy.failover.InitialRole;
+import dev.understudy.failover.Register;
+import dev.understudy.failover.RegisterStore;
+import dev.understudy.failover.RoleStatus;
+import dev.understudy.failover.ServerId;
+import dev.understudy.failover.Timeouts;
+import dev.understudy.group.GroupView;
+import dev.understudy.peering.Participation;
+import dev.understudy.peering.RequestOutcome;
+import dev.understudy.register.ProgramRegisters;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Who is active, where software outside appoints a server ({@link FailoverMode#EXTERNAL}) and a program keeps the registers: refuses an appointment by
+ * which something may be lost that another server has. Any thread may call.
+ */
+final class ExternalFailover implements SharedRegisters {
+    /** How long the register may take to answer, or to accept its first value. */
+    private static final int ANSWER_LIMIT_SECONDS = 10;
+
+    private final ProgramRegisters registers;
+    private final GroupView group;
+
+    ExternalFailover(Path program, GroupView group) {
+        this.registers = ProgramRegisters.of(program);
+        this.group = group;
+    }
+
+    @Override
+    public void takePart() {
+        // The program is there whenever it is asked.
+    }
+
+    @Override
+    public InitialRole beginning() {
+        return InitialRole.EXTERNAL;
+    }
+
+    @Override
+    public Timeouts timing() {
+        return Timeouts.DEFAULT.withLease(ProgramRegisters.LEASE_MS).withLook(ProgramRegisters.LOOK_MS);
+    }
+
+    @Override
+    public RegisterStore store(String database) {
+        return registers.store(database);
+    }
+
+    @Override
+    public void watch(Participation participation) {
+        // Whoever appoints watches.
+    }
+
+    @Override
+    public void forget(String database) {
+        registers.forget(database);
+    }
+
+    @Override
+    public CompletableFuture<RequestOutcome> promote(Participation participation, boolean force, String reason) {
+        RoleStatus standing = participation.standing();
+        if (force || standing == null || standing.isActive()) {
+            return participation.promote(force, reason);
+        }
+        ReportedCopies told = new ReportedCopies(group, participation.database());
+        if (standing.register().version() == 0) {
+            return begin(participation, standing, PromotionRanking.obstacleToFirst(ReportedCopies.own(participation.self(), standing), told), reason);
+        }
+        Candidate better = standing.policy() instanceof CommitPolicy.Async ? better(participation.self(), standing, told) : null;
+        if (better != null) {
+            return refused(better.id() + " has more: " + better.durable() + " records, this server " + standing.durable());
+        }
+        return participation.promote(false, reason).thenCompose(outcome -> outcome.done() ? CompletableFuture.completedFuture(outcome)
+                : beginAnew(participation, told, reason, outcome));
+    }
+
+    /** A promotion was refused: perhaps because the register remembers nothing. */
+    private CompletableFuture<RequestOutcome> beginAnew(Participation participation, ReportedCopies told, String reason, RequestOutcome refusal) {
+        CompletableFuture<Register> answer = new CompletableFuture<>();
+        store(participation.database()).read(answer::complete);
+        return answer.completeOnTimeout(null, ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS).thenCompose(current -> {
+            RoleStatus standing = participation.standing();
+            return current == null || current.version() > 0 || standing == null ? CompletableFuture.completedFuture(refusal)
+                    : begin(participation, standing, PromotionRanking.obstacleToNewRegister(participation.self(), standing, told), reason);
+        });
+    }
+
+    private static CompletableFuture<RequestOutcome> refused(String why) {
+        return CompletableFuture.completedFuture(new RequestOutcome(false, "not promoted: " + why));
+    }
+
+    /** A server that may be promoted as well and has something that this one lacks, or null. Only with {@code async} something acknowledged can be among it. */
+    private static Candidate better(ServerId self, RoleStatus standing, ReportedCopies told) {
+        List<Candidate> others = told.backupsWithout(self);
+        return others.stream().filter(other -> standing.register().inSync().contains(other.id()) && other.lineage().equals(standing.last().lineage())
+                && other.durable() > standing.durable()).min(Candidate.order(standing.last().lineage())).orElse(null);
+    }
+
+    /**
+     * Gives the register its first value. It takes only one: of two servers that begin, one loses.
+     *
+     * @param obstacle why this server cannot begin, or null
+     */
+    private CompletableFuture<RequestOutcome> begin(Participation participation, RoleStatus standing, String obstacle, String reason) {
+        if (obstacle != null) {
+            return refused(obstacle);
+        }
+        ServerId self = participation.self();
+        Register first = new Register(1, standing.epoch().next(self), new TreeSet<>(Set.of(self)), standing.register().held());
+        CompletableFuture<Register> answer = new CompletableFuture<>();
+        store(participation.database()).propose(first, answer::complete);
+        return answer.completeOnTimeout(null, ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS).thenCompose(current -> {
+            if (current == null) {
+                return refused("the register does not answer");
+            }
+            return current.equals(first) ? participation.promote(false, reason) : refused(current.epoch().active() + " was active before");
+        });
+    }
+
+    @Override
+    public void close() {
+        registers.close();
+    }
+}

@@ -1,0 +1,209 @@
+package dev.understudy.pair;
+
+import dev.understudy.configuration.AdministrationException;
+import dev.understudy.configuration.FailoverMode;
+import dev.understudy.configuration.FailoverSettings;
+import dev.understudy.failover.Event;
+import dev.understudy.failover.InitialRole;
+import dev.understudy.failover.RegisterStore;
+import dev.understudy.failover.RoleStatus;
+import dev.understudy.failover.ServerId;
+import dev.understudy.failover.Timeouts;
+import dev.understudy.group.DatabaseReport;
+import dev.understudy.group.GroupListener;
+import dev.understudy.group.GroupView;
+import dev.understudy.group.Member;
+import dev.understudy.group.MemberAddress;
+import dev.understudy.group.Presence;
+import dev.understudy.group.Suspicion;
+import dev.understudy.peering.Participation;
+import dev.understudy.peering.RequestOutcome;
+import dev.understudy.vote.Electorate;
+import dev.understudy.vote.Succession;
+import dev.understudy.vote.SuccessionEnvironment;
+import dev.understudy.vote.SuccessionView;
+import dev.understudy.vote.SuccessionWatch;
+import dev.understudy.vote.VoteSettings;
+import dev.understudy.vote.VotedRegisters;
+import dev.understudy.vote.Voter;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Who is active, where the voters decide it ({@link FailoverMode#VOTE}): gives each database its register, and watches over the active server as far as
+ * the group tells. Any thread may call.
+ */
+final class VotedFailover implements SharedRegisters {
+    private static final Duration ANSWER_LIMIT = Duration.ofMillis(Succession.ANSWER_LIMIT_MS);
+
+    private final VotedRegisters registers;
+    private final GroupView group;
+    private final Map<String, SuccessionWatch> watches = new ConcurrentHashMap<>();
+    /** What was noticed of members that are suspected. */
+    private final Map<String, Suspicion.Cause> causes = new ConcurrentHashMap<>();
+
+    private VotedFailover(VotedRegisters registers, GroupView group) {
+        this.registers = registers;
+        this.group = group;
+        group.listen(new GroupListener() {
+            @Override
+            public void changed(Member member) {
+                if (member.presence() == Presence.PRESENT) {
+                    causes.remove(member.name());
+                }
+                watches.values().forEach(SuccessionWatch::look);
+            }
+
+            @Override
+            public void suspected(Suspicion suspicion) {
+                causes.put(suspicion.member(), suspicion.cause());
+                registers.lost(suspicion.member());
+                watches.values().forEach(SuccessionWatch::look);
+            }
+        });
+    }
+
+    /**
+     * Prepares to vote, if this server is a voter.
+     *
+     * @throws AdministrationException when the settings do not allow it
+     */
+    static VotedFailover open(FailoverSettings settings, GroupView group) {
+        List<Voter> members = new ArrayList<>();
+        for (MemberAddress member : settings.group().members()) {
+            members.add(new Voter(member.name(), member.host(), member.port() + FailoverSettings.VOTE_PORT_OFFSET));
+        }
+        try {
+            Electorate electorate = Electorate.of(settings.serverName(), members, List.copyOf(settings.voters()));
+            return new VotedFailover(VotedRegisters.prepare(VoteSettings.of(electorate, settings.voteDirectory(), settings.group().secret())), group);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new AdministrationException("this server cannot vote: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public void takePart() {
+        try {
+            registers.takePart();
+        } catch (IOException e) {
+            throw new AdministrationException("this server cannot vote: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public InitialRole beginning() {
+        return InitialRole.REGISTERED;
+    }
+
+    @Override
+    public Timeouts timing() {
+        return Timeouts.DEFAULT.withLease(VotedRegisters.LEASE_MS);
+    }
+
+    @Override
+    public RegisterStore store(String database) {
+        return registers.store(database);
+    }
+
+    /** Promotes this server's copy from now on when its turn has come. */
+    @Override
+    public void watch(Participation participation) {
+        String database = participation.database();
+        watches.put(database, registers.watch(database, VotedRegisters.PAUSE_MS, new View(participation)));
+    }
+
+    @Override
+    public void forget(String database) {
+        SuccessionWatch watch = watches.remove(database);
+        if (watch != null) {
+            watch.close();
+        }
+    }
+
+    @Override
+    public CompletableFuture<RequestOutcome> promote(Participation participation, boolean force, String reason) {
+        return participation.promote(force, reason);
+    }
+
+    @Override
+    public void close() {
+        watches.keySet().forEach(this::forget);
+        registers.close();
+    }
+
+    /** One database, as this server and the group see it. */
+    private final class View implements SuccessionEnvironment {
+        private final Participation participation;
+        private final ReportedCopies copies;
+
+        View(Participation participation) {
+            this.participation = participation;
+            this.copies = new ReportedCopies(group, participation.database());
+        }
+
+        @Override
+        public SuccessionView look() {
+            RoleStatus standing = participation.standing();
+            if (standing == null) {
+                return null;
+            }
+            ServerId active = standing.register().epoch().active();
+            return new SuccessionView(ReportedCopies.own(participation.self(), standing), state(standing), standing.register(),
+                    sightOf(active.name(), standing.register().epoch().number()), copies.backupsWithout(active), copies.isComplete());
+        }
+
+        private static SuccessionView.State state(RoleStatus standing) {
+            return switch (standing.role()) {
+                case ACTIVE -> SuccessionView.State.ACTIVE;
+                case PROMOTING -> SuccessionView.State.PROMOTING;
+                case BACKUP -> standing.isBroken() ? SuccessionView.State.UNFIT : SuccessionView.State.READY;
+                case REPLICA -> SuccessionView.State.UNFIT;
+            };
+        }
+
+        private SuccessionView.Active sightOf(String name, long epoch) {
+            Member member = group.member(name);
+            if (member == null || member.isSelf()) {
+                return SuccessionView.Active.PRESENT;
+            }
+            return switch (member.presence()) {
+                case PRESENT -> hasResigned(member.publication().report(participation.database()), epoch)
+                        ? SuccessionView.Active.RESIGNED : SuccessionView.Active.PRESENT;
+                case UNSEEN -> SuccessionView.Active.SILENT;
+                case SUSPECTED -> causes.get(name) == Suspicion.Cause.SILENT ? SuccessionView.Active.SILENT : SuccessionView.Active.GONE;
+                case LEFT -> SuccessionView.Active.GONE;
+            };
+        }
+
+        private static boolean hasResigned(DatabaseReport report, long epoch) {
+            return report != null && report.epoch() >= epoch && report.role() != DatabaseReport.Role.ACTIVE
+                    && report.role() != DatabaseReport.Role.PROMOTING;
+        }
+
+        @Override
+        public void ask(ServerId server, Consumer<Map<String, Boolean>> answer) {
+            group.askSuspicion(server.name(), ANSWER_LIMIT).thenAccept(answer);
+        }
+
+        @Override
+        public void promote(String reason) {
+            participation.promote(false, reason);
+        }
+
+        @Override
+        public void succeed(String reason) {
+            participation.succeed(reason);
+        }
+
+        @Override
+        public void giveUp() {
+            participation.tell(new Event.Demote());
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package dev.understudy.raft;
+
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+
+/**
+ * Puts entries together of the pieces in which they are in the log: what is large would otherwise keep the members from hearing of each other while it is on
+ * its way, and each would need buffers of that size. One leader writes all pieces of an entry; those of an entry that it could not finish are dropped.
+ */
+final class EntryChunks {
+    /** How long a piece may be. */
+    static final int LIMIT_BYTES = 1 << 20;
+
+    private static final byte WHOLE = 'W';
+    private static final byte FIRST = 'F';
+    private static final byte NEXT = 'N';
+    private static final byte LAST = 'L';
+
+    private ByteArrayOutputStream begun;
+
+    /** The pieces of an entry. */
+    static List<ByteString> split(byte[] entry) {
+        List<ByteString> chunks = new ArrayList<>(1);
+        int from = 0;
+        do {
+            int to = Math.min(entry.length, from + LIMIT_BYTES);
+            byte kind = to == entry.length ? from == 0 ? WHOLE : LAST : from == 0 ? FIRST : NEXT;
+            chunks.add(UnsafeByteOperations.unsafeWrap(new byte[] {kind}).concat(UnsafeByteOperations.unsafeWrap(entry, from, to - from)));
+            from = to;
+        } while (from < entry.length);
+        return chunks;
+    }
+
+    /** Adds a piece; returns the entry that it completes, or null. */
+    byte[] add(ByteString chunk) {
+        byte kind = chunk.byteAt(0);
+        byte[] text = chunk.substring(1).toByteArray();
+        if (kind == WHOLE) {
+            begun = null;
+            return text;
+        } else if (kind == FIRST) {
+            begun = new ByteArrayOutputStream(2 * LIMIT_BYTES);
+        } else if (begun == null) {
+            throw new IllegalStateException("the log has the end of an entry that has no beginning");
+        }
+        begun.writeBytes(text);
+        if (kind != LAST) {
+            return null;
+        }
+        byte[] whole = begun.toByteArray();
+        begun = null;
+        return whole;
+    }
+
+    /** Drops an entry that will never be complete. */
+    void drop() {
+        begun = null;
+    }
+}

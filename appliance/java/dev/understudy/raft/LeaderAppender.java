@@ -1,0 +1,246 @@
+package dev.understudy.raft;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.function.CheckedSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the leader's log to one member, one message at a time, on a thread of its own. What the messages say, and what their answers commit, Ratis decides.
+ */
+final class LeaderAppender extends LogAppenderBase {
+    /** How long the leader says nothing, however long the election timer is: a member that comes back waits for a word. */
+    private static final int SILENCE_LIMIT_MS = 1_000;
+    /** For how long the news of a commit waits for the next entry, which would carry it for nothing. */
+    private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** For how long entries gather for a member that the last commit did not need. If it is needed meanwhile, a write waits so long at most. */
+    private static final long GATHER_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final int RETRY_MS = 100;
+    private static final int MISMATCH_PAUSE_MS = 10;
+    private static final int HEARTBEAT_LOOK_MS = 50;
+    private static final Logger RAFT_LOG = LoggerFactory.getLogger("raft");
+
+    private final RatisTransport transport;
+    private final Runnable commit;
+    private final AtomicLong calls = new AtomicLong();
+    private volatile Thread thread;
+    private volatile boolean isCalling;
+    private volatile boolean isGathering;
+    private volatile long lingersUntilNs = System.nanoTime();
+    /** What was committed when the member was last told. */
+    private long told = RaftLog.INVALID_LOG_INDEX;
+    /** Whether its last answer came. If not, it is sent nothing long until one does. */
+    private boolean answers = true;
+    /** Whether its last answer said that its log does not join what was sent. */
+    private boolean isMismatched;
+
+    LeaderAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower, RatisTransport transport) {
+        super(division, leader, follower);
+        this.transport = transport;
+        this.commit = RatisInternals.commit(division, leader);
+    }
+
+    @Override
+    public long getCallId() {
+        return calls.get();
+    }
+
+    @Override
+    public Comparator<Long> getCallIdComparator() {
+        return Comparator.naturalOrder();
+    }
+
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+        return Math.min(getServer().properties().minRpcTimeoutMs() / 2, SILENCE_LIMIT_MS) - getFollower().getLastRpcSendTime().elapsedTimeMs();
+    }
+
+    /** Ratis' own signal is lost when it comes just before the wait. */
+    @Override
+    public void notifyLogAppender() {
+        if (!isGathering && (System.nanoTime() - lingersUntilNs >= 0 || hasAppendEntries())) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    /** A leader that steps down would wait for this thread, and hold the lock meanwhile for which this thread may be waiting. */
+    @Override
+    public CompletableFuture<LifeCycle.State> stopAsync() {
+        return CompletableFuture.completedFuture(super.stopAsync().getNow(LifeCycle.State.CLOSING));
+    }
+
+    @Override
+    public void run() throws InterruptedException {
+        thread = Thread.currentThread();
+        transport.threads().execute(this::beat);
+        while (isRunning()) {
+            try {
+                step();
+            } catch (IOException e) {
+                if (answers) {
+                    RAFT_LOG.debug("{} does not take the log: {}", getFollowerId(), e.toString());
+                }
+                answers = false;
+                Thread.sleep(RETRY_MS);
+            }
+        }
+    }
+
+    private void step() throws IOException, InterruptedException {
+        SnapshotInfo snapshot = answers ? shouldInstallSnapshot() : null;
+        long lingerNs = lingersUntilNs - System.nanoTime();
+        if (snapshot != null) {
+            install(snapshot);
+        } else if (answers && hasAppendEntries()) {
+            append(entries());
+        } else if (lingerNs > 0) {
+            LockSupport.parkNanos(lingerNs);
+        } else if (!answers || getRaftLog().getLastCommittedIndex() > told || getHeartbeatWaitTimeMs() <= 0) {
+            append(List.of());
+        } else {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs()));
+        }
+    }
+
+    /** As many of those that the member lacks as go into one message. */
+    private List<LogEntryProto> entries() throws IOException {
+        List<LogEntryProto> entries = new ArrayList<>();
+        long bytes = 0;
+        long end = getRaftLog().getNextIndex();
+        for (long index = getFollower().getNextIndex(); index < end; index++) {
+            LogEntryProto entry = getRaftLog().get(index);
+            if (entry == null) {
+                throw new IOException("entry " + index + " has just been removed");
+            }
+            bytes += entry.getSerializedSize();
+            if (bytes > RatisSettings.APPEND_SIZE.getSize() && !entries.isEmpty()) {
+                break;
+            }
+            entries.add(entry);
+        }
+        return entries;
+    }
+
+    private void append(List<LogEntryProto> entries) throws IOException, InterruptedException {
+        long next = getFollower().getNextIndex();
+        TermIndex previous = getPrevious(next);
+        if (previous == null && !entries.isEmpty()) {
+            throw new IOException("entry " + (next - 1) + " has just been removed");
+        }
+        told = getRaftLog().getLastCommittedIndex();
+        AppendEntriesReplyProto reply = call(() -> send(entries, previous));
+        boolean wasMismatched = isMismatched;
+        isMismatched = reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY;
+        if (isMismatched) {
+            getFollower().setNextIndex(getNextIndexForInconsistency(entries.isEmpty() ? RaftLog.INVALID_LOG_INDEX : next, reply.getNextIndex()));
+            Thread.sleep(wasMismatched ? MISMATCH_PAUSE_MS : 0);
+        } else if (entries.isEmpty()) {
+            // Without entries an answer says nothing of the disk, but for what the member has committed.
+            matches(Math.min(next - 1, reply.getFollowerCommit()));
+        } else {
+            appended(entries.getLast());
+        }
+    }
+
+    /** The member has the log on its disk, up to an entry. */
+    private void appended(LogEntryProto last) throws InterruptedException {
+        boolean mayWait = last.hasStateMachineLogEntry() && !transport.isHurried(getFollowerId());
+        if (mayWait) {
+            lingersUntilNs = System.nanoTime() + LINGER_NS;
+        }
+        isGathering = mayWait && getRaftLog().getLastCommittedIndex() >= last.getIndex();
+        getFollower().updateNextIndex(last.getIndex() + 1);
+        matches(last.getIndex());
+        if (isGathering) {
+            TimeUnit.NANOSECONDS.sleep(GATHER_NS);
+            isGathering = false;
+        }
+    }
+
+    private void matches(long index) {
+        if (getFollower().updateMatchIndex(index)) {
+            if (index > getRaftLog().getLastCommittedIndex()) {
+                commit.run();
+            }
+            getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+        }
+    }
+
+    private AppendEntriesReplyProto send(List<LogEntryProto> entries, TermIndex previous) throws IOException {
+        // How far each of the others has committed would be half of the message, and nobody reads it.
+        AppendEntriesReplyProto reply = transport.appendEntries(getLeaderState()
+                .newAppendEntriesRequestProto(getFollower(), entries, previous, calls.incrementAndGet()).toBuilder().clearCommitInfos().build());
+        return switch (reply.getResult()) {
+            case SUCCESS, INCONSISTENCY -> reply;
+            case NOT_LEADER, UNRECOGNIZED -> throw refusal(reply.getResult(), reply.getTerm());
+        };
+    }
+
+    private void install(SnapshotInfo snapshot) throws IOException {
+        for (InstallSnapshotRequestProto part : newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)) {
+            InstallSnapshotReplyProto reply = call(() -> transport.installSnapshot(part));
+            if (reply.getResult() != InstallSnapshotResult.SUCCESS && reply.getResult() != InstallSnapshotResult.ALREADY_INSTALLED) {
+                throw refusal(reply.getResult(), reply.getTerm());
+            }
+        }
+        getFollower().setSnapshotIndex(snapshot.getIndex());
+        getFollower().setAttemptedToInstallSnapshot();
+        getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+    }
+
+    /** This server steps down if the member's term is a later one. */
+    private IOException refusal(Object result, long term) {
+        onFollowerTerm(term);
+        return new IOException("it answers " + result + " in term " + term);
+    }
+
+    private <T> T call(CheckedSupplier<T, IOException> call) throws IOException {
+        getFollower().updateLastRpcSendTime(false);
+        isCalling = true;
+        try {
+            T reply = call.get();
+            getFollower().updateLastRpcResponseTime();
+            answers = true;
+            return reply;
+        } finally {
+            isCalling = false;
+        }
+    }
+
+    /** Has both sides hear of each other while a message takes long, on a slow network or a slow disk. */
+    private void beat() {
+        while (isRunning()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_LOOK_MS));
+            if (isCalling && getHeartbeatWaitTimeMs() <= 0) {
+                try {
+                    getFollower().updateLastRpcSendTime(true);
+                    send(List.of(), null);
+                    getFollower().updateLastRpcResponseTime();
+                } catch (IOException | IllegalStateException e) {
+                    RAFT_LOG.debug("{} does not answer a heartbeat: {}", getFollowerId(), e.toString());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package dev.understudy.raft;
+
+import java.util.Arrays;
+import java.util.Objects;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
+
+/**
+ * Finds out from outside whether a member lives. After an error Ratis closes one, or lets the thread end that would ask for votes, and tells nobody. Used by
+ * one thread, again and again.
+ */
+final class MemberWatchdog {
+    /** How many times in a row the same must be wrong: roles change, and an entry may just have come. */
+    private static final int CONFIRMATIONS = 10;
+
+    private String trouble;
+    private int confirmations;
+
+    /** What is wrong for good with a member that nobody has ended; or null. */
+    String trouble(RaftServer server, RaftServer.Division division) {
+        String found = find(server, division);
+        confirmations = Objects.equals(found, trouble) ? confirmations + 1 : 1;
+        trouble = found;
+        return confirmations >= CONFIRMATIONS ? found : null;
+    }
+
+    private static String find(RaftServer server, RaftServer.Division division) {
+        DivisionInfo info = division.getInfo();
+        LifeCycle.State state = info.getLifeCycleState();
+        if (state.isClosingOrClosed() || server.getLifeCycleState().isClosingOrClosed()) {
+            return "it has ended after an error";
+        } else if (state == LifeCycle.State.RUNNING && !isAtWork(division, info)) {
+            return info.isLeader() ? "it leads no more, and has not noticed" : "it neither asks for votes nor waits for a leader";
+        }
+        long next = info.getLastAppliedIndex() + 1;
+        boolean isMissing = next <= division.getRaftLog().getLastCommittedIndex() && division.getRaftLog().getTermIndex(next) == null;
+        return isMissing && division.getStateMachine().getLifeCycleState().isRunning() ? "its log lacks entry " + next : null;
+    }
+
+    /** Whether the thread is there that each role has. */
+    private static boolean isAtWork(RaftServer.Division division, DivisionInfo info) {
+        String needed = info.isLeader() ? "LeaderStateImpl" : info.isCandidate() ? "LeaderElection" : "FollowerState";
+        Thread[] threads = new Thread[division.getThreadGroup().activeCount() + 1];
+        int count = division.getThreadGroup().enumerate(threads);
+        return count == threads.length || Arrays.stream(threads, 0, count).anyMatch(thread -> thread.getName().contains(needed));
+    }
+}

@@ -1,0 +1,298 @@
+package dev.understudy.raft;
+
+import dev.understudy.rpc.Address;
+import dev.understudy.value.UuidAtom;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Collection;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.MD5FileUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes on to a {@link LogListener} what Ratis tells of a member, and lends Ratis the snapshots. */
+final class RatisStateMachine extends BaseStateMachine {
+    /** The log of a new cluster begins behind an entry that stands for the database with which it begins, as that of Open vSwitch does. */
+    static final TermIndex BEGINNING = TermIndex.valueOf(1, 1);
+
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
+    private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
+
+    private final LogListener listener;
+    /** The last entry that the listener was told of before. */
+    private final long told;
+    private final ElectionHistory elections;
+    private final boolean isEncrypted;
+    private final SyncedMark synced;
+    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+    private final EntryChunks chunks = new EntryChunks();
+    /** A snapshot that is complete and that Ratis does not know of; or null. */
+    private volatile SingleFileSnapshotInfo next;
+    /** Where the member keeps all it has. */
+    private volatile Path directory;
+    private long term;
+    private boolean isReady;
+
+    RatisStateMachine(LogListener listener, long told, ElectionHistory elections, boolean isEncrypted, SyncedMark synced) {
+        this.listener = listener;
+        this.told = told;
+        this.elections = elections;
+        this.isEncrypted = isEncrypted;
+        this.synced = synced;
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
+        // Ratis pauses a machine only when it runs.
+        getLifeCycle().startAndTransition(() -> {
+            super.initialize(server, groupId, raftStorage);
+            directory = raftStorage.getStorageDir().getRoot().toPath();
+            storage.init(raftStorage);
+            if (storage.getLatestSnapshot() == null) {
+                begin(fileFor(BEGINNING));
+            }
+            restore(storage.getLatestSnapshot());
+        }, IOException.class);
+    }
+
+    private void begin(Path file) throws IOException {
+        if (listener.begin(MemberFiles.unfinished(file))) {
+            storage.updateLatestSnapshot(finished(file, BEGINNING));
+        }
+    }
+
+    private Path fileFor(TermIndex last) {
+        return storage.getSnapshotFile(last.getTerm(), last.getIndex()).toPath();
+    }
+
+    /** Gives a durable snapshot its name, durably: Ratis removes the log that it stands for. */
+    private static SingleFileSnapshotInfo finished(Path file, TermIndex last) throws IOException {
+        Files.move(MemberFiles.unfinished(file), file, StandardCopyOption.ATOMIC_MOVE);
+        MD5Hash digest;
+        try {
+            digest = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
+        } catch (IllegalStateException e) {
+            // On a full disk that leaves an empty checksum, with which Ratis would use no snapshot at all.
+            Files.delete(file);
+            Files.deleteIfExists(MD5FileUtil.getDigestFileForFile(file.toFile()).toPath());
+            throw new IOException(Member.rootMessage(e), e);
+        }
+        MemberFiles.sync(file.getParent());
+        return new SingleFileSnapshotInfo(new FileInfo(file, digest), last);
+    }
+
+    /**
+     * Comes when a snapshot was received and before it is put in its place. Ratis leaves it to the kernel when that is on the disk, but counts this member at
+     * once: after a power cut it would have a log that begins nowhere.
+     */
+    @Override
+    public void pause() {
+        try (Stream<Path> received = Files.walk(directory.resolve(RaftStorageDirectory.TMP_DIR_NAME))) {
+            for (Path path : received.toList()) {
+                MemberFiles.sync(path);
+            }
+            synced.replace();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        getLifeCycle().transition(LifeCycle.State.PAUSING);
+        getLifeCycle().transition(LifeCycle.State.PAUSED);
+    }
+
+    @Override
+    public void reinitialize() throws IOException {
+        next = null;
+        chunks.drop();
+        try {
+            MemberFiles.sync(directory);
+            restore(storage.loadLatestSnapshot());
+        } catch (IOException | RuntimeException e) {
+            // Ratis ends the member, and says so only in its own words.
+            listener.failed("the database that it was sent cannot be used: " + e.getMessage());
+            throw e;
+        }
+        if (getLifeCycleState() == LifeCycle.State.PAUSED) {
+            getLifeCycle().transition(LifeCycle.State.STARTING);
+            getLifeCycle().transition(LifeCycle.State.RUNNING);
+        }
+    }
+
+    private void restore(SingleFileSnapshotInfo snapshot) throws IOException {
+        if (snapshot == null) {
+            return;
+        }
+        if (snapshot.hasMd5()) {
+            MD5FileUtil.verifySavedMD5(snapshot.getFile().getPath().toFile(), snapshot.getFile().getFileDigest());
+        }
+        TermIndex last = snapshot.getTermIndex();
+        if (last.getIndex() > told) {
+            listener.restored(snapshot.getFile().getPath(), last.getTerm(), last.getIndex());
+        }
+        setLastAppliedTermIndex(last);
+    }
+
+    /** What Ratis waits for after something that it does to the log, and before anybody hears of that. */
+    private interface Afterwards {
+        void run() throws IOException;
+    }
+
+    private static CompletableFuture<Void> afterwards(Afterwards action) {
+        return new CompletableFuture<>() {
+            @Override
+            public Void get() throws ExecutionException {
+                try {
+                    action.run();
+                    return null;
+                } catch (IOException e) {
+                    throw new ExecutionException(e);
+                }
+            }
+        };
+    }
+
+    /** The log is about to be synced up to an entry. */
+    @Override
+    public CompletableFuture<Void> flush(long index) {
+        return afterwards(() -> synced.raise(index));
+    }
+
+    /** The log is about to be cut off before an entry. */
+    @Override
+    public CompletableFuture<Void> truncate(long index) {
+        try {
+            synced.cut(index - 1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return afterwards(synced::hasCut);
+    }
+
+    @Override
+    public StateMachineStorage getStateMachineStorage() {
+        return storage;
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext context) {
+        LogEntryProto entry = context.getLogEntry();
+        byte[] whole = chunks.add(entry.getStateMachineLogEntry().getLogData());
+        if (whole != null && entry.getIndex() > told) {
+            listener.committed(entry.getTerm(), entry.getIndex(), whole);
+        }
+        updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        return DONE;
+    }
+
+    /** An entry without data is committed: each term begins with one. */
+    @Override
+    public void notifyTermIndexUpdated(long entryTerm, long index) {
+        super.notifyTermIndexUpdated(entryTerm, index);
+        if (entryTerm > term) {
+            term = entryTerm;
+            chunks.drop();
+            if (index > told) {
+                listener.termBegan(entryTerm, index);
+            }
+        }
+        if (isReady) {
+            isReady = false;
+            listener.leads(entryTerm);
+        }
+    }
+
+    /** Comes just before the term is told to have begun. */
+    @Override
+    public void notifyLeaderReady() {
+        isReady = true;
+    }
+
+    @Override
+    public void notifyNotLeader(Collection<TransactionContext> pending) {
+        listener.leadsNoMore();
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        try {
+            elections.leaderChanged(leader, getServer().join().getDivision(member.getGroupId()));
+        } catch (IOException closing) {
+            LOG.debug("nobody to tell who leads: {}", closing.getMessage());
+        }
+        listener.leaderChanged();
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long entryTerm, long index, RaftConfigurationProto configuration) {
+        SortedMap<UuidAtom, String> members = new TreeMap<>();
+        for (RaftPeerProto peer : configuration.getPeersList()) {
+            members.put(UuidAtom.parse(peer.getId().toStringUtf8()), Address.text(isEncrypted, peer.getAddress()));
+        }
+        for (RaftPeerProto peer : configuration.getListenersList()) {
+            members.put(UuidAtom.parse(peer.getId().toStringUtf8()), Address.text(isEncrypted, peer.getAddress()));
+        }
+        listener.membersChanged(members);
+    }
+
+    @Override
+    public void notifyServerShutdown(RoleInfoProto role, boolean all) {
+        if (!all) {
+            listener.removed();
+        }
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
+        listener.failed(Member.rootMessage(cause));
+    }
+
+    /** Writes a snapshot that stands for the log up to an entry. Ratis hears of it when it asks the next time. */
+    void write(TermIndex last, Member.SnapshotWriter writer) throws IOException {
+        Path file = fileFor(last);
+        try {
+            writer.write(MemberFiles.unfinished(file));
+            next = finished(file, last);
+        } finally {
+            // It may be what fills the disk.
+            Files.deleteIfExists(MemberFiles.unfinished(file));
+        }
+    }
+
+    /** Ratis asks when it was told to, between two entries, and drops the log up to the answer. */
+    @Override
+    public long takeSnapshot() {
+        SingleFileSnapshotInfo offered = next;
+        next = null;
+        if (offered != null) {
+            storage.updateLatestSnapshot(offered);
+        }
+        SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
+        return latest == null ? -1 : latest.getIndex();
+    }
+}

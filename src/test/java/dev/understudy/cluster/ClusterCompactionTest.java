@@ -1,0 +1,16 @@
+package dev.understudy.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When the log is replaced by a snapshot. */
+class ClusterCompactionTest {
+    @ParameterizedTest
+    @CsvSource({"15, 100, 1, false", "17, 100, 1, true", "150, 100, 100, false", "201, 100, 100, true", "2, 6000, 1, true", "2, 6000, 100, false",
+        "9, 30000, 100, true", "17, 0, 1, false"})
+    void byItsBytesOrByItsEntries(long logMib, long entries, long snapshotMib, boolean isDue) {
+        assertEquals(isDue, ClusterCompaction.isDue(logMib << 20, entries, snapshotMib << 20));
+    }
+}

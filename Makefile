@@ -9,7 +9,8 @@ SECONDS ?= 60
 help:
 	@echo "make run    build, then serve a sample database by a pair of servers in the foreground (PORT=$(PORT) and the next)"
 	@echo "make demo-failover  build, then kill the active one of a pair under writers, and count what is lost (SERVERS=peer: of Open vSwitch's)"
-	@echo "make test   install the Debian packages that the tests need (as root), then run all tests"
+	@echo "make test   install the Debian packages that the tests need (as root), then run the tests, but for the long ones"
+	@echo "make test-all  the same with the long ones, as continuous integration does"
 	@echo "make test-packages  as root: build the packages, then install and use them as the manual says, on machines of their own with a real systemd"
 	@echo "make test-newest  the tests that compare with Open vSwitch, and some with OVN, beside the newest version that Debian has"
 	@echo "make test-pacemaker  as root: the tests with real Pacemaker clusters, which take a quarter of an hour"
@@ -32,9 +33,9 @@ run: build
 	@exec appliance/bin/sample $(PORT)
 
 # Some tests end programs by signals that they would ignore under nohup, or in the background of a script.
-test: tools
+test test-all: tools
 	@src/test/bin/install-packages
-	env --default-signal=HUP,INT,QUIT $(MVN) -B verify
+	env --default-signal=HUP,INT,QUIT $(MVN) -B verify $(if $(filter test-all,$@),-DexcludedGroups=)
 
 test-packages: tools
 	@src/test/bin/install-packages packages
@@ -121,4 +122,4 @@ simulate: tools
 	$(MVN) -B -q test-compile
 	@exec "$$(appliance/bin/find-java)" -cp target/classes:target/test-classes dev.understudy.simulator.Simulation $(SEED) $(SEEDS)
 
-.PHONY: help run test test-newest test-pacemaker test-packages packages class-lists bench bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill build simulate man clean tools
+.PHONY: help run test test-all test-newest test-pacemaker test-packages packages class-lists bench bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill build simulate man clean tools

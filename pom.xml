@@ -13,6 +13,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <java.release>25</java.release>
     <rehearsal.skip>false</rehearsal.skip>
+    <!-- Tests with this tag are left to "make test-all". -->
+    <excludedGroups>long</excludedGroups>
     <!-- The time of every file in the jar and in the packages, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
     <netty.version>4.2.18.Final</netty.version>
@@ -298,7 +300,7 @@
 
   <profiles>
     <profile>
-      <!-- One test class (-Dtest=NAME) is worth no training. -->
+      <!-- A test class that is named (-Dtest=NAME) runs however long it takes, and is worth no training. -->
       <id>one-test</id>
       <activation>
         <property>
@@ -307,6 +309,7 @@
       </activation>
       <properties>
         <rehearsal.skip>true</rehearsal.skip>
+        <excludedGroups/>
       </properties>
     </profile>
     <profile>

@@ -12,11 +12,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +29,8 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterContacts implements AutoCloseable {
     private static final int GREETING_PERIOD_MS = 1_000;
+    /** Less than a member waits for the leader, which may be waiting for this. */
+    private static final int ANSWER_LIMIT_MS = 3_000;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final ClusterHost host;
@@ -61,14 +65,27 @@ final class ClusterContacts implements AutoCloseable {
         try {
             MemberStatus status = member.status();
             lagClock.mark(status.committed(), host.nowMs());
-            byte[] text = new JsonWriter().beginObject().name(ClusterMessage.GREETING.word()).beginArray().value(host.serverId().toString())
-                    .value(member.newestMembers()).endArray().endObject().toByteArray();
+            byte[] text = greeting(member);
             List<UuidAtom> others = status.members().stream().map(MemberStatus.Peer::id).filter(id -> !id.equals(host.serverId())).toList();
             contacts.keySet().retainAll(others);
             others.forEach(other -> greet(member, other, text, contacts.computeIfAbsent(other, id -> new Contact())));
         } catch (IOException | IllegalStateException e) {
             LOG.debug("{}: nobody to greet: {}", host.name(), e.getMessage());
         }
+    }
+
+    private byte[] greeting(Member member) throws IOException {
+        return new JsonWriter().beginObject().name(ClusterMessage.GREETING.word()).beginArray().value(host.serverId().toString())
+                .value(member.newestMembers()).endArray().endObject().toByteArray();
+    }
+
+    /** Greets members now, and returns those that do not answer. Waits. */
+    List<MemberStatus.Peer> silent(Member member, List<MemberStatus.Peer> peers) throws IOException {
+        byte[] text = greeting(member);
+        Map<MemberStatus.Peer, CompletableFuture<Boolean>> answers = peers.stream().filter(peer -> !peer.id().equals(host.serverId()))
+                .collect(Collectors.toMap(peer -> peer, peer -> member.ask(peer.id(), text).handle((answer, trouble) -> trouble == null)
+                        .completeOnTimeout(false, ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS)));
+        return peers.stream().filter(peer -> answers.containsKey(peer) && !answers.get(peer).join()).toList();
     }
 
     private void greet(Member member, UuidAtom other, byte[] text, Contact contact) {

@@ -2,13 +2,13 @@ package dev.understudy.cluster;
 
 import dev.understudy.clusterfile.ClusterFile;
 import dev.understudy.clusterfile.ClusterHeader;
+import dev.understudy.configuration.AdministrationException;
 import dev.understudy.disk.IoErrors;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.raft.BacklogThreshold;
 import dev.understudy.raft.ClusterSearch;
 import dev.understudy.raft.Entry;
-import dev.understudy.raft.FailureTest;
 import dev.understudy.raft.Member;
 import dev.understudy.raft.MemberSettings;
 import dev.understudy.raft.MemberStatus;
@@ -21,18 +21,13 @@ import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,9 +42,7 @@ final class ClusterMembership implements AutoCloseable {
     private final ClusterHost host;
     private final ClusterFile file;
     private final ClusterResources means;
-    /** What this server was asked as the leader and has not finished. A server that joins asks again and again, through every member. */
-    private final Set<MemberChange> memberChanges = ConcurrentHashMap.newKeySet();
-    private final Lock memberChangeTurn = new ReentrantLock(true);
+    private final MemberChanges changes;
     private volatile UuidAtom clusterId;
     private volatile boolean hasJoined;
     /** Whether this server was asked to leave. */
@@ -65,12 +58,11 @@ final class ClusterMembership implements AutoCloseable {
     /** An election timer that this server has proposed, and that is not in use yet. */
     private record TimerChange(long timerMs, CompletableFuture<Void> end) {}
 
-    private record MemberChange(ClusterMessage message, UuidAtom server, String address) {}
-
     ClusterMembership(ClusterHost host, ClusterFile file, ClusterResources means) {
         this.host = host;
         this.file = file;
         this.means = means;
+        this.changes = new MemberChanges(host);
         this.clusterId = file.header().clusterId();
         this.hasJoined = !(file.header().origin() instanceof ClusterHeader.Joining);
     }
@@ -230,9 +222,9 @@ final class ClusterMembership implements AutoCloseable {
         Member member = host.member();
         if (!hasJoined && member != null) {
             try {
-                byte[] answer = member.ask(address, request).get(ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS);
-                if (answer.length > 1) {
-                    LOG.warn("{}: {} does not take this server into the cluster: {}", host.name(), address, new String(answer, StandardCharsets.UTF_8));
+                String refusal = refusal(member.ask(address, request).get(ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS));
+                if (refusal != null) {
+                    LOG.warn("{}: {} does not take this server into the cluster: {}", host.name(), address, refusal);
                 }
             } catch (ExecutionException | TimeoutException e) {
                 LOG.debug("{}: {} does not answer", host.name(), address, e);
@@ -280,9 +272,14 @@ final class ClusterMembership implements AutoCloseable {
         isLeaving = true;
         joining = Thread.ofVirtual().name("raft-leave").start(() -> {
             try {
+                String told = null;
                 while (!isRemoved && !host.isClosed()) {
                     handOver.run();
-                    change(ClusterMessage.REMOVE, host.serverId(), address());
+                    String refusal = refusal(ask(ClusterMessage.REMOVE, host.serverId(), address()));
+                    if (refusal != null && !refusal.equals(told)) {
+                        LOG.warn("{}: this server does not leave yet: {}", host.name(), refusal);
+                        told = refusal;
+                    }
                     Thread.sleep(JOIN_PERIOD_MS);
                 }
             } catch (InterruptedException closing) {
@@ -295,77 +292,44 @@ final class ClusterMembership implements AutoCloseable {
      * Asks the leader to change the part of a member; returns whether it heard that.
      *
      * @param message {@link ClusterMessage#REMOVE} or {@link ClusterMessage#LISTEN}
+     * @throws AdministrationException when the leader refuses
      */
     boolean change(ClusterMessage message, MemberStatus.Peer member) {
-        return change(message, member.id(), member.address());
+        byte[] answer = ask(message, member.id(), member.address());
+        String refusal = refusal(answer);
+        if (refusal != null) {
+            throw new AdministrationException(refusal);
+        }
+        return Arrays.equals(answer, ClusterMessage.YES);
     }
 
-    private boolean change(ClusterMessage message, UuidAtom member, String memberAddress) {
+    /** The leader's answer; {@link ClusterMessage#NO} when there is none. */
+    private byte[] ask(ClusterMessage message, UuidAtom member, String memberAddress) {
         byte[] request = new JsonWriter().beginObject().name(message.word()).beginArray().value(member.toString()).value(memberAddress).endArray().endObject()
                 .toByteArray();
         try {
-            return Arrays.equals(host.asked(request).get(ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS), ClusterMessage.YES);
+            return host.asked(request).get(ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("{}: the leader does not answer", host.name(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return false;
+        return ClusterMessage.NO;
+    }
+
+    /** Why the leader refuses, if its answer says so; else null. */
+    private static String refusal(byte[] answer) {
+        return answer.length > 1 ? new String(answer, StandardCharsets.UTF_8) : null;
     }
 
     /** A server wants the members changed: has the leader do that, if this one is not it. The reader is at what it wants, of which the message is the word. */
     CompletableFuture<byte[]> asked(ClusterMessage message, JsonReader reader, byte[] text) {
         if (host.leads()) {
-            return CompletableFuture.completedFuture(change(message, strings(reader)));
+            return changes.take(message, reader);
         }
         UuidAtom leader = host.leader();
         boolean isKnown = leader != null && !leader.equals(host.serverId());
         return isKnown ? host.member().ask(leader, text) : CompletableFuture.completedFuture(ClusterMessage.NO);
-    }
-
-    private static List<String> strings(JsonReader reader) {
-        List<String> strings = new ArrayList<>();
-        reader.beginArray();
-        while (reader.nextElement()) {
-            strings.add(reader.readString());
-        }
-        return strings;
-    }
-
-    private byte[] change(ClusterMessage message, List<String> words) {
-        UuidAtom server = UuidAtom.parse(words.getFirst());
-        if (message == ClusterMessage.JOIN && !words.get(2).equals(host.name())) {
-            return ("it has a database \"" + host.name() + "\" and not \"" + words.get(2) + "\"").getBytes(StandardCharsets.UTF_8);
-        }
-        MemberChange change = new MemberChange(message, server, words.get(1));
-        if (memberChanges.add(change)) {
-            Thread.ofVirtual().name("raft-members").start(() -> carryOut(change));
-        }
-        return ClusterMessage.YES;
-    }
-
-    /** Ratis refuses a change of members while another is under way, and nobody repeats a kick: so they take turns. */
-    private void carryOut(MemberChange change) {
-        memberChangeTurn.lock();
-        try {
-            Member member = host.member();
-            if (member == null) {
-                throw new IOException("this server is no member at the moment");
-            }
-            switch (change.message) {
-                case JOIN -> {
-                    FailureTest.TRANSFER_LEADERSHIP_AFTER_STARTING_TO_ADD.strike();
-                    member.add(change.server, change.address, true);
-                }
-                case LISTEN -> member.add(change.server, change.address, false);
-                default -> member.remove(change.server);
-            }
-        } catch (IOException e) {
-            LOG.debug("{}: the members stay as they are: {}", host.name(), e.getMessage());
-        } finally {
-            memberChanges.remove(change);
-            memberChangeTurn.unlock();
-        }
     }
 
     /** Asks the cluster for another election timer, and waits a little for it. */

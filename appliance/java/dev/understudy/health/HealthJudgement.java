@@ -250,7 +250,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                         "see where it stands: ovs-appctl cluster/status " + database);
                 case JOINING -> add("role", Health.BROKEN, "no member of the cluster has let this server join yet: " + String.join(" ", member.remotes()),
                         "start one of them, and see there who leads: ovs-appctl cluster/status " + database);
-                case LEAVING -> add("role", Health.DEGRADED, "leaving the cluster", "");
+                case LEAVING -> add("role", Health.DEGRADED, "leaving the cluster" + (silent.isEmpty() ? "" : ": no word from " + String.join(", ", silent)),
+                        silent.isEmpty() ? "" : look);
                 case DISCONNECTED -> add("role", Health.BROKEN, "no leader, so nothing can be written"
                         + (silent.isEmpty() ? "" : ": no word from " + String.join(", ", silent)), look);
                 case MEMBER -> {

@@ -21,7 +21,6 @@ import dev.understudy.vlog.Vlog;
 import dev.understudy.wire.JsonRpcMessage;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

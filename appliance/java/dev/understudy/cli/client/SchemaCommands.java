@@ -2,9 +2,7 @@ package dev.understudy.cli.client;
 
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonText;
-import dev.understudy.json.JsonWriter;
 import dev.understudy.schema.ColumnSchema;
-import dev.understudy.schema.ColumnType;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.TableSchema;
 import java.util.List;

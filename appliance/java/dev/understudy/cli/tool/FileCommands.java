@@ -11,7 +11,6 @@ import dev.understudy.storage.DatabaseCreator;
 import dev.understudy.storage.DatabaseRewriter;
 import dev.understudy.storage.DatabaseRewriter.Remark;
 import java.nio.file.Path;
-import java.util.List;
 
 /** The commands that write standalone files: create, compact, convert. */
 final class FileCommands {

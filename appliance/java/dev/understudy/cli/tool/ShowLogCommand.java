@@ -16,7 +16,6 @@ import dev.understudy.schema.OvsdbException;
 import dev.understudy.schema.SchemaReader;
 import dev.understudy.value.UuidAtom;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 

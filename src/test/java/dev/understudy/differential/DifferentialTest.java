@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random stories told to two servers at once: they must answer alike. */
+@Tag("long")
 class DifferentialTest {
     private static final String SEED = "understudy.differential.seed";
     private static final String STORIES = "understudy.differential.stories";

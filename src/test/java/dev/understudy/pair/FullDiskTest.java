@@ -27,10 +27,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server whose file lies on a file system of its own that fills up. Needs root, as all of the tests with real parts may. */
+@Tag("long")
 class FullDiskTest {
     private static final int DISK_BYTES = 2 << 20;
     private static final String TEXT = "x".repeat(20_000);

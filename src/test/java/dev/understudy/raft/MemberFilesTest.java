@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * replaced. The table is printed to {@code target/member-files.txt}.
  */
 @Timeout(300)
+@Tag("long")
 class MemberFilesTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final UuidAtom CLUSTER = UuidAtom.of(7, 7);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Pairs of which one is Open vSwitch's server, both ways, and what a backup does when its source cannot be followed. */
 @Timeout(180)
+@Tag("long")
 class ActiveBackupTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String SCHEMA = """

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that talk nonsense, too much, or not at all: they are answered or dropped, and nobody else notices. */
+@Tag("long")
 class BadMessageTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final int MESSAGE_BYTES = 10_000;

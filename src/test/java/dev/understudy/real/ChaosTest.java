@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short run of what {@code make chaos} does for as long as one likes: everything that may befall a pair with a witness. Needs root. */
+@Tag("long")
 class ChaosTest {
     private static final String SEED = "understudy.chaos.seed";
     private static final Duration TIME = Duration.ofSeconds(20);

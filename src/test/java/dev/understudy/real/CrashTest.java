@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the state after some number of the transactions, in their order, and nothing that was acknowledged may be missing:
  * the death of a process loses nothing that it has written.
  */
+@Tag("long")
 class CrashTest {
     private static final int KILLS = 50;
     private static final int WINDOW = 16;

@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What load balancers are told of the two servers of a pair. */
+@Tag("long")
 class HealthTest {
     private static final Path UNDERSTUDY = Path.of("appliance/bin/understudy").toAbsolutePath();
     private static final Pattern LISTENING = Pattern.compile("http\\|INFO\\|listening on https?://\\S*:(\\d+)");

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster as docs/raft.md sets it up, whose servers are started as the systemd unit does. */
+@Tag("long")
 class InstanceClusterTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 

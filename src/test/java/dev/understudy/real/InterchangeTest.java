@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Every program of the peer beside every one of ours, in each direction: whoever makes the file, whoever serves it, whoever asks, and whoever
  * reads the file afterwards, the answers are the same.
  */
+@Tag("long")
 class InterchangeTest {
     private static final String SCHEMA = """
             {"name":"harbour","version":"1.0.0","cksum":"12 34","tables":{

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What the benchmark counts, in a few rounds: writers at full speed, a fault, a takeover, the return of the lost server; and no acknowledged write is missing.
  * The hosts are network namespaces with disks, so that power can be cut; that needs root.
  */
+@Tag("long")
 class LossTest {
     private static final String SEED = "understudy.loss.seed";
     private static final int ROUNDS = 2;

@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers that come back under their names with an empty disk or an older copy, while they are counted as in sync. */
+@Tag("long")
 class LostDiskTest {
     private static final String BOTH_IN_SYNC = "\"in_sync\":[\"a\",\"b\"]";
 

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** OVN on clusters of three servers for each of its databases, set up by its own script: it follows the leaders, whoever is killed. */
+@Tag("long")
 class OvnClusterTest {
     private static final int KILLS = 20;
     private static final int SERVERS = 3;

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * The service scripts of Debian's OVN and Open vSwitch, unchanged, run our programs: told only by PATH, or by their own variables for directories.
  */
+@Tag("long")
 class OvnCtlTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String RUNNING = "running/active\n";

@@ -20,10 +20,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What servers say of themselves when all is not well: the same, and what is so, whoever asks. */
+@Tag("long")
 class OwnAccountTest {
     @TempDir
     Path directory;

@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The steps of an upgrade, as the start scripts of Open vSwitch and OVN do them, with our tools and with those of the peer: nothing needs to be repaired. */
+@Tag("long")
 class UpgradeTest {
     @TempDir
     Path directory;

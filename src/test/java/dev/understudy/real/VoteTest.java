@@ -26,10 +26,12 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two of our servers and a witness as processes, who decide by themselves who is active. */
+@Tag("long")
 class VoteTest {
     private static final String SEED = "understudy.vote.seed";
 

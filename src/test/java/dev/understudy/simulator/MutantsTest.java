@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Shows that the simulator bites: each safety check of the protocol is switched off in turn, in a copy of its source, and some story must end
  * badly then. A mutant that cannot be made any more, because the source has changed, fails too.
  */
+@Tag("long")
 class MutantsTest {
     private static final Path SOURCES = Path.of(System.getProperty("basedir", System.getProperty("user.dir")))
             .resolve("appliance/java/dev/understudy/failover");

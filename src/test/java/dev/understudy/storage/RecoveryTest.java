@@ -28,10 +28,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A file that was cut off or damaged anywhere is a prefix of what was written, and what is not used of it is kept. */
+@Tag("long")
 class RecoveryTest {
     private static final long SEED = Seed.of(RecoveryTest.class);
     private static final int LONG_LOG_BYTES = 64 << 10;

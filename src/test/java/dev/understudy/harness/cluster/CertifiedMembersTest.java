@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster whose servers have certificates of their own, and others that the same authority signed. */
 @Timeout(300)
+@Tag("long")
 class CertifiedMembersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final String OPTION = "--ssl-server-certificates=";

@@ -25,12 +25,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How members start: with a log that a power cut has torn, without their keys, and before their address is there. */
 @Timeout(180)
+@Tag("long")
 class ClusterStartTest {
     @TempDir
     Path directory;

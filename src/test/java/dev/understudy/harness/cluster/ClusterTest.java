@@ -18,12 +18,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How clusters begin, grow and shrink, and what their files say. */
 @Timeout(180)
+@Tag("long")
 class ClusterTest {
     @TempDir
     Path directory;
@@ -148,6 +150,28 @@ class ClusterTest {
             Waiting.until(Cluster.LIMIT, () -> others.stream().noneMatch(cluster.control(leader, "cluster/status", "Ledger")::contains),
                     () -> cluster.control(leader, "cluster/status", "Ledger"));
             cluster.write(leader, 1, 1);
+        }
+    }
+
+    @Test
+    void noVoteIsTakenAwayThatTheMajorityNeeds() {
+        try (Cluster cluster = Cluster.ofPatientLedger(directory, 3)) {
+            int leader = cluster.leader();
+            int live = (leader + 1) % 3;
+            String needed = cluster.member(live).address();
+            String down = cluster.member((leader + 2) % 3).address();
+            cluster.server((leader + 2) % 3).kill();
+            String reason = "without " + needed + " the cluster would have no majority: first start or kick " + down;
+            assertEquals(reason, refusal(cluster, leader, "cluster/kick", "Ledger", needed));
+            assertEquals(reason, refusal(cluster, live, "cluster/add-listener", "Ledger", needed));
+            cluster.control(live, "cluster/leave", "Ledger");
+            cluster.server(live).awaitLog("this server does not leave yet: " + reason);
+            cluster.write(leader, 1, 1);
+
+            cluster.control(leader, "cluster/kick", "Ledger", down);
+            Waiting.until(Cluster.LIMIT, () -> !cluster.control(live, "ovsdb-server/list-dbs").contains("Ledger"), () -> cluster.server(live).tail());
+            cluster.write(leader, 1, 2);
+            assertEquals(2, cluster.entries(leader).size());
         }
     }
 

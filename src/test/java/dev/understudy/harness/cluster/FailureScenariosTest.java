@@ -15,12 +15,14 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The scenarios of {@code cluster/failure-test}: each does what its name says, and the cluster goes on with every write that was acknowledged. */
 @Timeout(300)
+@Tag("long")
 class FailureScenariosTest {
     @TempDir
     Path directory;

@@ -25,12 +25,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member that cannot go on is found, says why, and is one again as soon as it can. Needs root, for disks that fill up. */
 @Timeout(300)
+@Tag("long")
 class MemberLifeTest {
     private static final int DISK_MEGABYTES = 24;
 

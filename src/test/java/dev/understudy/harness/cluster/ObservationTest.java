@@ -18,12 +18,14 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is seen of a cluster: over HTTP, in the status, and in a browser. */
 @Timeout(180)
+@Tag("long")
 class ObservationTest {
     private static final Path PICTURES = Path.of("target").toAbsolutePath();
 

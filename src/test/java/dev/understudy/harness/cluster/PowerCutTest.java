@@ -2,11 +2,13 @@ package dev.understudy.harness.cluster;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** All servers lose their power at once, soon after they have joined: each comes back with what it has told the others that it has. Needs root. */
 @Timeout(300)
+@Tag("long")
 class PowerCutTest {
     @Test
     void clusterSurvivesThatAllPowerIsCut() throws IOException {

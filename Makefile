@@ -5,6 +5,7 @@ MVN ?= mvn
 PORT ?= 6640
 SEED ?= 1
 SECONDS ?= 60
+MINUTES ?= 480
 
 help:
 	@echo "make run    build, then serve a sample database by a pair of servers in the foreground (PORT=$(PORT) and the next)"
@@ -15,6 +16,7 @@ help:
 	@echo "make test-newest  the tests that compare with Open vSwitch, and some with OVN, beside the newest version that Debian has"
 	@echo "make test-pacemaker  as root: the tests with real Pacemaker clusters, which take a quarter of an hour"
 	@echo "make bench  build, then measure this server against the newest Open vSwitch's in turn (ROWS=, SERVERS=, ROUNDS=)"
+	@echo "make bench-night MINUTES=480  build, then see whether the memory of a server grows under hours of mixed load"
 	@echo "make bench-failover  build, then measure pairs of servers through faults, as root (ROWS=, SERVERS=, ROUNDS=, SEED=)"
 	@echo "make bench-cluster  build, then measure clusters of three servers against Open vSwitch's (ROWS=, SERVERS=, ROUNDS=)"
 	@echo "make lab    build, then run a Pacemaker cluster of three nodes on this machine, as root, to look at and to break"
@@ -63,6 +65,10 @@ test-pacemaker: tools
 bench: build target/newest-peer
 	@src/test/bin/install-packages
 	@exec src/test/bin/bench --peer=$(CURDIR)/target/newest-peer/usr/sbin/ovsdb-server --rows=$(ROWS) --servers=$(SERVERS) --rounds=$(ROUNDS) $(BENCH)
+
+bench-night: build
+	@src/test/bin/install-packages
+	@exec src/test/bin/bench-night $(MINUTES) --servers=$(or $(SERVERS),ours) $(BENCH)
 
 demo-failover: build
 	@exec src/test/bin/demo-failover $(SERVERS)
@@ -122,4 +128,4 @@ simulate: tools
 	$(MVN) -B -q test-compile
 	@exec "$$(appliance/bin/find-java)" -cp target/classes:target/test-classes dev.understudy.simulator.Simulation $(SEED) $(SEEDS)
 
-.PHONY: help run test test-all test-newest test-pacemaker test-packages packages class-lists bench bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill build simulate man clean tools
+.PHONY: help run test test-all test-newest test-pacemaker test-packages packages class-lists bench bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill build simulate man clean tools

@@ -76,6 +76,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
     private boolean isLoaded;
     private volatile boolean isClosed;
     private volatile Path gone;
+    private volatile long sizeBytes;
 
     /**
      * Opens the file. Nothing else happens before {@link #start}.
@@ -119,6 +120,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
      */
     void start() {
         membership.start();
+        look();
         contacts.start();
         revival.start();
         presence.start();
@@ -430,13 +432,14 @@ final class ClusterHost implements LogListener, AutoCloseable {
         return file.path();
     }
 
-    /** What the log and the snapshots take on the disk. Asks the file system. */
+    /** What the log and the snapshots take on the disk. As of the last {@link #look}. */
     long sizeBytes() {
-        return file.sizeBytes();
+        return sizeBytes;
     }
 
-    /** Finds out what {@link #gone} says. Waits for the disk. */
+    /** Finds out what {@link #gone} and {@link #sizeBytes} say. Waits for the disk. */
     void look() {
+        sizeBytes = file.sizeBytes();
         Member now = member;
         gone = now != null && !now.isInPlace() ? ClusterFile.directory(path()) : Files.exists(path()) ? null : path();
     }

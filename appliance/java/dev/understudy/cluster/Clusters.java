@@ -100,7 +100,7 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         return host == null ? List.of() : host.presence().history().all();
     }
 
-    /** Finds out what {@link #gone} says. Waits for the disk. */
+    /** Finds out what {@link #gone} says, and how large the files are. Waits for the disk. */
     public void look() {
         hosts.values().forEach(ClusterHost::look);
     }

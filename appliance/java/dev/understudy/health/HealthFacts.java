@@ -5,6 +5,7 @@ import dev.understudy.configuration.FailoverMode;
 import dev.understudy.disk.CutTail;
 import dev.understudy.failover.ServerId;
 import dev.understudy.peering.DatabaseStatus;
+import dev.understudy.vote.VoterTrouble;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -26,11 +27,12 @@ public record HealthFacts(String database, Part part, List<DeafRemote> deaf, boo
      * @param self how this server is called
      * @param mode who decides which of the copies is active
      * @param voters the names of the servers and witnesses that decide it, if they vote
+     * @param voter why this server's own vote cannot be counted on; or null
      * @param partner another server that shall be there, as it was named to this one; null when none was
      * @param obstacle why that cannot be reached; null when it can, or nobody knows
      */
-    public record Copy(DatabaseStatus status, ServerId self, FailoverMode mode, Set<String> voters, String partner, String obstacle, Storage storage)
-            implements Part {}
+    public record Copy(DatabaseStatus status, ServerId self, FailoverMode mode, Set<String> voters, VoterTrouble voter, String partner, String obstacle,
+            Storage storage) implements Part {}
 
     /**
      * It is a member of a cluster, or wants to be.

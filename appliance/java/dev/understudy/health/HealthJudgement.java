@@ -96,6 +96,9 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 String names = String.join(", ", missing);
                 add("voters", Health.DEGRADED, "no word from " + names + ", and a failover needs a majority of the voters", "start " + names);
             }
+            if (copy.voter() != null) {
+                add("voter", Health.DEGRADED, copy.voter().reason(), copy.voter().remedy());
+            }
         }
 
         private void storage(HealthFacts.Storage storage) {

@@ -12,6 +12,7 @@ import dev.understudy.schema.OvsdbException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,6 +36,8 @@ public final class BackupSources implements Participants.Connections, AutoClosea
     private final Map<String, Pair> pairs = new ConcurrentSkipListMap<>();
     /** Where the server of the group is that was last active for a database and is another one. */
     private final Map<String, String> actives = new HashMap<>();
+    /** The databases whose active server has not said where it can be reached. */
+    private final Set<String> unaddressed = ConcurrentHashMap.newKeySet();
     /** The connections to where sources were found before that are not where they should be. */
     private final Map<String, PlainBackup> sought = new ConcurrentHashMap<>();
 
@@ -172,8 +175,10 @@ public final class BackupSources implements Participants.Connections, AutoClosea
      */
     public synchronized void activeIs(String database, List<String> remotes) {
         if (remotes.isEmpty()) {
+            unaddressed.add(database);
             return;
         }
+        unaddressed.remove(database);
         String remote = remotes.getFirst();
         Pair pair = pairs.get(database);
         boolean isNews = !remote.equals(actives.put(database, remote));
@@ -256,7 +261,8 @@ public final class BackupSources implements Participants.Connections, AutoClosea
     public String obstacle(String name) {
         Pair pair = pairs.get(name);
         PlainBackup source = pair == null ? null : pair.source;
-        return source == null ? null : source.obstacle();
+        return source != null ? source.obstacle() : !unaddressed.contains(name) ? null
+                : "the active server has told the group no address: it needs a ptcp: or pssl: remote that is not read-only and has no role";
     }
 
     @Override

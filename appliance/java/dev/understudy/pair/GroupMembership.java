@@ -38,7 +38,7 @@ final class GroupMembership implements Membership, AutoCloseable {
      * @param names whether the server has certificates; then members are encrypted to each other with them
      * @param remotes where others can follow this server, given its address in the group
      * @param reports how this server's databases stand; must not wait
-     * @param follow is told where the active server of a database can be reached, best first; nothing when it is this server or nobody knows
+     * @param follow is told where the active server of a database can be reached, best first, if it is another one; nothing when it has not said that
      * @throws AdministrationException when this server cannot be a member
      */
     static GroupMembership join(FailoverSettings settings, TlsNames names, Tls tls, Function<MemberAddress, List<String>> remotes,
@@ -52,7 +52,9 @@ final class GroupMembership implements Membership, AutoCloseable {
             group.listen(new GroupListener() {
                 @Override
                 public void activeChanged(String database, ActiveServer active) {
-                    follow.accept(database, active.name().equals(settings.serverName()) ? List.of() : active.remotes());
+                    if (!active.name().equals(settings.serverName())) {
+                        follow.accept(database, active.remotes());
+                    }
                 }
             });
             return new GroupMembership(settings, group);

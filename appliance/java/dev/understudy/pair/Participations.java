@@ -34,6 +34,7 @@ import dev.understudy.transact.RandomUuids;
 import dev.understudy.transact.WorkerThreads;
 import dev.understudy.value.UuidAtom;
 import dev.understudy.vlog.EventLog;
+import dev.understudy.vote.VoterTrouble;
 import dev.understudy.wire.Connection;
 import dev.understudy.wire.ConnectionHandler;
 import java.util.ArrayList;
@@ -116,7 +117,7 @@ public final class Participations implements LocalServer, Participants, AutoClos
      * Joins the group that the options name, if there is one, and finds the registers, if they are shared.
      *
      * @param remotes where others can follow this server, given its address in the group
-     * @param follow is told where the active server of a database can be reached, best first; nothing when it is this server or nobody knows
+     * @param follow is told where the active server of a database can be reached, best first, if it is another one; nothing when it has not said that
      * @throws AdministrationException when this server cannot be a member, or not with such voters
      */
     public void join(Tls tls, Function<MemberAddress, List<String>> remotes, BiConsumer<String, List<String>> follow) {
@@ -129,6 +130,11 @@ public final class Participations implements LocalServer, Participants, AutoClos
     public void takePart() {
         open.complete(null);
         Optional.ofNullable(registers).ifPresent(SharedRegisters::takePart);
+    }
+
+    /** Why this server's vote cannot be counted on; null when it can, or it has none. */
+    public VoterTrouble voterTrouble() {
+        return Optional.ofNullable(registers).map(SharedRegisters::trouble).orElse(null);
     }
 
     private List<DatabaseReport> reports() {

@@ -9,6 +9,7 @@ import dev.understudy.failover.Timeouts;
 import dev.understudy.group.GroupView;
 import dev.understudy.peering.Participation;
 import dev.understudy.peering.RequestOutcome;
+import dev.understudy.vote.VoterTrouble;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -43,6 +44,11 @@ interface SharedRegisters extends AutoCloseable {
 
     /** The register of a database. */
     RegisterStore store(String database);
+
+    /** Why this server's own vote cannot be counted on; null when it can, or it has none. */
+    default VoterTrouble trouble() {
+        return null;
+    }
 
     /** This server takes part in a database from now on. */
     void watch(Participation participation);

@@ -26,6 +26,7 @@ import dev.understudy.vote.SuccessionWatch;
 import dev.understudy.vote.VoteSettings;
 import dev.understudy.vote.VotedRegisters;
 import dev.understudy.vote.Voter;
+import dev.understudy.vote.VoterTrouble;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -109,6 +110,11 @@ final class VotedFailover implements SharedRegisters {
     @Override
     public RegisterStore store(String database) {
         return registers.store(database);
+    }
+
+    @Override
+    public VoterTrouble trouble() {
+        return registers.trouble();
     }
 
     /** Promotes this server's copy from now on when its turn has come. */

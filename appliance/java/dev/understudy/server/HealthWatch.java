@@ -16,6 +16,7 @@ import dev.understudy.tls.Tls;
 import dev.understudy.transact.Databases;
 import dev.understudy.transact.ServedDatabase;
 import dev.understudy.transact.ServiceModel;
+import dev.understudy.vote.VoterTrouble;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,7 +66,7 @@ final class HealthWatch implements AutoCloseable {
      */
     record Sources(Databases databases, Map<String, DatabaseHost> hosts, Clusters clusters, Supplier<List<DatabaseStatus>> copies,
             Supplier<ServerId> self, Function<String, PairSettings> pair, Function<String, String> obstacle, Relays relays,
-            Remotes remotes, Tls tls, FailoverSettings failover) {}
+            Remotes remotes, Tls tls, FailoverSettings failover, Supplier<VoterTrouble> voter) {}
 
     /** @param dateMs ms since 1970 */
     HealthWatch(Sources sources, LongSupplier dateMs) {
@@ -120,7 +121,7 @@ final class HealthWatch implements AutoCloseable {
         if (host != null && status != null) {
             PairSettings pair = sources.pair().apply(name);
             String partner = pair.source() == null || pair.followsGroup() ? null : pair.source().target();
-            return new HealthFacts.Copy(status, sources.self().get(), sources.failover().mode(), sources.failover().voters(), partner,
+            return new HealthFacts.Copy(status, sources.self().get(), sources.failover().mode(), sources.failover().voters(), sources.voter().get(), partner,
                     sources.obstacle().apply(name), host.storage());
         } else if (sources.clusters().has(name)) {
             ClusterState state = sources.clusters().state(name);

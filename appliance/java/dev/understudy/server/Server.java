@@ -103,7 +103,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
                 threads.administration(), memoryTrim::compacted, this::removeDatabase), this, locks, threads.timer());
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
                 () -> participations.pairing().server(), backups::settings, backups::obstacle, relays, remotes, tls.tls(),
-                options.failover()), options.tape()::dateMs);
+                options.failover(), participations::voterTrouble), options.tape()::dateMs);
         participations.join(tls.tls(), remotes::sources, backups::activeIs); // The members hear at once how this server fares.
         if (options.tape().isLive()) {
             health.start();

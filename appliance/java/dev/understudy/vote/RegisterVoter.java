@@ -54,6 +54,10 @@ final class RegisterVoter implements AutoCloseable {
         ExitUtils.disableSystemExit();
         PrivateDirectory.make(settings.directory());
         boolean isMember = isMember(settings);
+        if (!isMember) {
+            // Else the log that an unfinished attempt to join leaves would count after the next start.
+            Files.deleteIfExists(settings.directory().resolve(MEMBER_FILE));
+        }
         sweep(isMember ? "tmp" : "");
         server = RaftServer.newBuilder()
                 .setServerId(settings.self())
@@ -84,7 +88,7 @@ final class RegisterVoter implements AutoCloseable {
 
     /** Whether this directory's voter takes part. What it holds otherwise is left from an attempt to, and worth nothing. */
     static boolean isMember(VoteSettings settings) {
-        return Files.exists(settings.directory().resolve(MEMBER_FILE));
+        return Files.exists(settings.directory().resolve(MEMBER_FILE)) && Files.isDirectory(settings.logDirectory());
     }
 
     /** Says that what is in the directory from now on counts. */

@@ -12,8 +12,9 @@ import java.util.Map;
  * @param term how many times a leader was sought, as far as this process knows; 0 when it does not vote
  * @param voters all who vote
  * @param registers those of all databases, as far as this voter knows them; empty when this process does not vote
+ * @param trouble null when there is none
  */
-public record VoteStatus(State state, String leader, long term, List<Voter> voters, Map<String, Register> registers) {
+public record VoteStatus(State state, String leader, long term, List<Voter> voters, Map<String, Register> registers, VoterTrouble trouble) {
     /** A process's part in the vote. */
     public enum State {
         /** It does not vote, and asks those who do. */

@@ -45,6 +45,8 @@ public final class VotedRegisters implements AutoCloseable {
     private static final long WATCH_EVERY_MS = 500;
     /** How long after a voter gave up it is started anew. */
     private static final long RESTART_AFTER_MS = 5_000;
+    /** For how long a voter may be joining, or starting anew, before that is a matter for a person. */
+    private static final long ABSENCE_LIMIT_MS = 10_000;
 
     private final VoteSettings settings;
     private final ScheduledExecutorService thread;
@@ -61,6 +63,9 @@ public final class VotedRegisters implements AutoCloseable {
     private boolean isReading;
     private int proposals;
     private long failedMs;
+    /** When the voter here was last seen to take part, or began. */
+    private long presentMs;
+    private volatile VoterTrouble trouble;
     /** The leader that was asked something last; null when it did not answer. */
     private RaftPeerId greeted;
 
@@ -98,16 +103,20 @@ public final class VotedRegisters implements AutoCloseable {
                 voter.close();
                 return;
             }
-            if (RegisterVoter.isMember(settings)) {
-                isMember = true;
-            } else {
-                Thread.ofPlatform().daemon().name("vote-join").start(this::join);
-            }
+            presentMs = nowMs();
+            resumeOrJoin();
             thread.scheduleWithFixedDelay(this::watch, WATCH_EVERY_MS, WATCH_EVERY_MS, TimeUnit.MILLISECONDS);
         }
         if (settings.electorate().isEven()) {
             LOG.warn("{} voters can spare no more of them than {}", settings.electorate().voters().size(),
                     settings.electorate().voters().size() - 1);
+        }
+    }
+
+    private void resumeOrJoin() {
+        isMember = RegisterVoter.isMember(settings);
+        if (!isMember) {
+            Thread.ofPlatform().daemon().name("vote-join").start(this::join);
         }
     }
 
@@ -262,6 +271,7 @@ public final class VotedRegisters implements AutoCloseable {
 
     /** Starts a voter anew that has given up (its disk was full, say), and keeps the lead away from active servers. */
     private void watch() {
+        trouble = findTrouble();
         if (!isMember) {
             return;
         }
@@ -278,10 +288,28 @@ public final class VotedRegisters implements AutoCloseable {
                 voter.close();
                 voter = new RegisterVoter(settings, properties, parameters);
                 LOG.info("this voter was started anew");
+                resumeOrJoin();
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn("this voter cannot start: {}", e.getMessage());
         }
+    }
+
+    private VoterTrouble findTrouble() {
+        if (isMember && voter.info() != null) {
+            presentMs = nowMs();
+            return RegisterVoter.isMember(settings) ? null : new VoterTrouble(settings.directory() + " was removed or emptied, and the voter here keeps "
+                    + "nothing on its disk", "restart this process while all other voters run");
+        } else if (nowMs() - presentMs < ABSENCE_LIMIT_MS) {
+            return null;
+        }
+        return isMember ? new VoterTrouble("the voter here has stopped", "see whether the disk is full or read-only: df -h " + settings.directory())
+                : new VoterTrouble("the voter here has an empty directory, and has not joined the others yet", "start all voters");
+    }
+
+    /** Null when there is none. Never waits. */
+    public VoterTrouble trouble() {
+        return trouble;
     }
 
     /** Asks each new leader something, so that there is a connection to it, and all code is loaded, when a promotion must be quick. */
@@ -306,18 +334,18 @@ public final class VotedRegisters implements AutoCloseable {
         List<Voter> voters = settings.electorate().voters();
         RegisterVoter own = voter;
         if (own == null) {
-            return new VoteStatus(VoteStatus.State.ASKING, null, 0, voters, Map.of());
+            return new VoteStatus(VoteStatus.State.ASKING, null, 0, voters, Map.of(), trouble);
         }
         if (!isMember) {
-            return new VoteStatus(VoteStatus.State.JOINING, null, 0, voters, Map.of());
+            return new VoteStatus(VoteStatus.State.JOINING, null, 0, voters, Map.of(), trouble);
         }
         DivisionInfo info = own.info();
         if (info == null) {
-            return new VoteStatus(VoteStatus.State.FAILED, null, 0, voters, own.registers());
+            return new VoteStatus(VoteStatus.State.FAILED, null, 0, voters, own.registers(), trouble);
         }
         String leader = info.getLeaderId() == null ? null : info.getLeaderId().toString();
         VoteStatus.State state = info.isLeader() ? VoteStatus.State.LEADING : leader == null ? VoteStatus.State.SEEKING : VoteStatus.State.VOTING;
-        return new VoteStatus(state, leader, info.getCurrentTerm(), voters, own.registers());
+        return new VoteStatus(state, leader, info.getCurrentTerm(), voters, own.registers(), trouble);
     }
 
     /** Ends, and waits for that a moment only: Ratis takes seconds to part from members that are there no more, and loses nothing without. */

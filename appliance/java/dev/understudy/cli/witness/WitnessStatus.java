@@ -51,7 +51,7 @@ final class WitnessStatus {
     /** How well this witness does the one thing that it is for. When a voter is missing, the next that goes may leave too few. */
     private Health health(VoteStatus vote) {
         return switch (vote.state()) {
-            case LEADING, VOTING -> missing(vote).isEmpty() ? Health.GOOD : Health.DEGRADED;
+            case LEADING, VOTING -> missing(vote).isEmpty() && vote.trouble() == null ? Health.GOOD : Health.DEGRADED;
             case JOINING -> Health.DEGRADED;
             case SEEKING, FAILED, ASKING -> Health.BROKEN;
         };
@@ -67,7 +67,8 @@ final class WitnessStatus {
         out.append("witness: ").append(group.self()).append('\n');
         out.append("vote: ").append(words(vote)).append('\n');
         out.append("health: ").append(health(vote).word());
-        out.append(missing(vote).isEmpty() ? "" : ", without the vote of " + String.join(", ", missing(vote))).append('\n');
+        out.append(missing(vote).isEmpty() ? "" : ", without the vote of " + String.join(", ", missing(vote)));
+        out.append(vote.trouble() == null ? "" : ": " + vote.trouble().reason() + "; " + vote.trouble().remedy()).append('\n');
         out.append("members:\n");
         for (Member member : group.members()) {
             row(out, member.name(), presence(member) + (votes(vote, member) ? ", votes" : ""));

@@ -3,6 +3,7 @@ package dev.understudy.bench;
 /** All requests the generator sends. */
 final class Requests {
     private static final String TRANSACT = "{\"id\":##########,\"method\":\"transact\",\"params\":[\"Bench\",";
+    private static final String INSERTED = "[\"name\",\"==\",\"new-@@@@@@@@@@\"]";
 
     private Requests() {
     }
@@ -15,6 +16,16 @@ final class Requests {
     static Template insert() {
         return new Template(TRANSACT + "{\"op\":\"insert\",\"table\":\"Port\",\"row\":"
                 + SeedFile.PORT_ROW.replace("NAME", "new-@@@@@@@@@@").replace("NUMBER", "@@@@@@@@@@") + "}]}");
+    }
+
+    /** Deletes a row that {@link #insert} made. */
+    static Template deleteInserted() {
+        return new Template(TRANSACT + "{\"op\":\"delete\",\"table\":\"Port\",\"where\":[" + INSERTED + "]}]}");
+    }
+
+    /** Watches a row that {@link #insert} made, or will make. */
+    static Template monitorInserted() {
+        return monitor("\"Port\":[{\"columns\":[\"name\",\"options\"],\"where\":[" + INSERTED + "]}]");
     }
 
     /** Many flows in one transaction. */

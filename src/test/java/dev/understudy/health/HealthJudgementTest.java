@@ -50,7 +50,8 @@ class HealthJudgementTest {
         RoleStatus standing = new RoleStatus(role, condition, state, epoch, register, policy, role == Role.ACTIVE ? null : A,
                 new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
         DatabaseStatus status = new DatabaseStatus("T", standing, peers, 0, "");
-        return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, mode, Set.of("w"), partner, obstacle, storage), deaf, isReachable));
+        return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, mode, Set.of("w"), null, partner, obstacle, storage), deaf,
+                isReachable));
     }
 
     private HealthJudgement active(ServerId... inSync) {

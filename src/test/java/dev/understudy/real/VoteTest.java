@@ -16,9 +16,11 @@ import dev.understudy.harness.pair.LoopbackHost;
 import dev.understudy.harness.pair.Member;
 import dev.understudy.harness.pair.Program;
 import dev.understudy.harness.pair.Round;
+import dev.understudy.harness.pair.Shell;
 import dev.understudy.harness.pair.VotingPair;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +119,34 @@ class VoteTest {
         active.start();
         pair.awaitReady();
         assertEquals(numbers(1, 20), serials(active));
+    }
+
+    @Test
+    void aServerWhoseVotesAreRemovedSaysSoUntilItHasJoinedAnew() throws IOException {
+        Member backup = pair.backup();
+        Path votes = backup.host().disk().resolve(backup.name() + ".vote");
+        Waiting.until(PairStage.LIMIT, () -> Files.exists(votes.resolve("member")), backup::toString);
+        Shell.run("rm", "-r", votes.toString());
+        awaitStatus(backup, "degraded: " + votes + " was removed or emptied");
+        backup.kill();
+        backup.start();
+        Waiting.until(PairStage.LIMIT, () -> Files.exists(votes.resolve("member")), backup::toString);
+        Waiting.until(PairStage.LIMIT, () -> control(backup, "understudy/status", "--check").startsWith("ok"), backup::toString);
+    }
+
+    private static void awaitStatus(Member asked, String text) {
+        Waiting.until(PairStage.LIMIT, () -> control(asked, "understudy/status").contains(text), () -> control(asked, "understudy/status"));
+    }
+
+    @Test
+    void aBackupSaysThatTheActiveServerHasNoAddressForIt() throws IOException {
+        Member active = pair.active();
+        Member backup = pair.backup();
+        backup.kill();
+        control(active, "ovsdb-server/list-remotes").lines().filter(remote -> remote.startsWith("ptcp:"))
+                .forEach(remote -> control(active, "ovsdb-server/remove-remote", remote));
+        backup.start();
+        awaitStatus(backup, "it needs a ptcp: or pssl: remote");
     }
 
     @Test

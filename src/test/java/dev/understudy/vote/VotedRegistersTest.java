@@ -126,6 +126,21 @@ class VotedRegistersTest {
     }
 
     @Test
+    void aVoterWhoseLogIsGoneDoesNotVoteAsIfItHadNeverHadOne() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            trio.propose("a", "nb", first("a"));
+            Waiting.until("b votes", () -> RegisterVoter.isMember(trio.settings("b", new byte[32])));
+            List.of("a", "b", "c").forEach(trio::close);
+            Trio.wipe(trio.settings("b", new byte[32]).logDirectory());
+            trio.open("b");
+            assertEquals(VoteStatus.State.JOINING, trio.get("b").status().state());
+            Waiting.until("it asks for a person", () -> trio.get("b").trouble() != null);
+            assertEquals("start all voters", trio.get("b").trouble().remedy());
+        }
+    }
+
+    @Test
     void aMinorityIsNotAnswered() throws Exception {
         try (Trio trio = new Trio(directory)) {
             trio.openAll();

@@ -7,6 +7,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,11 +30,11 @@ public final class Rehearsal {
     /** How often each kind of transaction is sent by one client. */
     private static final int ROUNDS = 400;
 
-    /** How many transactions are sent to a cluster, one after the other: each makes an entry of its log. */
-    private static final int CLUSTER_ENTRIES = 2_000;
+    /** How often the lead of a cluster is handed over. */
+    private static final int TERMS = 20;
 
-    /** After how many of them another member leads. */
-    private static final int ENTRIES_A_TERM = 333;
+    /** How many transactions each member of it is sent meanwhile at least, one after the other. */
+    private static final int WRITES_A_TERM = 50;
 
     /** How many clients come one after another over TLS, each with a handshake of its own. */
     private static final int TLS_CLIENTS = 4;
@@ -157,15 +158,23 @@ public final class Rehearsal {
         awaitEnsemble(other);
         try (Client first = Client.overUnixSocket(one.socket()); Client second = Client.overUnixSocket(other.socket())) {
             first.call("monitor_cond_since", "\"Ensemble\",\"since\",{\"Actor\":[{}]},\"00000000-0000-0000-0000-000000000000\"");
-            for (int entry = 1; entry < CLUSTER_ENTRIES; entry++) {
-                Client client = entry % 2 == 0 ? first : second;
-                client.send("transact", "\"Ensemble\",{\"op\":\"insert\",\"table\":\"Actor\",\"row\":{\"name\":\"Chorus " + entry + "\"}}");
-                if (entry % ENTRIES_A_TERM == 0) {
-                    handOver(one, other, "cluster/transfer-leadership", "\"Ensemble\"");
+            for (int term = 0; term < TERMS; term++) {
+                // Beside the writes: what becomes of those that are under way is what writers wait for.
+                FutureTask<Daemon> transfer = new FutureTask<>(() -> handOver(one, other, "cluster/transfer-leadership", "\"Ensemble\""));
+                Thread.startVirtualThread(transfer);
+                for (int write = 0; write < WRITES_A_TERM || !transfer.isDone(); write++) {
+                    first.send("transact", insert("Chorus " + term + "." + write));
+                    second.send("transact", insert("Crowd " + term + "." + write));
+                    first.awaitSuccess();
+                    second.awaitSuccess();
                 }
-                client.awaitSuccess();
+                transfer.get();
             }
         }
+    }
+
+    private static String insert(String actor) {
+        return "\"Ensemble\",{\"op\":\"insert\",\"table\":\"Actor\",\"row\":{\"name\":\"" + actor + "\"}}";
     }
 
     /** Has each of two servers be active for a while, and the other one follow. */

@@ -175,6 +175,8 @@ server="$common -XX:+UseCompactObjectHeaders -XX:MaxRAMPercentage=70 -Xms64m -XX
 server="$server -XX:InlineSmallCode=1000 -XX:LoopUnrollLimit=0 -Djdk.reflect.useNativeAccessorOnly=true"
 # Only the second compiler uses the processor's instructions for SHA-1, which the check of a file needs from the start.
 server="$server -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.SHA::implCompress,0.01"
+# The C library keeps what buffers and compilers have freed, unless it is told to give that back.
+server="$server -XX:TrimNativeHeapInterval=5000"
 
 # A server's pauses, and the memory that its garbage passes through, shall not grow with the database. Of a heap that somebody has made small this would take
 # too much.

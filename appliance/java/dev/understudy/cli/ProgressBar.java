@@ -39,7 +39,7 @@ public final class ProgressBar {
         try {
             while (true) {
                 TimeUnit.MILLISECONDS.sleep(REDRAW_MS);
-                List<LongWork.Standing> all = LongWork.all();
+                List<LongWork.Progress> all = LongWork.all();
                 if (!all.isEmpty() && all.getFirst().elapsedMs() >= PATIENCE_MS) {
                     System.err.print(CLEAR + line(all.getFirst()));
                     isDrawn = true;
@@ -53,7 +53,7 @@ public final class ProgressBar {
         }
     }
 
-    static String line(LongWork.Standing work) {
+    static String line(LongWork.Progress work) {
         int full = (int) (work.percent() * WIDTH / 100);
         return "[" + "#".repeat(full) + " ".repeat(WIDTH - full) + "] " + work;
     }

@@ -119,7 +119,7 @@ final class ClusterCompaction {
             replaceableEntries++;
         }
         // While a start goes through the log, each snapshot would be out of date at once.
-        if (running == null && isDue(logBytes, replaceableEntries, snapshotBytes) && host.presence().isAvailable()) {
+        if (running == null && isDue(logBytes, replaceableEntries, snapshotBytes) && host.availability().isAvailable()) {
             compact(false);
         }
     }

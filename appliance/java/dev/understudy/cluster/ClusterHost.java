@@ -59,13 +59,13 @@ final class ClusterHost implements LogListener, AutoCloseable {
     private final UuidSource uuids = new RandomUuids();
     /** Which start of this server it is, to tell answers to it from those to earlier ones. */
     private final String origin = UuidAtom.of(uuids.nextHigh(), uuids.nextLow()).toString();
-    private final OutgoingTransactions passing = new OutgoingTransactions(this);
-    private final IncomingTransactions remote = new IncomingTransactions(this);
-    private final ClusterCompaction snapshots;
+    private final OutgoingTransactions outgoing = new OutgoingTransactions(this);
+    private final IncomingTransactions incoming = new IncomingTransactions(this);
+    private final ClusterCompaction compaction;
     private final ClusterStateMachine copy;
     private final ClusterMembership membership;
     private final ClusterRevival revival;
-    private final ClusterAvailability presence;
+    private final ClusterAvailability availability;
     private final ClusterContacts contacts;
     private final ClusterConversion conversion = new ClusterConversion(this);
     private final Semaphore waiting = new Semaphore(WAITING_LIMIT_BYTES);
@@ -88,11 +88,11 @@ final class ClusterHost implements LogListener, AutoCloseable {
         this.locks = locks;
         this.file = open(path, means);
         this.execution = means.execution().apply(name());
-        this.snapshots = new ClusterCompaction(this, means.onCompacted());
-        this.copy = new ClusterStateMachine(this, new Proposals(() -> member, this::proposeLater), snapshots);
+        this.compaction = new ClusterCompaction(this, means.onCompacted());
+        this.copy = new ClusterStateMachine(this, new Proposals(() -> member, this::proposeLater), compaction);
         this.membership = new ClusterMembership(this, file, means);
         this.revival = new ClusterRevival(this, file.directory(), execution.timer());
-        this.presence = new ClusterAvailability(this, owner, execution.timer());
+        this.availability = new ClusterAvailability(this, owner, execution.timer());
         this.contacts = new ClusterContacts(this, execution.timer());
         Database place = new Database(ServedDatabase.placeFor(name()), uuids);
         copy.begin(new LoggedDatabase(place, EphemeralColumns.NONE, new Position(UuidAtom.ZERO, 0, UuidAtom.ZERO)), 0, 0);
@@ -123,12 +123,12 @@ final class ClusterHost implements LogListener, AutoCloseable {
         look();
         contacts.start();
         revival.start();
-        presence.start();
+        availability.start();
     }
 
     private void install(Database database, UuidAtom id) {
         ServedDatabase next = new ServedDatabase(database.schema(), new History(id, database::atomCount), execution.readers());
-        ClusteredModel nextModel = new ClusteredModel(database, this, copy.new OwnJournal(), snapshots.before(next), execution);
+        ClusteredModel nextModel = new ClusteredModel(database, this, copy.new OwnJournal(), compaction.before(next), execution);
         next.serve(nextModel);
         served = next;
         model = nextModel;
@@ -164,12 +164,12 @@ final class ClusterHost implements LogListener, AutoCloseable {
         return copy;
     }
 
-    OutgoingTransactions passing() {
-        return passing;
+    OutgoingTransactions outgoing() {
+        return outgoing;
     }
 
-    IncomingTransactions remote() {
-        return remote;
+    IncomingTransactions incoming() {
+        return incoming;
     }
 
     ClusterMembership membership() {
@@ -180,8 +180,8 @@ final class ClusterHost implements LogListener, AutoCloseable {
         return conversion;
     }
 
-    ClusterAvailability presence() {
-        return presence;
+    ClusterAvailability availability() {
+        return availability;
     }
 
     ClusterContacts contacts() {
@@ -217,7 +217,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
     }
 
     boolean leads() {
-        return presence.leads();
+        return availability.leads();
     }
 
     long nowMs() {
@@ -257,7 +257,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
 
     /** Becomes a member; what the log says comes while this runs. */
     void participate(MemberSettings settings) throws IOException {
-        member = new Member(settings, this, presence.index());
+        member = new Member(settings, this, availability.index());
     }
 
     /** Is no member for the moment, so that others do not count on this server. Waits. */
@@ -282,7 +282,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         DatabaseSchema schema = isLoaded ? served.schema() : null;
         LoggedDatabase next = LoggedDatabase.read(standalone, uuids, schema);
         isLoaded = true;
-        snapshots.restored(standalone.toFile().length());
+        compaction.restored(standalone.toFile().length());
         if (next.database().schema() == schema) {
             CompletableFuture<DatabaseSnapshot> present = new CompletableFuture<>();
             model.withSnapshot(present::complete, null);
@@ -295,7 +295,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         onWriter(() -> {
             conversion.termBegan();
             membership.termBegan();
-            presence.passed(index);
+            availability.passed(index);
         });
     }
 
@@ -308,7 +308,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         model.execution().executeInOrderHere(isLong, () -> {
             waiting.release(size);
             guarded(() -> copy.committed(term, index, entry));
-            presence.passed(index);
+            availability.passed(index);
         });
     }
 
@@ -338,7 +338,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
             copy.termBegan(term, index);
             conversion.termBegan();
             membership.termBegan();
-            presence.passed(index);
+            availability.passed(index);
         });
     }
 
@@ -346,7 +346,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
     public void leads(long term) {
         onWriter(() -> {
             copy.leads(term);
-            onWriter(() -> presence.leadershipChanged(copy.leading() != 0));
+            onWriter(() -> availability.leadershipChanged(copy.leading() != 0));
         });
     }
 
@@ -354,13 +354,13 @@ final class ClusterHost implements LogListener, AutoCloseable {
     public void leadsNoMore() {
         onWriter(() -> {
             copy.leadsNoMore();
-            presence.leadershipChanged(false);
+            availability.leadershipChanged(false);
         });
     }
 
     @Override
     public void leaderChanged() {
-        presence.lookSoon();
+        availability.lookSoon();
     }
 
     @Override
@@ -377,16 +377,16 @@ final class ClusterHost implements LogListener, AutoCloseable {
             reader.beginObject();
             ClusterMessage message = reader.nextMember() ? ClusterMessage.of(reader.name()) : null;
             switch (message) {
-                case TRANSACTIONS -> onWriter(() -> answer.complete(remote.take(reader) ? ClusterMessage.YES : ClusterMessage.NO));
+                case TRANSACTIONS -> onWriter(() -> answer.complete(incoming.take(reader) ? ClusterMessage.YES : ClusterMessage.NO));
                 case ANSWERS -> onWriter(() -> {
-                    passing.answered(reader);
+                    outgoing.answered(reader);
                     answer.complete(ClusterMessage.YES);
                 });
                 case CANCEL -> onWriter(() -> {
-                    remote.cancel(reader);
+                    incoming.cancel(reader);
                     answer.complete(ClusterMessage.YES);
                 });
-                case POSITION -> onWriter(() -> answer.complete(copy.leading() == 0 || !presence.isAvailable() ? ClusterMessage.NO
+                case POSITION -> onWriter(() -> answer.complete(copy.leading() == 0 || !availability.isAvailable() ? ClusterMessage.NO
                         : Long.toString(copy.committed().index()).getBytes(StandardCharsets.US_ASCII)));
                 case CONVERT -> {
                     return conversion.convert(SchemaReader.read(reader));
@@ -424,7 +424,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
      * @throws OvsdbException when it failed
      */
     void compact() {
-        snapshots.compactAll();
+        compaction.compactAll();
     }
 
     /** The file that names this server. */
@@ -458,7 +458,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        presence.close();
+        availability.close();
         contacts.close();
         membership.close();
         revival.close();
@@ -469,7 +469,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         CompletableFuture<Void> idle = new CompletableFuture<>();
         model.execute(() -> {
             model.execution().retire();
-            passing.takeAll().forEach(transaction -> transaction.client().canceled(transaction));
+            outgoing.takeAll().forEach(transaction -> transaction.client().canceled(transaction));
             idle.complete(null);
         }, null);
         idle.completeOnTimeout(null, CLOSE_LIMIT_SECONDS, TimeUnit.SECONDS).join();

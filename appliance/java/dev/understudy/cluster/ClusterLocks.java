@@ -168,7 +168,7 @@ final class ClusterLocks {
         JsonWriter report = new JsonWriter().beginObject().name(ClusterMessage.LOCKS.word()).beginArray();
         report.value(host.serverId().toString()).value(host.origin()).value(++reports);
         for (LockTable.Claim claim : lines.claims()) {
-            report.beginArray().value(claim.number()).value(claim.lock()).value(claim.standing().name()).value(claim.stole()).endArray();
+            report.beginArray().value(claim.number()).value(claim.lock()).value(claim.state().name()).value(claim.stole()).endArray();
         }
         member.ask(leader, report.endArray().endObject().toByteArray()).whenComplete((answer, failure) -> {
             boolean isTaken = failure == null && !Arrays.equals(answer, ClusterMessage.NO);
@@ -248,14 +248,14 @@ final class ClusterLocks {
             report.nextElement();
             String lock = report.readString();
             report.nextElement();
-            LockTable.Standing standing = LockTable.Standing.valueOf(report.readString());
+            LockTable.ClaimState state = LockTable.ClaimState.valueOf(report.readString());
             report.nextElement();
             boolean stole = report.readBoolean();
             report.nextElement();
             there.add(number);
             other.clients.computeIfAbsent(number, unknown -> {
                 Remote client = new Remote(other, lock);
-                table.enter(client, new LockTable.Claim(number, lock, standing, stole));
+                table.enter(client, new LockTable.Claim(number, lock, state, stole));
                 return client;
             });
         }

@@ -160,7 +160,7 @@ final class ClusterMembership implements AutoCloseable {
             } catch (InterruptedException closing) {
                 LOG.debug("{}: not trying to be a member any more", host.name());
             } catch (OvsdbException e) {
-                host.presence().failed(e.getMessage());
+                host.availability().failed(e.getMessage());
             }
         });
     }

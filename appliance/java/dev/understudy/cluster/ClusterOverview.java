@@ -50,7 +50,7 @@ final class ClusterOverview {
         ServerId self = name(state.serverId());
         UuidAtom cluster = state.clusterId() == null ? UuidAtom.ZERO : state.clusterId();
         if (member == null) {
-            RoleStatus outside = new RoleStatus(RoleStatus.Role.BACKUP, RoleStatus.Condition.WAITING, state.standing().toString(), Epoch.NONE, Register.NONE,
+            RoleStatus outside = new RoleStatus(RoleStatus.Role.BACKUP, RoleStatus.Condition.WAITING, state.condition().toString(), Epoch.NONE, Register.NONE,
                     new CommitPolicy.Sync(1), null, new Position(cluster, 0, UuidAtom.ZERO), 0, 0, false, List.of());
             return new DatabaseStatus(state.name(), outside, List.of(), 0, "", self);
         }
@@ -68,19 +68,19 @@ final class ClusterOverview {
         RoleStatus.Role role = leads ? RoleStatus.Role.ACTIVE : member.role().equals("candidate") ? RoleStatus.Role.PROMOTING : RoleStatus.Role.BACKUP;
         RoleStatus.Condition condition = !isMember() ? RoleStatus.Condition.BROKEN
                 : leader == null ? RoleStatus.Condition.WAITING : RoleStatus.Condition.WORKING;
-        RoleStatus standing = new RoleStatus(role, condition, does(), epoch, leader == null ? Register.NONE
+        RoleStatus roleStatus = new RoleStatus(role, condition, does(), epoch, leader == null ? Register.NONE
                 : new Register(Math.max(1, member.term()), epoch, inSync, null), new CommitPolicy.Sync(Math.max(1, peers.size())), leads ? null : leader,
                 new Position(cluster, member.last(), UuidAtom.ZERO), member.last(), member.committed(), false, followers);
-        return new DatabaseStatus(state.name(), standing, peers, 0, "", self);
+        return new DatabaseStatus(state.name(), roleStatus, peers, 0, "", self);
     }
 
     private boolean isMember() {
-        return state.standing() == ClusterState.Condition.MEMBER;
+        return state.condition() == ClusterState.Condition.MEMBER;
     }
 
     private String does() {
         if (!isMember()) {
-            return "broken: " + state.standing();
+            return "broken: " + state.condition();
         }
         return leads ? "read and write, leads the cluster" : leader == null ? "looking for a leader" : "following " + leader;
     }

@@ -68,7 +68,7 @@ final class ClusterRevival implements AutoCloseable {
     /** @param mayReturn whether this server's copy of the database is still worth something */
     synchronized void failed(String reason, boolean mayReturn) {
         isOver |= !mayReturn;
-        host.presence().failed(reason);
+        host.availability().failed(reason);
         if (thread == null) {
             thread = Thread.ofPlatform().daemon().name("raft-revival").start(this::run);
         }
@@ -77,7 +77,7 @@ final class ClusterRevival implements AutoCloseable {
     private void run() {
         try {
             while (!host.isClosed()) {
-                String failure = host.presence().failure();
+                String failure = host.availability().failure();
                 if (failure == null) {
                     Thread.sleep(WATCH_PERIOD_MS);
                     continue;
@@ -100,12 +100,12 @@ final class ClusterRevival implements AutoCloseable {
                 CompletableFuture<Void> settled = new CompletableFuture<>();
                 host.onWriter(() -> settled.complete(null));
                 settled.join();
-                host.presence().recovers();
+                host.availability().recovers();
                 host.membership().goOn();
-                host.presence().recovered();
+                host.availability().recovered();
             }
         } catch (IOException | OvsdbException e) {
-            host.presence().failed(e.getMessage());
+            host.availability().failed(e.getMessage());
         }
         if (host.isClosed()) {
             host.endMember();

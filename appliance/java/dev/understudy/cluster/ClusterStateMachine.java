@@ -32,7 +32,7 @@ final class ClusterStateMachine {
 
     private final ClusterHost host;
     private final Proposals proposals;
-    private final ClusterCompaction snapshots;
+    private final ClusterCompaction compaction;
     /** What others are answered once this copy has come as far as what they saw. */
     private final TreeMap<Long, List<Runnable>> later = new TreeMap<>();
     private LoggedDatabase log;
@@ -43,10 +43,10 @@ final class ClusterStateMachine {
     /** The term in which this server leads. */
     private long leading = NO_TERM;
 
-    ClusterStateMachine(ClusterHost host, Proposals proposals, ClusterCompaction snapshots) {
+    ClusterStateMachine(ClusterHost host, Proposals proposals, ClusterCompaction compaction) {
         this.host = host;
         this.proposals = proposals;
-        this.snapshots = snapshots;
+        this.compaction = compaction;
     }
 
     private Transactor transactor() {
@@ -77,14 +77,14 @@ final class ClusterStateMachine {
         log = next;
         term = Math.max(term, entryTerm);
         committed = next.position();
-        snapshots.begin(entryTerm, index, committed);
+        compaction.begin(entryTerm, index, committed);
     }
 
     /** Prepares the model that serves what {@link #begin} was given. */
     void open(Transactor transactor) {
         transactor.closeGate(committed.index(), this::written);
         transactor.gate().reset(committed.index());
-        transactor.decideElsewhere(leading == NO_TERM ? host.passing() : null);
+        transactor.decideElsewhere(leading == NO_TERM ? host.outgoing() : null);
     }
 
     // ---- what this server executes while it leads ----
@@ -140,7 +140,7 @@ final class ClusterStateMachine {
     }
 
     private void passed(long entryTerm, long index) {
-        snapshots.passed(entryTerm, index, committed);
+        compaction.passed(entryTerm, index, committed);
         answerLate();
     }
 
@@ -154,7 +154,7 @@ final class ClusterStateMachine {
     }
 
     private void apply(Entry.Transactions entry) {
-        snapshots.grown(entry.to() - entry.from());
+        compaction.grown(entry.to() - entry.from());
         Position executed = proposals.settle(entry.after());
         if (executed != null) {
             sent(entry);
@@ -173,7 +173,7 @@ final class ClusterStateMachine {
             transactor().gate().release(committed.index());
             transactor().applied(applied);
         }
-        entry.replies().forEach(host.passing()::answered);
+        entry.replies().forEach(host.outgoing()::answered);
     }
 
     /** The others have an entry of this server, and nobody has heard yet that it is committed. */
@@ -193,7 +193,7 @@ final class ClusterStateMachine {
             leadsNoMore();
         }
         takeBack();
-        host.passing().termBegan();
+        host.outgoing().termBegan();
         passed(newTerm, index);
     }
 
@@ -203,11 +203,11 @@ final class ClusterStateMachine {
             leading = newTerm;
             proposals.begin(newTerm, committed.id());
             transactor().decideElsewhere(null);
-            if (!host.presence().isAvailable()) {
+            if (!host.availability().isAvailable()) {
                 // Nobody has told this server anything since it was started: the whole cluster was down.
                 host.model().execution().change(log.ephemeral()::empty, "emptied ephemeral columns");
             }
-            host.passing().takeAll().forEach(transaction -> host.model().transact(transaction, null));
+            host.outgoing().takeAll().forEach(transaction -> host.model().transact(transaction, null));
         }
     }
 
@@ -215,8 +215,8 @@ final class ClusterStateMachine {
     void leadsNoMore() {
         if (leading != NO_TERM) {
             leading = NO_TERM;
-            host.remote().forget();
-            transactor().decideElsewhere(host.passing());
+            host.incoming().forget();
+            transactor().decideElsewhere(host.outgoing());
         }
     }
 
@@ -229,7 +229,7 @@ final class ClusterStateMachine {
         }
         List<Batch.Executed> undone = transactor().takeBack();
         log.rewind(committed);
-        host.passing().passFirst(writes(undone));
+        host.outgoing().passFirst(writes(undone));
     }
 
     /** What this server's clients wanted to change by transactions that were taken back. What only read is executed anew. */
@@ -260,7 +260,7 @@ final class ClusterStateMachine {
         begin(next, entryTerm, index);
         show.run();
         answerLate();
-        unknown.addAll(host.passing().withdrawTold());
+        unknown.addAll(host.outgoing().withdrawTold());
         unknown.forEach(PendingTransaction::giveUp);
     }
 

@@ -28,7 +28,7 @@ final class ClusteredModel implements ServiceModel {
     ClusteredModel(Database database, ClusterHost host, Journal journal, CommitListener listener, Execution.Means means) {
         this.schema = database.schema();
         this.host = host;
-        this.execution = new Execution(database, journal, listener, false, false, means, host.passing());
+        this.execution = new Execution(database, journal, listener, false, false, means, host.outgoing());
     }
 
     @Override
@@ -43,12 +43,12 @@ final class ClusteredModel implements ServiceModel {
 
     @Override
     public boolean isAvailable() {
-        return host.presence().isAvailable();
+        return host.availability().isAvailable();
     }
 
     @Override
     public boolean isConnected() {
-        return host.presence().isConnected();
+        return host.availability().isConnected();
     }
 
     @Override
@@ -73,12 +73,12 @@ final class ClusteredModel implements ServiceModel {
 
     @Override
     public long index() {
-        return host.presence().index();
+        return host.availability().index();
     }
 
     @Override
     public long lagEntries() {
-        return host.presence().lagEntries();
+        return host.availability().lagEntries();
     }
 
     @Override
@@ -107,13 +107,13 @@ final class ClusteredModel implements ServiceModel {
 
     @Override
     public String trouble() {
-        return host.presence().failure();
+        return host.availability().failure();
     }
 
     @Override
     public void cancel(PendingTransaction transaction, Executor loop) {
         execution.cancel(transaction, () -> {
-            if (host.passing().withdraw(transaction)) {
+            if (host.outgoing().withdraw(transaction)) {
                 transaction.client().canceled(transaction);
             }
         }, loop);

@@ -97,7 +97,7 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
     /** What this server has been to a cluster since it was started, oldest first. */
     public List<RoleChange> history(String name) {
         ClusterHost host = hosts.get(name);
-        return host == null ? List.of() : host.presence().history().all();
+        return host == null ? List.of() : host.availability().history().all();
     }
 
     /** Finds out what {@link #gone} says, and how large the files are. Waits for the disk. */
@@ -147,12 +147,12 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
     public ClusterState state(String database) {
         ClusterHost host = find(database);
         ClusterMembership membership = host.membership();
-        ClusterState.Condition standing = host.presence().failure() != null ? ClusterState.Condition.FAILED
+        ClusterState.Condition condition = host.availability().failure() != null ? ClusterState.Condition.FAILED
                 : membership.isLeaving() ? ClusterState.Condition.LEAVING
                 : !membership.hasJoined() ? ClusterState.Condition.JOINING
-                : host.presence().isConnected() ? ClusterState.Condition.MEMBER : ClusterState.Condition.DISCONNECTED;
+                : host.availability().isConnected() ? ClusterState.Condition.MEMBER : ClusterState.Condition.DISCONNECTED;
         MemberStatus status = status(host);
-        return new ClusterState(host.name(), host.clusterId(), host.serverId(), membership.address(), standing, membership.remotes(),
+        return new ClusterState(host.name(), host.clusterId(), host.serverId(), membership.address(), condition, membership.remotes(),
                 membership.electionTimerMs(), membership.nextElectionTimerMs(), host.contacts().disconnections(),
                 status == null ? MemberStatus.OUTSIDE : status, host.path(), host.sizeBytes());
     }
@@ -178,7 +178,7 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         ClusterHost host = find(database);
         if (!host.membership().hasJoined()) {
             throw new AdministrationException("can't leave while join in progress");
-        } else if (host.presence().failure() != null && !isForced) {
+        } else if (host.availability().failure() != null && !isForced) {
             throw new AdministrationException("can't leave after failure");
         } else if (host.membership().isLeaving() && !isForced) {
             throw new AdministrationException("already in progress leaving cluster");

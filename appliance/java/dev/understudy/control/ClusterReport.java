@@ -17,7 +17,7 @@ final class ClusterReport {
         out.append("Cluster ID: ").append(state.clusterId() == null ? "not yet known" : withId(state.clusterId())).append('\n');
         out.append("Server ID: ").append(withId(state.serverId())).append('\n');
         out.append("Address: ").append(state.address()).append('\n');
-        out.append("Status: ").append(state.standing()).append('\n');
+        out.append("Status: ").append(state.condition()).append('\n');
         if (!state.remotes().isEmpty()) {
             out.append("Remotes for joining: ").append(String.join(" ", state.remotes())).append('\n');
         }

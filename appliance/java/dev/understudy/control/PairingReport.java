@@ -61,10 +61,10 @@ final class PairingReport {
         StringBuilder out = new StringBuilder();
         for (DatabaseStatus status : databases) {
             out.append("database ").append(status.database()).append(": ").append(judgement(status).health().word())
-                    .append(", epoch ").append(epoch(status.standing().epoch())).append(", policy ").append(policy(status)).append('\n');
+                    .append(", epoch ").append(epoch(status.roleStatus().epoch())).append(", policy ").append(policy(status)).append('\n');
             findings(out, judgement(status));
             if (status.changedMs() > 0) {
-                out.append("  ").append(server).append(" is ").append(status.standing().role()).append(" since ")
+                out.append("  ").append(server).append(" is ").append(status.roleStatus().role()).append(" since ")
                         .append(Instant.ofEpochMilli(status.changedMs()))
                         .append(status.reason().isEmpty() ? "" : " (" + status.reason() + ")").append('\n');
             }
@@ -93,14 +93,14 @@ final class PairingReport {
     }
 
     private static String policy(DatabaseStatus status) {
-        String text = CommitPolicies.text(status.standing().policy());
-        return status.standing().policy() instanceof CommitPolicy.Async(long maximumLag) ? text + " (maximum lag " + maximumLag + ")" : text;
+        String text = CommitPolicies.text(status.roleStatus().policy());
+        return status.roleStatus().policy() instanceof CommitPolicy.Async(long maximumLag) ? text + " (maximum lag " + maximumLag + ")" : text;
     }
 
     private List<List<String>> rows(DatabaseStatus status) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(HEADINGS);
-        RoleStatus own = status.standing();
+        RoleStatus own = status.roleStatus();
         ServerId self = status.self(server);
         rows.add(List.of("*" + self, own.role().toString(), yes(own.isInSync(self)), Long.toString(own.last().index()), "-", "-", "-",
                 own.state()));
@@ -131,10 +131,10 @@ final class PairingReport {
     }
 
     private static String role(DatabaseStatus status, PeerStatus peer) {
-        boolean isActive = peer.id().equals(status.standing().epoch().active());
+        boolean isActive = peer.id().equals(status.roleStatus().epoch().active());
         if (isActive && !(peer.address() != null && peer.role().equals(PeerStatus.BACKUP))) {
             return "active"; // What it said when it connected may be out of date; but one that was demoted, or has a new disk, says so.
-        } else if (peer.role().equals("active") && status.standing().epoch().number() > 0) {
+        } else if (peer.role().equals("active") && status.roleStatus().epoch().number() > 0) {
             return PeerStatus.BACKUP;
         }
         return peer.role().isEmpty() ? "unknown" : peer.role();
@@ -184,15 +184,15 @@ final class PairingReport {
     }
 
     private void write(JsonWriter out, DatabaseStatus status) {
-        out.beginObject().name("database").value(status.database()).name("role").value(status.standing().role().toString())
-                .name("state").value(status.standing().state()).name("health").value(judgement(status).health().word())
-                .name("epoch").value(status.standing().epoch().number())
-                .name("active").value(status.standing().epoch().active().name())
-                .name("policy").value(CommitPolicies.text(status.standing().policy())).name("lineage").value(status.standing().last().lineage().toString())
-                .name("position").value(status.standing().last().index()).name("position_id").value(status.standing().last().id().toString())
-                .name("durable").value(status.standing().durable()).name("committed").value(status.standing().released())
+        out.beginObject().name("database").value(status.database()).name("role").value(status.roleStatus().role().toString())
+                .name("state").value(status.roleStatus().state()).name("health").value(judgement(status).health().word())
+                .name("epoch").value(status.roleStatus().epoch().number())
+                .name("active").value(status.roleStatus().epoch().active().name())
+                .name("policy").value(CommitPolicies.text(status.roleStatus().policy())).name("lineage").value(status.roleStatus().last().lineage().toString())
+                .name("position").value(status.roleStatus().last().index()).name("position_id").value(status.roleStatus().last().id().toString())
+                .name("durable").value(status.roleStatus().durable()).name("committed").value(status.roleStatus().released())
                 .name("changed_ms").value(status.changedMs()).name("reason").value(status.reason()).name("in_sync").beginArray();
-        status.standing().register().inSync().forEach(member -> out.value(member.name()));
+        status.roleStatus().register().inSync().forEach(member -> out.value(member.name()));
         out.endArray().name("servers").beginArray();
         for (PeerStatus peer : status.peers()) {
             FollowerStatus following = peer.following();

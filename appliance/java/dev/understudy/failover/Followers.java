@@ -218,13 +218,13 @@ final class Followers {
         lagClock.mark(self.log.last().index(), nowMs);
     }
 
-    List<FollowerStatus> standings(long nowMs) {
-        List<FollowerStatus> standings = new ArrayList<>();
+    List<FollowerStatus> statuses(long nowMs) {
+        List<FollowerStatus> statuses = new ArrayList<>();
         followers.forEach((id, follower) -> {
             long missing = Math.max(0, endFor(follower) - follower.held);
-            standings.add(new FollowerStatus(id, follower.isReplica, follower.isStreaming, follower.held, missing,
+            statuses.add(new FollowerStatus(id, follower.isReplica, follower.isStreaming, follower.held, missing,
                     missing == 0 ? 0 : lagClock.lackingMs(follower.held, nowMs)));
         });
-        return standings;
+        return statuses;
     }
 }

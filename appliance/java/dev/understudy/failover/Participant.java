@@ -206,7 +206,7 @@ public final class Participant {
     }
 
     /** How things stand. */
-    public RoleStatus standing(long nowMs) {
+    public RoleStatus roleStatus(long nowMs) {
         boolean hasRival = rival != null && role instanceof ActiveRole && nowMs - rivalMs < RIVAL_SHOWN_MS;
         Activity activity = switch (role) {
             case FollowingRole following -> following.activity();
@@ -215,9 +215,9 @@ public final class Participant {
         };
         String text = activity.text() + (hasRival ? "; two active servers: " + rival.active() + " was too, in epoch " + rival : "");
         List<FollowerStatus> followers = switch (role) {
-            case FollowingRole following -> following.followers().standings(nowMs);
+            case FollowingRole following -> following.followers().statuses(nowMs);
             case PromotingRole promoting -> List.of();
-            case ActiveRole active -> active.followers().standings(nowMs);
+            case ActiveRole active -> active.followers().statuses(nowMs);
         };
         return new RoleStatus(role(), activity.condition(), text, self.seen(), self.register(), self.policy(),
                 role instanceof FollowingRole following ? following.source() : null,

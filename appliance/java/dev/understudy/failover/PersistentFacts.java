@@ -27,8 +27,7 @@ public record PersistentFacts(Epoch seen, Register register, Epoch begun, Sorted
 
     /** The same of a server that has not found the one that it is to follow. */
     public PersistentFacts(Epoch seen, Register register, Epoch begun, SortedSet<ServerId> members, Position committed, Epoch committedIn, int lives,
-            boolean demoted,
-            boolean hasLost) {
+            boolean demoted, boolean hasLost) {
         this(seen, register, begun, members, committed, committedIn, lives, demoted, hasLost, Collections.emptySortedSet());
     }
 

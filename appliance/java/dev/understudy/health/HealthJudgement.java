@@ -50,7 +50,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         };
         judge.remotes(facts.deaf(), facts.isReachable());
         judge.findings.sort(Comparator.comparing(Finding::health).reversed());
-        boolean isFit = facts.part() instanceof HealthFacts.Copy copy && facts.isReachable() && isFit(copy.storage(), copy.status().standing().isActive());
+        boolean isFit = facts.part() instanceof HealthFacts.Copy copy && facts.isReachable() && isFit(copy.storage(), copy.status().roleStatus().isActive());
         return new HealthJudgement(isServing && judge.findings.stream().noneMatch(finding -> finding.health() == Health.BROKEN), isFit, judge.backups,
                 judge.findings);
     }
@@ -78,14 +78,14 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
 
         boolean copy(HealthFacts.Copy copy) {
             storage(copy.storage());
-            RoleStatus standing = copy.status().standing();
-            if (standing.isActive()) {
-                active(copy, standing);
+            RoleStatus roleStatus = copy.status().roleStatus();
+            if (roleStatus.isActive()) {
+                active(copy, roleStatus);
             } else {
-                follower(copy, standing);
+                follower(copy, roleStatus);
             }
             voters(copy);
-            return standing.isActive() || standing.isFollowing();
+            return roleStatus.isActive() || roleStatus.isFollowing();
         }
 
         /** Writes go on without a witness, so nothing else would show that the next failure stops them. */
@@ -118,11 +118,11 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
         }
 
-        private void active(HealthFacts.Copy copy, RoleStatus standing) {
+        private void active(HealthFacts.Copy copy, RoleStatus roleStatus) {
             List<PeerStatus> backups = copy.status().peers().stream().filter(peer -> !isOther(peer)).toList();
-            boolean isPair = copy.partner() != null || standing.register().version() > 0 || !backups.isEmpty();
+            boolean isPair = copy.partner() != null || roleStatus.register().version() > 0 || !backups.isEmpty();
             long ready = backups.stream().filter(Judge::isReady).count();
-            long wanted = isPair ? Math.max(1, backups(standing.policy())) : 0;
+            long wanted = isPair ? Math.max(1, backups(roleStatus.policy())) : 0;
             this.backups = isPair ? ready : UNKNOWN;
             CutTail damage = copy.storage().damage();
             if (damage != null && !isPair) { // Otherwise the other server has these records.
@@ -132,14 +132,14 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
             String missing = ready >= wanted ? "" : ready + " of " + wanted + " backups in sync: " + missing(copy, backups);
             String remedy = ready >= wanted ? "" : remedy(copy, backups);
-            switch (standing.condition()) {
+            switch (roleStatus.condition()) {
                 case WORKING -> {
                     if (ready < wanted) {
                         add("backups", Health.DEGRADED, missing, remedy);
                     }
                 }
-                case WAITING -> add("role", Health.DEGRADED, standing.state(), "");
-                case REFUSING, BROKEN -> add("writes", Health.BROKEN, standing.state() + (missing.isEmpty() ? "" : "; " + missing),
+                case WAITING -> add("role", Health.DEGRADED, roleStatus.state(), "");
+                case REFUSING, BROKEN -> add("writes", Health.BROKEN, roleStatus.state() + (missing.isEmpty() ? "" : "; " + missing),
                         remedy.isEmpty() ? decider(copy.mode()) : remedy);
             }
         }
@@ -192,19 +192,19 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             };
         }
 
-        private void follower(HealthFacts.Copy copy, RoleStatus standing) {
-            boolean isInSync = standing.isInSync(copy.self());
-            boolean isBackup = standing.role() == RoleStatus.Role.BACKUP;
-            PeerStatus source = copy.status().peers().stream().filter(peer -> peer.id().equals(standing.source()) && peer.address() != null).findFirst()
+        private void follower(HealthFacts.Copy copy, RoleStatus roleStatus) {
+            boolean isInSync = roleStatus.isInSync(copy.self());
+            boolean isBackup = roleStatus.role() == RoleStatus.Role.BACKUP;
+            PeerStatus source = copy.status().peers().stream().filter(peer -> peer.id().equals(roleStatus.source()) && peer.address() != null).findFirst()
                     .orElse(null);
             // A server that was demoted knows of no later epoch than its own.
-            boolean isKnown = standing.epoch().number() > 0 && !standing.epoch().active().equals(copy.self());
-            String from = isKnown ? standing.epoch().active().name() : copy.partner() == null ? "the active server" : copy.partner();
-            switch (standing.condition()) {
-                case BROKEN, REFUSING -> add("role", Health.BROKEN, standing.state(), rejoin());
+            boolean isKnown = roleStatus.epoch().number() > 0 && !roleStatus.epoch().active().equals(copy.self());
+            String from = isKnown ? roleStatus.epoch().active().name() : copy.partner() == null ? "the active server" : copy.partner();
+            switch (roleStatus.condition()) {
+                case BROKEN, REFUSING -> add("role", Health.BROKEN, roleStatus.state(), rejoin());
                 case WORKING -> {
-                    if (isBackup && standing.register().version() > 0 && !isInSync) {
-                        add("sync", Health.DEGRADED, standing.state() + ", and not in sync yet", "");
+                    if (isBackup && roleStatus.register().version() > 0 && !isInSync) {
+                        add("sync", Health.DEGRADED, roleStatus.state() + ", and not in sync yet", "");
                     }
                     if (source != null && source.refusal() != null) {
                         boolean isHeir = copy.mode() == FailoverMode.MANUAL && isBackup && isInSync;
@@ -218,16 +218,16 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                         add("source", Health.DEGRADED, "no server is active: " + source.id() + " is a backup too", isInSync
                                 ? "make this server the active one: understudy promote " + database
                                 : "make the one active that has everything, there: understudy promote " + database);
-                    } else if (source != null || standing.role() == RoleStatus.Role.PROMOTING) {
-                        add("sync", Health.DEGRADED, standing.state(), "");
+                    } else if (source != null || roleStatus.role() == RoleStatus.Role.PROMOTING) {
+                        add("sync", Health.DEGRADED, roleStatus.state(), "");
                     } else {
-                        add("source", Health.DEGRADED, standing.state() + (copy.obstacle() == null ? "" : " (" + copy.obstacle() + ")")
+                        add("source", Health.DEGRADED, roleStatus.state() + (copy.obstacle() == null ? "" : " (" + copy.obstacle() + ")")
                                 + (isInSync ? "; everything acknowledged is here, as far as this server heard" : ""),
                                 succession(copy.mode(), from, isBackup && isInSync));
                     }
                 }
             }
-            copy.status().peers().stream().filter(peer -> peer.trouble() != null && !standing.isBroken())
+            copy.status().peers().stream().filter(peer -> peer.trouble() != null && !roleStatus.isBroken())
                     .forEach(peer -> add("trouble " + peer.id(), Health.DEGRADED, why(peer), rejoin()));
         }
 
@@ -244,7 +244,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         // ---- a member of a cluster ----
 
         boolean member(HealthFacts.Member member) {
-            RoleStatus standing = member.status().standing();
+            RoleStatus roleStatus = member.status().roleStatus();
             List<PeerStatus> peers = member.status().peers();
             List<String> silent = peers.stream().filter(peer -> peer.address() == null).map(peer -> peer.id().name()).toList();
             String look = "see who answers, and start the others: ovs-appctl cluster/status " + database;
@@ -258,16 +258,17 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 case DISCONNECTED -> add("role", Health.BROKEN, "no leader, so nothing can be written"
                         + (silent.isEmpty() ? "" : ": no word from " + String.join(", ", silent)), look);
                 case MEMBER -> {
-                    backups = standing.isActive() ? peers.stream().filter(PeerStatus::inSync).count() : UNKNOWN;
-                    List<String> late = !standing.isActive() ? List.of() : peers.stream().filter(peer -> !peer.inSync()).map(peer -> peer.id().name()).toList();
+                    backups = roleStatus.isActive() ? peers.stream().filter(PeerStatus::inSync).count() : UNKNOWN;
+                    List<String> late = !roleStatus.isActive() ? List.of()
+                            : peers.stream().filter(peer -> !peer.inSync()).map(peer -> peer.id().name()).toList();
                     if (!member.isAvailable()) {
                         add("role", Health.BROKEN, "clients are refused until a leader has said what is committed", look);
-                    } else if (standing.condition() != RoleStatus.Condition.WORKING) {
-                        add("role", Health.DEGRADED, standing.state(), "");
+                    } else if (roleStatus.condition() != RoleStatus.Condition.WORKING) {
+                        add("role", Health.DEGRADED, roleStatus.state(), "");
                     } else if (!late.isEmpty()) {
                         add("members", Health.DEGRADED, String.join(", ", late) + (late.size() == 1 ? " does" : " do") + " not keep up, or not answer", look);
-                    } else if (!standing.register().inSync().contains(member.status().self(null))) {
-                        add("sync", Health.DEGRADED, standing.state() + ", and not up to date yet", "");
+                    } else if (!roleStatus.register().inSync().contains(member.status().self(null))) {
+                        add("sync", Health.DEGRADED, roleStatus.state() + ", and not up to date yet", "");
                     } else if (!silent.isEmpty()) {
                         // Of a link between two followers the leader knows nothing, and they need it when the leader fails.
                         add("members", Health.DEGRADED, "no word from " + String.join(", ", silent), look);
@@ -278,7 +279,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 add("place", Health.DEGRADED, member.gone() + " was removed or replaced, and this server cannot be a member again when it ends",
                         "save the database, then stop this server and have it join anew: ovsdb-client backup, ovsdb-tool join-cluster");
             }
-            return standing.isActive() || standing.isFollowing();
+            return roleStatus.isActive() || roleStatus.isFollowing();
         }
 
         // ---- a relay ----

@@ -56,9 +56,9 @@ public record CopyStatus(String database, String role, boolean follows, boolean 
 
     /** A database that other Understudy servers have, too. */
     private static CopyStatus among(DatabaseStatus status, Administration server, HealthJudgement judgement) {
-        RoleStatus standing = status.standing();
-        boolean isInSync = standing.isInSync(server.pairing().server());
-        return new CopyStatus(status.database(), standing.role().toString(), standing.isFollowing(), isInSync, isInSync ? 0 : lag(status, server.group()),
+        RoleStatus roleStatus = status.roleStatus();
+        boolean isInSync = roleStatus.isInSync(server.pairing().server());
+        return new CopyStatus(status.database(), roleStatus.role().toString(), roleStatus.isFollowing(), isInSync, isInSync ? 0 : lag(status, server.group()),
                 judgement);
     }
 
@@ -67,8 +67,8 @@ public record CopyStatus(String database, String role, boolean follows, boolean 
         if (group != null) {
             for (Member member : group.members()) {
                 DatabaseReport report = member.publication().report(status.database());
-                if (report != null && report.role() == DatabaseReport.Role.ACTIVE && report.epoch() >= status.standing().epoch().number()) {
-                    return Math.max(0, report.released() - status.standing().durable());
+                if (report != null && report.role() == DatabaseReport.Role.ACTIVE && report.epoch() >= status.roleStatus().epoch().number()) {
+                    return Math.max(0, report.released() - status.roleStatus().durable());
                 }
             }
         }

@@ -42,12 +42,12 @@ final class OvnClusterMetrics {
         DatabaseStatus north = statuses.get(OvnMetrics.NORTHBOUND);
         DatabaseStatus south = statuses.get(OvnMetrics.SOUTHBOUND);
         if (north != null && south != null) {
-            to.add("ovn_cluster_group", 1, "system_id", systemId, "cluster_group", shortId(north.standing()) + shortId(south.standing()));
+            to.add("ovn_cluster_group", 1, "system_id", systemId, "cluster_group", shortId(north.roleStatus()) + shortId(south.roleStatus()));
         }
     }
 
-    private static String shortId(RoleStatus standing) {
-        return shortened(standing.last().lineage().toString());
+    private static String shortId(RoleStatus roleStatus) {
+        return shortened(roleStatus.last().lineage().toString());
     }
 
     private static String shortened(String id) {
@@ -57,7 +57,7 @@ final class OvnClusterMetrics {
     /** What this server is among those with one database. */
     private final class Member {
         private final DatabaseStatus status;
-        private final RoleStatus standing;
+        private final RoleStatus roleStatus;
         private final String self;
         /** The same in full where it is longer. */
         private final String selfId;
@@ -69,35 +69,35 @@ final class OvnClusterMetrics {
         /** @param cluster null when the servers are no cluster */
         Member(DatabaseStatus status, ClusterState cluster, long firstIndex) {
             this.status = status;
-            this.standing = status.standing();
+            this.roleStatus = status.roleStatus();
             this.self = status.self(server.pairing().server()).name();
             this.selfId = cluster == null ? self : cluster.serverId().toString();
-            this.lineage = standing.last().lineage().toString();
+            this.lineage = roleStatus.last().lineage().toString();
             MemberStatus member = cluster == null ? null : cluster.member();
             this.firstIndex = member == null ? firstIndex : member.first();
-            this.voted = member == null ? standing.epoch().active().name() : member.vote() == null ? "" : shortened(member.vote().toString());
+            this.voted = member == null ? roleStatus.epoch().active().name() : member.vote() == null ? "" : shortened(member.vote().toString());
             this.electionTimerMs = cluster != null ? cluster.electionTimerMs() : server.group() == null ? 0 : GroupView.SUSPICION_LIMIT_MS;
         }
 
         void add(Scrape to) {
-            boolean isActive = standing.isActive();
-            boolean isBroken = standing.isBroken();
-            String role = isActive ? "leader" : standing.role() == RoleStatus.Role.PROMOTING ? "candidate" : "follower";
-            long next = standing.last().index() + 1;
-            long uncommitted = standing.last().index() - standing.released();
+            boolean isActive = roleStatus.isActive();
+            boolean isBroken = roleStatus.isBroken();
+            String role = isActive ? "leader" : roleStatus.role() == RoleStatus.Role.PROMOTING ? "candidate" : "follower";
+            long next = roleStatus.last().index() + 1;
+            long uncommitted = roleStatus.last().index() - roleStatus.released();
             long connected = status.peers().stream().filter(peer -> peer.address() != null).count();
             long missing = status.peers().stream().filter(peer -> peer.address() == null && peer.inSync()).count();
 
             to.add("ovn_cluster_role", isActive ? 3 : role.equals("candidate") ? 2 : 1, "system_id", systemId, "component", component(), "server_id", self,
-                    "server_uuid", selfId, "cluster_id", shortId(standing), "cluster_uuid", lineage);
+                    "server_uuid", selfId, "cluster_id", shortId(roleStatus), "cluster_uuid", lineage);
             exporter(to, "status", isBroken ? 0 : 1);
             exporter(to, "leader_self", isActive ? 1 : 0);
             exporter(to, "vote_self", voted.equals(self) ? 1 : 0);
-            exporter(to, "term", standing.epoch().number());
+            exporter(to, "term", roleStatus.epoch().number());
             exporter(to, "log_low_index", firstIndex);
             exporter(to, "log_high_index", next);
             exporter(to, "next_index", next);
-            exporter(to, "match_index", standing.durable());
+            exporter(to, "match_index", roleStatus.durable());
             exporter(to, "uncommitted_entry_count", uncommitted);
             exporter(to, "pending_entry_count", isActive ? 0 : uncommitted);
             exporter(to, "peer_count", status.peers().size());
@@ -107,10 +107,10 @@ final class OvnClusterMetrics {
 
             kubernetes(to, "server_id", 1);
             kubernetes(to, "server_role", 1, "server_role", role);
-            kubernetes(to, "server_status", 1, "server_status", isBroken ? standing.state() : "cluster member");
+            kubernetes(to, "server_status", 1, "server_status", isBroken ? roleStatus.state() : "cluster member");
             kubernetes(to, "server_vote", 1, "server_vote", voted.equals(self) ? "self" : voted);
             kubernetes(to, "election_timer", electionTimerMs);
-            kubernetes(to, "term", standing.epoch().number());
+            kubernetes(to, "term", roleStatus.epoch().number());
             kubernetes(to, "log_index_start", firstIndex);
             kubernetes(to, "log_index_next", next);
             kubernetes(to, "log_not_committed", uncommitted);
@@ -145,7 +145,7 @@ final class OvnClusterMetrics {
 
         private void exporter(Scrape to, String name, double value, String... more) {
             to.add("ovn_cluster_" + name, value, labels(more, "system_id", systemId, "component", component(), "server_id", self, "cluster_id",
-                    shortId(standing)));
+                    shortId(roleStatus)));
         }
 
         private void kubernetes(Scrape to, String name, double value, String... more) {

@@ -36,9 +36,9 @@ final class OwnMetrics {
         health.forEach((database, judgement) -> add(database, judgement, to));
         server.shared().forEach(status -> add(status, to));
         server.clustering().states().forEach(cluster -> to.add("understudy_file_bytes", cluster.sizeBytes(), DATABASE, cluster.name()));
-        List<LongWork.Standing> works = LongWork.all();
-        to.add("understudy_work_percent", works.stream().mapToLong(LongWork.Standing::percent).min().orElse(100));
-        to.add("understudy_work_remaining_seconds", works.stream().mapToLong(LongWork.Standing::remainingMs).max().orElse(0) / 1e3);
+        List<LongWork.Progress> works = LongWork.all();
+        to.add("understudy_work_percent", works.stream().mapToLong(LongWork.Progress::percent).min().orElse(100));
+        to.add("understudy_work_remaining_seconds", works.stream().mapToLong(LongWork.Progress::remainingMs).max().orElse(0) / 1e3);
         observation.queues().forEach(queue -> add(queue, "", to));
         to.add("understudy_sessions", observation.sessions().size());
         Instant expiry = observation.tls().certificateValidUntil();
@@ -96,16 +96,16 @@ final class OwnMetrics {
     }
 
     private static void add(DatabaseStatus status, Scrape to) {
-        RoleStatus standing = status.standing();
-        to.add("understudy_epoch", standing.epoch().number(), DATABASE, status.database());
-        if (standing.epoch().number() > 0) {
+        RoleStatus roleStatus = status.roleStatus();
+        to.add("understudy_epoch", roleStatus.epoch().number(), DATABASE, status.database());
+        if (roleStatus.epoch().number() > 0) {
             // A counter that began with 0 before the epoch is known would tell of promotions that were long ago.
-            to.add("understudy_promotions_total", standing.epoch().number(), DATABASE, status.database());
+            to.add("understudy_promotions_total", roleStatus.epoch().number(), DATABASE, status.database());
         }
-        if (status.knowsOthers() && !standing.isActive()) {
-            to.add("understudy_backups_in_sync", Math.max(0, standing.register().inSync().size() - 1), DATABASE, status.database());
+        if (status.knowsOthers() && !roleStatus.isActive()) {
+            to.add("understudy_backups_in_sync", Math.max(0, roleStatus.register().inSync().size() - 1), DATABASE, status.database());
         }
-        for (FollowerStatus follower : standing.followers()) {
+        for (FollowerStatus follower : roleStatus.followers()) {
             if (follower.lagRecords() >= 0) {
                 to.add("understudy_follower_lag_records", follower.lagRecords(), DATABASE, status.database(), "server", follower.id().name());
             }

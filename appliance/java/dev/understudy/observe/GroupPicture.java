@@ -35,7 +35,7 @@ final class GroupPicture {
     /** Draws what this server, which has a copy itself, knows of a database. */
     static void draw(DatabaseStatus status, CopyStatus copy, ServerId self, GroupView group, Html to) {
         GroupPicture picture = new GroupPicture();
-        RoleStatus own = status.standing();
+        RoleStatus own = status.roleStatus();
         picture.add(new Node(self.name(), own.role().toString(), own.state(), true, true, copy.follows() && own.source() != null ? own.source().name() : null,
                 copy.lagRecords() == CopyStatus.UNKNOWN ? "" : copy.lagRecords() == 0 ? NO_LAG : NumberText.number(copy.lagRecords()) + " records behind"));
         status.peers().forEach(peer -> picture.add(node(peer, own, self)));

@@ -49,7 +49,7 @@ public final class OverviewJson {
 
     private static void write(ObservedDatabase database, CopyStatus copy, DatabaseStatus status, JsonWriter out) {
         out.beginObject().name("database").value(database.name()).name("role").value(copy.role()).name("ready").value(copy.isReady())
-                .name("state").value(status != null ? status.standing().state() : copy.trouble())
+                .name("state").value(status != null ? status.roleStatus().state() : copy.trouble())
                 .name("health").value(copy.health().word()).name("trouble").value(copy.trouble())
                 .name("commits").value(database.commits()).name("replies").beginArray();
         for (int i = 0; i < Durations.CLASSES; i++) {
@@ -57,8 +57,8 @@ public final class OverviewJson {
         }
         out.endArray().name("monitors").value(database.monitors()).name("file_bytes").value(database.file() == null ? 0 : database.file().sizeBytes())
                 .name("followers").beginArray();
-        for (FollowerStatus follower : status == null ? List.<FollowerStatus>of() : status.standing().followers()) {
-            out.beginObject().name("server").value(follower.id().name()).name("in_sync").value(status.standing().register().inSync().contains(follower.id()))
+        for (FollowerStatus follower : status == null ? List.<FollowerStatus>of() : status.roleStatus().followers()) {
+            out.beginObject().name("server").value(follower.id().name()).name("in_sync").value(status.roleStatus().register().inSync().contains(follower.id()))
                     .name("streaming").value(follower.isStreaming()).name("lag_records").value(follower.lagRecords()).name("lag_ms").value(follower.lagMs())
                     .endObject();
         }

@@ -44,7 +44,7 @@ final class OverviewPage {
         Health worst = copies.values().stream().map(CopyStatus::health).max(Comparator.naturalOrder()).orElse(Health.GOOD);
         to.add("<header id=\"top\"><h1>Understudy <small>on %s</small></h1><p class=\"verdict %s\">%s</p></header>", host, classOf(worst),
                 copies.isEmpty() ? "no databases" : worst == Health.GOOD ? "all is well" : worst.word());
-        List<LongWork.Standing> works = LongWork.all();
+        List<LongWork.Progress> works = LongWork.all();
         if (!works.isEmpty()) {
             to.add("<section id=\"work\"><h2>Under way</h2>");
             works.forEach(work -> to.add("<p><progress max=\"100\" value=\"%s\"></progress> %s</p>", work.percent(), work));
@@ -112,11 +112,11 @@ final class OverviewPage {
             fact("file", NumberText.bytes(database.file().sizeBytes()) + (database.file().isCompacting() ? ", being compacted" : ""), to);
         }
         if (status != null) {
-            fact(database.cluster() == null ? "epoch" : "term", Long.toString(status.standing().epoch().number()), to);
+            fact(database.cluster() == null ? "epoch" : "term", Long.toString(status.roleStatus().epoch().number()), to);
             fact(database.cluster() == null ? "records" : "committed entries",
-                    NumberText.number(database.cluster() == null ? status.standing().last().index() : status.standing().released()), to);
+                    NumberText.number(database.cluster() == null ? status.roleStatus().last().index() : status.roleStatus().released()), to);
             if (status.knowsOthers()) {
-                fact("backups in sync", Integer.toString(Math.max(0, status.standing().register().inSync().size() - 1)), to);
+                fact("backups in sync", Integer.toString(Math.max(0, status.roleStatus().register().inSync().size() - 1)), to);
             }
         }
         fact("views watched", Integer.toString(database.monitors()), to);

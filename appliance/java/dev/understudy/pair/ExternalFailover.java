@@ -68,17 +68,17 @@ final class ExternalFailover implements SharedRegisters {
 
     @Override
     public CompletableFuture<RequestOutcome> promote(Participation participation, boolean force, String reason) {
-        RoleStatus standing = participation.standing();
-        if (force || standing == null || standing.isActive()) {
+        RoleStatus roleStatus = participation.roleStatus();
+        if (force || roleStatus == null || roleStatus.isActive()) {
             return participation.promote(force, reason);
         }
         ReportedCopies told = new ReportedCopies(group, participation.database());
-        if (standing.register().version() == 0) {
-            return begin(participation, standing, PromotionRanking.obstacleToFirst(ReportedCopies.own(participation.self(), standing), told), reason);
+        if (roleStatus.register().version() == 0) {
+            return begin(participation, roleStatus, PromotionRanking.obstacleToFirst(ReportedCopies.own(participation.self(), roleStatus), told), reason);
         }
-        Candidate better = standing.policy() instanceof CommitPolicy.Async ? better(participation.self(), standing, told) : null;
+        Candidate better = roleStatus.policy() instanceof CommitPolicy.Async ? better(participation.self(), roleStatus, told) : null;
         if (better != null) {
-            return refused(better.id() + " has more: " + better.durable() + " records, this server " + standing.durable());
+            return refused(better.id() + " has more: " + better.durable() + " records, this server " + roleStatus.durable());
         }
         return participation.promote(false, reason).thenCompose(outcome -> outcome.done() ? CompletableFuture.completedFuture(outcome)
                 : beginAnew(participation, told, reason, outcome));
@@ -89,9 +89,9 @@ final class ExternalFailover implements SharedRegisters {
         CompletableFuture<Register> answer = new CompletableFuture<>();
         store(participation.database()).read(answer::complete);
         return answer.completeOnTimeout(null, ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS).thenCompose(current -> {
-            RoleStatus standing = participation.standing();
-            return current == null || current.version() > 0 || standing == null ? CompletableFuture.completedFuture(refusal)
-                    : begin(participation, standing, PromotionRanking.obstacleToNewRegister(participation.self(), standing, told), reason);
+            RoleStatus roleStatus = participation.roleStatus();
+            return current == null || current.version() > 0 || roleStatus == null ? CompletableFuture.completedFuture(refusal)
+                    : begin(participation, roleStatus, PromotionRanking.obstacleToNewRegister(participation.self(), roleStatus, told), reason);
         });
     }
 
@@ -100,10 +100,10 @@ final class ExternalFailover implements SharedRegisters {
     }
 
     /** A server that may be promoted as well and has something that this one lacks, or null. Only with {@code async} something acknowledged can be among it. */
-    private static Candidate better(ServerId self, RoleStatus standing, ReportedCopies told) {
+    private static Candidate better(ServerId self, RoleStatus roleStatus, ReportedCopies told) {
         List<Candidate> others = told.backupsWithout(self);
-        return others.stream().filter(other -> standing.register().inSync().contains(other.id()) && other.lineage().equals(standing.last().lineage())
-                && other.durable() > standing.durable()).min(Candidate.order(standing.last().lineage())).orElse(null);
+        return others.stream().filter(other -> roleStatus.register().inSync().contains(other.id()) && other.lineage().equals(roleStatus.last().lineage())
+                && other.durable() > roleStatus.durable()).min(Candidate.order(roleStatus.last().lineage())).orElse(null);
     }
 
     /**
@@ -111,12 +111,12 @@ final class ExternalFailover implements SharedRegisters {
      *
      * @param obstacle why this server cannot begin, or null
      */
-    private CompletableFuture<RequestOutcome> begin(Participation participation, RoleStatus standing, String obstacle, String reason) {
+    private CompletableFuture<RequestOutcome> begin(Participation participation, RoleStatus roleStatus, String obstacle, String reason) {
         if (obstacle != null) {
             return refused(obstacle);
         }
         ServerId self = participation.self();
-        Register first = new Register(1, standing.epoch().next(self), new TreeSet<>(Set.of(self)), standing.register().held());
+        Register first = new Register(1, roleStatus.epoch().next(self), new TreeSet<>(Set.of(self)), roleStatus.register().held());
         CompletableFuture<Register> answer = new CompletableFuture<>();
         store(participation.database()).propose(first, answer::complete);
         return answer.completeOnTimeout(null, ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS).thenCompose(current -> {

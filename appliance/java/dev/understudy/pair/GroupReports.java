@@ -36,12 +36,12 @@ final class GroupReports {
     }
 
     static DatabaseReport report(ServerId self, DatabaseStatus status, HealthJudgement judgement) {
-        RoleStatus standing = status.standing();
-        boolean isInSync = standing.isInSync(self);
-        String source = standing.isFollowing() && standing.source() != null ? standing.source().name() : "";
-        return new DatabaseReport(status.database(), role(standing.role()), standing.last().lineage().toString(), standing.epoch().number(),
-                standing.epoch().active().name(), standing.durable(), standing.released(), isInSync, CommitPolicies.text(standing.policy()),
-                judgement.health(), state(judgement, standing.state()), status.changedMs(), status.reason(), source, judgement.isFit());
+        RoleStatus roleStatus = status.roleStatus();
+        boolean isInSync = roleStatus.isInSync(self);
+        String source = roleStatus.isFollowing() && roleStatus.source() != null ? roleStatus.source().name() : "";
+        return new DatabaseReport(status.database(), role(roleStatus.role()), roleStatus.last().lineage().toString(), roleStatus.epoch().number(),
+                roleStatus.epoch().active().name(), roleStatus.durable(), roleStatus.released(), isInSync, CommitPolicies.text(roleStatus.policy()),
+                judgement.health(), state(judgement, roleStatus.state()), status.changedMs(), status.reason(), source, judgement.isFit());
     }
 
     private static String state(HealthJudgement judgement, String whenWell) {

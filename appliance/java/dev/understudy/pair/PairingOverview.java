@@ -75,7 +75,7 @@ final class PairingOverview {
             SyncState state = present.getOrDefault(name, new SyncState.Active());
             DatabaseStatus known = byName.get(name);
             DatabaseStatus status = known != null ? known : new DatabaseStatus(name, apart(host, state), troubled.apply(name), 0, "");
-            all.add(new DatabaseStatus(name, status.standing(), List.copyOf(others(host, status, mayWait)), status.changedMs(), status.reason()));
+            all.add(new DatabaseStatus(name, status.roleStatus(), List.copyOf(others(host, status, mayWait)), status.changedMs(), status.reason()));
         });
         return all;
     }
@@ -103,7 +103,7 @@ final class PairingOverview {
     private Collection<PeerStatus> others(DatabaseHost host, DatabaseStatus status, boolean mayWait) {
         SortedMap<ServerId, PeerStatus> others = new TreeMap<>();
         status.peers().forEach(peer -> others.put(peer.id(), peer));
-        rowByRow(host.served(), status.standing().last().index(), mayWait).forEach(peer -> others.put(peer.id(), peer));
+        rowByRow(host.served(), status.roleStatus().last().index(), mayWait).forEach(peer -> others.put(peer.id(), peer));
         GroupView members = group.get();
         if (members != null) {
             long end = members.members().stream().map(member -> member.publication().report(status.database())).filter(Objects::nonNull)
@@ -126,7 +126,7 @@ final class PairingOverview {
         String role = report != null ? report.role().word() : member.publication().failover().equals(PeerStatus.WITNESS) ? PeerStatus.WITNESS
                 : known != null ? known.role() : "";
         return new PeerStatus(id, known == null ? null : known.address(), role, known == null ? null : known.refusal(),
-                status.standing().register().inSync().contains(id), following, known == null ? null : known.trouble(), told);
+                status.roleStatus().register().inSync().contains(id), following, known == null ? null : known.trouble(), told);
     }
 
     private static List<PeerStatus> rowByRow(ServedDatabase database, long end, boolean mayWait) {

@@ -205,7 +205,7 @@ public final class Participations implements LocalServer, Participants, AutoClos
         Timeouts timing = registers == null ? Timeouts.DEFAULT : registers.timing();
         Settings own = new Settings(self(), pair.policy(), timing, pair.replica(), beginning(pair, host.facts().facts()));
         return new Participation(database, own, peers, new Participation.Means(threads.timer(), threads.database("facts-" + database),
-                Participations::nowMs, options.tape()::dateMs, (standing, why) -> remember(host, standing, why)));
+                Participations::nowMs, options.tape()::dateMs, (roleStatus, why) -> remember(host, roleStatus, why)));
     }
 
     private PairSettings pair(String database) {
@@ -307,13 +307,13 @@ public final class Participations implements LocalServer, Participants, AutoClos
         return host == null ? List.of() : host.facts().history();
     }
 
-    private void remember(DatabaseHost host, RoleStatus standing, String why) {
+    private void remember(DatabaseHost host, RoleStatus roleStatus, String why) {
         peers.announce();
         group.changed();
-        RoleEventLog.changed(host.served().name(), host.facts().history(), standing, why);
-        host.facts().setMirror(host.facts().isMirror() && !standing.isActive());
+        RoleEventLog.changed(host.served().name(), host.facts().history(), roleStatus, why);
+        host.facts().setMirror(host.facts().isMirror() && !roleStatus.isActive());
         try {
-            host.facts().save(new RoleChange(options.tape().dateMs(), standing.role().toString(), standing.epoch(), why));
+            host.facts().save(new RoleChange(options.tape().dateMs(), roleStatus.role().toString(), roleStatus.epoch(), why));
         } catch (RuntimeException e) {
             LOG.warn("{}: a change of role cannot be written down: {}", host.served().name(), e.getMessage());
         }
@@ -467,11 +467,11 @@ public final class Participations implements LocalServer, Participants, AutoClos
     }
 
     private void change(Participation participation, PairSettings wanted) {
-        RoleStatus standing = participation.standing();
-        if (standing != null && standing.isActive() == !wanted.backup()) {
+        RoleStatus roleStatus = participation.roleStatus();
+        if (roleStatus != null && roleStatus.isActive() == !wanted.backup()) {
             return;
         }
-        String successor = standing == null || wanted.source() == null ? null : wanted.source().target(); // Nobody's before it has begun.
+        String successor = roleStatus == null || wanted.source() == null ? null : wanted.source().target(); // Nobody's before it has begun.
         RequestOutcome outcome = (wanted.backup() ? pairing.giveWay(participation, successor)
                 : pairing.takeOver(participation, "told by a command")).join();
         if (!outcome.done()) {
@@ -489,9 +489,9 @@ public final class Participations implements LocalServer, Participants, AutoClos
         List<PromotionRanking> rankings = new ArrayList<>();
         SortedMap<String, HealthJudgement> judgements = health.get();
         new TreeMap<>(all).forEach((database, participation) -> {
-            RoleStatus standing = participation.standing();
-            if (standing != null) {
-                rankings.add(PromotionRanking.of(database, self(), standing, judgements.getOrDefault(database, HealthJudgement.NOTHING_KNOWN).isFit(),
+            RoleStatus roleStatus = participation.roleStatus();
+            if (roleStatus != null) {
+                rankings.add(PromotionRanking.of(database, self(), roleStatus, judgements.getOrDefault(database, HealthJudgement.NOTHING_KNOWN).isFit(),
                         group.view() == null ? null : new ReportedCopies(group.view(), database)));
             }
         });
@@ -501,8 +501,8 @@ public final class Participations implements LocalServer, Participants, AutoClos
     @Override
     public SyncState state(String database) {
         Participation participation = all.get(database);
-        RoleStatus standing = participation == null ? null : participation.standing();
-        return standing == null ? null : SyncState.of(standing, pair(database).source(), pairing.isAmongFollowers(database));
+        RoleStatus roleStatus = participation == null ? null : participation.roleStatus();
+        return roleStatus == null ? null : SyncState.of(roleStatus, pair(database).source(), pairing.isAmongFollowers(database));
     }
 
     /** A database is not served any more; what was asked of its copy is done when this returns. */

@@ -42,11 +42,11 @@ public record PromotionRanking(String database, String role, ServerId active, Li
      * @param isFit whether this server is able to do what an active one does
      * @param told what members of the group say, or null when there is no group
      */
-    static PromotionRanking of(String database, ServerId self, RoleStatus standing, boolean isFit, ReportedCopies told) {
-        String role = standing.isBroken() ? "broken" : standing.role().toString();
-        ServerId active = standing.isActive() && !standing.isBroken() ? self : told == null ? null : told.active();
-        List<ServerId> candidates = self.equals(active) ? followers(self, standing)
-                : active != null || told == null ? List.of() : successors(role, self, standing, told);
+    static PromotionRanking of(String database, ServerId self, RoleStatus roleStatus, boolean isFit, ReportedCopies told) {
+        String role = roleStatus.isBroken() ? "broken" : roleStatus.role().toString();
+        ServerId active = roleStatus.isActive() && !roleStatus.isBroken() ? self : told == null ? null : told.active();
+        List<ServerId> candidates = self.equals(active) ? followers(self, roleStatus)
+                : active != null || told == null ? List.of() : successors(role, self, roleStatus, told);
         return new PromotionRanking(database, role, active, candidates,
                 candidates.stream().filter(one -> one.equals(self) ? isFit : told != null && told.isFit(one)).collect(Collectors.toSet()));
     }
@@ -59,22 +59,22 @@ public record PromotionRanking(String database, String role, ServerId active, Li
         return all;
     }
 
-    private static List<ServerId> followers(ServerId self, RoleStatus standing) {
+    private static List<ServerId> followers(ServerId self, RoleStatus roleStatus) {
         List<Candidate> followers = new ArrayList<>();
-        for (FollowerStatus follower : standing.followers()) {
-            if (follower.isStreaming() && !follower.isReplica() && standing.register().inSync().contains(follower.id())) {
-                followers.add(new Candidate(follower.id(), standing.last().lineage(), follower.held(), 0));
+        for (FollowerStatus follower : roleStatus.followers()) {
+            if (follower.isStreaming() && !follower.isReplica() && roleStatus.register().inSync().contains(follower.id())) {
+                followers.add(new Candidate(follower.id(), roleStatus.last().lineage(), follower.held(), 0));
             }
         }
-        followers.sort(Candidate.order(standing.last().lineage()));
+        followers.sort(Candidate.order(roleStatus.last().lineage()));
         List<ServerId> all = new ArrayList<>(List.of(self));
         followers.forEach(follower -> all.add(follower.id()));
         return all;
     }
 
-    private static List<ServerId> successors(String role, ServerId self, RoleStatus standing, ReportedCopies told) {
-        Candidate own = ReportedCopies.own(self, standing);
-        if (standing.register().version() == 0) {
+    private static List<ServerId> successors(String role, ServerId self, RoleStatus roleStatus, ReportedCopies told) {
+        Candidate own = ReportedCopies.own(self, roleStatus);
+        if (roleStatus.register().version() == 0) {
             String obstacle = obstacleToFirst(own, told);
             if (told.backupsWithout(self).stream().anyMatch(own::isRivalOf) && UNDECIDED.allows(LOG, Level.WARN)) {
                 LOG.warn("{}: not promoted: {}", told.database(), obstacle);
@@ -82,10 +82,10 @@ public record PromotionRanking(String database, String role, ServerId active, Li
             return role.equals("backup") && obstacle == null ? List.of(self) : List.of();
         }
         List<Candidate> there = new ArrayList<>(told.backupsWithout(self));
-        if (role.equals("backup") && !standing.hasLost()) {
+        if (role.equals("backup") && !roleStatus.hasLost()) {
             there.add(own);
         }
-        SortedSet<ServerId> inSync = standing.register().inSync();
+        SortedSet<ServerId> inSync = roleStatus.register().inSync();
         return there.stream().filter(one -> inSync.contains(one.id())).sorted(Candidate.order(own.lineage())).map(Candidate::id).toList();
     }
 
@@ -113,18 +113,18 @@ public record PromotionRanking(String database, String role, ServerId active, Li
      * Why a server cannot begin anew where the register remembers nothing, as in a cluster that was set up again around the same databases, or null when it
      * can. The last active server has everything that was acknowledged: once all are there and remember its epoch, whoever has no less can take its place.
      */
-    static String obstacleToNewRegister(ServerId self, RoleStatus standing, ReportedCopies told) {
-        Register known = standing.register();
+    static String obstacleToNewRegister(ServerId self, RoleStatus roleStatus, ReportedCopies told) {
+        Register known = roleStatus.register();
         String obstacle = told.active() != null ? told.active() + " is active"
                 : !told.isComplete() ? "not all are there to be compared"
-                : !standing.epoch().equals(known.epoch()) || !known.inSync().contains(self) ? "this server may lack acknowledged writes" : null;
+                : !roleStatus.epoch().equals(known.epoch()) || !known.inSync().contains(self) ? "this server may lack acknowledged writes" : null;
         for (Map.Entry<String, DatabaseReport> other : told.reports().entrySet()) {
             DatabaseReport report = other.getValue();
             boolean isOfEpoch = report.epoch() == known.epoch().number() && report.active().equals(known.epoch().active().name());
             boolean isInSync = known.inSync().contains(new ServerId(other.getKey()));
             if (obstacle == null && !isOfEpoch && (isInSync || report.epoch() >= known.epoch().number())) {
                 obstacle = other.getKey() + " remembers another active server than " + known.epoch().active();
-            } else if (obstacle == null && isInSync && report.durable() > standing.durable()) {
+            } else if (obstacle == null && isInSync && report.durable() > roleStatus.durable()) {
                 obstacle = other.getKey() + " has more";
             }
         }

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
  */
 record ReportedCopies(GroupView group, String database) {
     /** This server's own copy. */
-    static Candidate own(ServerId self, RoleStatus standing) {
-        return new Candidate(self, standing.last().lineage(), standing.durable(), 0);
+    static Candidate own(ServerId self, RoleStatus roleStatus) {
+        return new Candidate(self, roleStatus.last().lineage(), roleStatus.durable(), 0);
     }
 
     /** The other servers that are there and may become active, without one of them. */

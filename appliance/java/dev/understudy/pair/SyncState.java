@@ -13,15 +13,15 @@ public sealed interface SyncState {
      * @param configured the source as it was configured, or null
      * @param isAmongFollowers whether there are others, none of which is active
      */
-    static SyncState of(RoleStatus standing, SourceSettings configured, boolean isAmongFollowers) {
-        String source = configured == null ? String.valueOf(standing.source()) : configured.target();
-        if (standing.isActive()) {
+    static SyncState of(RoleStatus roleStatus, SourceSettings configured, boolean isAmongFollowers) {
+        String source = configured == null ? String.valueOf(roleStatus.source()) : configured.target();
+        if (roleStatus.isActive()) {
             return new Active();
-        } else if (standing.isBroken()) {
-            return new Failed(source, standing.state());
+        } else if (roleStatus.isBroken()) {
+            return new Failed(source, roleStatus.state());
         }
         // Two that are told to follow each other: as with the peer, each does, although nothing is committed before one of them is promoted.
-        boolean isReady = standing.isFollowing() || isAmongFollowers;
+        boolean isReady = roleStatus.isFollowing() || isAmongFollowers;
         return isReady ? new Replicating(source, Collections.emptySortedSet()) : new Connecting(source);
     }
 

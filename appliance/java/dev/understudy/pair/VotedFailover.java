@@ -155,20 +155,20 @@ final class VotedFailover implements SharedRegisters {
 
         @Override
         public SuccessionView look() {
-            RoleStatus standing = participation.standing();
-            if (standing == null) {
+            RoleStatus roleStatus = participation.roleStatus();
+            if (roleStatus == null) {
                 return null;
             }
-            ServerId active = standing.register().epoch().active();
-            return new SuccessionView(ReportedCopies.own(participation.self(), standing), state(standing), standing.register(),
-                    sightOf(active.name(), standing.register().epoch().number()), copies.backupsWithout(active), copies.isComplete());
+            ServerId active = roleStatus.register().epoch().active();
+            return new SuccessionView(ReportedCopies.own(participation.self(), roleStatus), state(roleStatus), roleStatus.register(),
+                    sightOf(active.name(), roleStatus.register().epoch().number()), copies.backupsWithout(active), copies.isComplete());
         }
 
-        private static SuccessionView.State state(RoleStatus standing) {
-            return switch (standing.role()) {
+        private static SuccessionView.State state(RoleStatus roleStatus) {
+            return switch (roleStatus.role()) {
                 case ACTIVE -> SuccessionView.State.ACTIVE;
                 case PROMOTING -> SuccessionView.State.PROMOTING;
-                case BACKUP -> standing.isBroken() ? SuccessionView.State.UNFIT : SuccessionView.State.READY;
+                case BACKUP -> roleStatus.isBroken() ? SuccessionView.State.UNFIT : SuccessionView.State.READY;
                 case REPLICA -> SuccessionView.State.UNFIT;
             };
         }

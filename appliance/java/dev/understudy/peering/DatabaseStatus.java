@@ -7,21 +7,21 @@ import java.util.List;
 /**
  * How one database of this server takes part.
  *
- * @param standing its role, state, epoch and positions, and who follows it
+ * @param roleStatus its role, state, epoch and positions, and who follows it
  * @param peers the other servers that it knows of, in the order of their names
  * @param changedMs when the role changed last, in ms since 1970; 0 when it did not since the start
  * @param reason why the role changed last; empty when it did not
  * @param member how this server is called in the cluster of the database; null when it has none, and this server its usual name
  */
-public record DatabaseStatus(String database, RoleStatus standing, List<PeerStatus> peers, long changedMs, String reason, ServerId member) {
+public record DatabaseStatus(String database, RoleStatus roleStatus, List<PeerStatus> peers, long changedMs, String reason, ServerId member) {
     /** A database that has no cluster. */
-    public DatabaseStatus(String database, RoleStatus standing, List<PeerStatus> peers, long changedMs, String reason) {
-        this(database, standing, peers, changedMs, reason, null);
+    public DatabaseStatus(String database, RoleStatus roleStatus, List<PeerStatus> peers, long changedMs, String reason) {
+        this(database, roleStatus, peers, changedMs, reason, null);
     }
 
     /** Whether it is known here who is in sync; of a cluster only its leader knows. */
     public boolean knowsOthers() {
-        return member == null || standing.isActive();
+        return member == null || roleStatus.isActive();
     }
 
     /**

@@ -22,11 +22,11 @@ public interface LocalServer {
     record Kept(Position last, DatabaseSchema schema, String role, boolean isMirror, String failure, Participation participation) {
         /** Why it takes no writes although it is active here, or null. */
         String refusal() {
-            RoleStatus standing = participation == null ? null : participation.standing();
-            if (standing == null || !standing.isActive()) {
+            RoleStatus roleStatus = participation == null ? null : participation.roleStatus();
+            if (roleStatus == null || !roleStatus.isActive()) {
                 return null;
             }
-            return failure != null ? failure : standing.condition() == RoleStatus.Condition.REFUSING || standing.isBroken() ? standing.state() : null;
+            return failure != null ? failure : roleStatus.condition() == RoleStatus.Condition.REFUSING || roleStatus.isBroken() ? roleStatus.state() : null;
         }
 
         /** Whether nobody can share its records now. */

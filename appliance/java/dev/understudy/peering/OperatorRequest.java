@@ -12,14 +12,14 @@ sealed interface OperatorRequest {
      * @param service how clients are served now
      * @param said what the participant said last since it was asked; empty when nothing
      */
-    RequestOutcome outcome(RoleStatus standing, ClientService service, String said);
+    RequestOutcome outcome(RoleStatus roleStatus, ClientService service, String said);
 
     /** That this server become active. */
     record Promotion() implements OperatorRequest {
         @Override
-        public RequestOutcome outcome(RoleStatus standing, ClientService service, String said) {
-            return switch (standing.role()) {
-                case ACTIVE -> new RequestOutcome(true, "active in epoch " + standing.epoch());
+        public RequestOutcome outcome(RoleStatus roleStatus, ClientService service, String said) {
+            return switch (roleStatus.role()) {
+                case ACTIVE -> new RequestOutcome(true, "active in epoch " + roleStatus.epoch());
                 case PROMOTING -> null;
                 case BACKUP, REPLICA -> new RequestOutcome(false, said.isEmpty() ? "not promoted" : said);
             };
@@ -29,33 +29,33 @@ sealed interface OperatorRequest {
     /** That it stop being active. */
     record Demotion() implements OperatorRequest {
         @Override
-        public RequestOutcome outcome(RoleStatus standing, ClientService service, String said) {
-            return standing.isActive() || standing.role() == RoleStatus.Role.PROMOTING ? null : new RequestOutcome(true, "not active");
+        public RequestOutcome outcome(RoleStatus roleStatus, ClientService service, String said) {
+            return roleStatus.isActive() || roleStatus.role() == RoleStatus.Role.PROMOTING ? null : new RequestOutcome(true, "not active");
         }
     }
 
     /** That it follow again. */
     record Return() implements OperatorRequest {
         @Override
-        public RequestOutcome outcome(RoleStatus standing, ClientService service, String said) {
-            if (standing.isActive()) {
+        public RequestOutcome outcome(RoleStatus roleStatus, ClientService service, String said) {
+            if (roleStatus.isActive()) {
                 return new RequestOutcome(false, "active: there is nothing to rejoin");
-            } else if (standing.isBroken()) {
-                return new RequestOutcome(false, standing.state());
+            } else if (roleStatus.isBroken()) {
+                return new RequestOutcome(false, roleStatus.state());
             }
-            return standing.isFollowing() ? new RequestOutcome(true, standing.state()) : null;
+            return roleStatus.isFollowing() ? new RequestOutcome(true, roleStatus.state()) : null;
         }
     }
 
     /** That it hand over to another. */
     record Switchover(ServerId target) implements OperatorRequest {
         @Override
-        public RequestOutcome outcome(RoleStatus standing, ClientService service, String said) {
-            if (standing.isActive()) {
+        public RequestOutcome outcome(RoleStatus roleStatus, ClientService service, String said) {
+            if (roleStatus.isActive()) {
                 return service instanceof ClientService.Draining ? null : new RequestOutcome(false, said.isEmpty() ? "no switchover" : said);
             }
-            boolean handedOver = target.equals(standing.epoch().active());
-            if (handedOver && !standing.isFollowing()) {
+            boolean handedOver = target.equals(roleStatus.epoch().active());
+            if (handedOver && !roleStatus.isFollowing()) {
                 // The other one has it in the register, but does not answer as the active server yet.
                 return null;
             }

@@ -149,8 +149,8 @@ public final class Participation implements CopyEvents {
     }
 
     /** How things stand; not older than a few tick times. */
-    public RoleStatus standing() {
-        return watch.standing();
+    public RoleStatus roleStatus() {
+        return watch.roleStatus();
     }
 
     RoleWatch watch() {
@@ -199,7 +199,7 @@ public final class Participation implements CopyEvents {
     public void installed(Position at) {
         post(() -> {
             step(new Event.Installed(at));
-            watch.look(participant.standing(nowMs())); // Others are told of it next.
+            watch.look(participant.roleStatus(nowMs())); // Others are told of it next.
             post.installed(this);
         });
     }
@@ -221,7 +221,7 @@ public final class Participation implements CopyEvents {
                     step(new Event.Recovered());
                 }
                 step(new Event.Tick());
-                watch.look(participant.standing(nowMs()));
+                watch.look(participant.roleStatus(nowMs()));
             });
         }
     }
@@ -229,7 +229,7 @@ public final class Participation implements CopyEvents {
     /** The records of a source do not lead to where it says: nothing of it is taken over, unless this server does not follow it anyway. */
     void quarantine(ServerId source, String mismatch) {
         post(() -> {
-            if (source.equals(participant.standing(nowMs()).source())) {
+            if (source.equals(participant.roleStatus(nowMs()).source())) {
                 step(new Event.Failed("the records of " + source + " are not what it says they are: " + mismatch));
             }
         });
@@ -315,7 +315,7 @@ public final class Participation implements CopyEvents {
             }
         }
         if (watch.wantsToLook(participant.role(), participant.epoch())) {
-            watch.look(participant.standing(nowMs()));
+            watch.look(participant.roleStatus(nowMs()));
         }
     }
 

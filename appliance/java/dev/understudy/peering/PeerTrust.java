@@ -91,8 +91,8 @@ final class PeerTrust {
     }
 
     private boolean hasJoined(PeerLink link, Participation participation) {
-        RoleStatus standing = participation.standing();
-        boolean isInSync = standing != null && standing.isActive() && standing.register().inSync().contains(link.server());
+        RoleStatus roleStatus = participation.roleStatus();
+        boolean isInSync = roleStatus != null && roleStatus.isActive() && roleStatus.register().inSync().contains(link.server());
         return mayBeBackup(link, link.server()) && link.hasJoined(participation.database(), isInSync);
     }
 
@@ -108,7 +108,7 @@ final class PeerTrust {
     }
 
     /** Why a message of a server that is not believed is not handed on, or null when it is. */
-    static String objection(PeerLink link, RoleStatus standing, Message message) {
+    static String objection(PeerLink link, RoleStatus roleStatus, Message message) {
         boolean isFollowers = switch (message) {
             case Message.Follow follow -> true;
             case Message.Start start -> true;
@@ -124,10 +124,10 @@ final class PeerTrust {
         };
         if (!isFollowers) {
             return link.server() + " has not proved who it is, and may only follow";
-        } else if (standing == null) {
+        } else if (roleStatus == null) {
             return message.epoch().equals(Epoch.NONE) ? null : "not ready yet";
         }
-        return message.epoch().isAfter(standing.epoch())
+        return message.epoch().isAfter(roleStatus.epoch())
                 ? link.server() + " names epoch " + message.epoch() + ", but has not proved who it is: not believed" : null;
     }
 

@@ -126,13 +126,13 @@ public final class Peers implements Participation.Post, AutoCloseable {
         for (String name : names) {
             LocalServer.Kept kept = home.find(name);
             if (kept != null) {
-                RoleStatus standing = kept.participation() == null ? null : kept.participation().standing();
+                RoleStatus roleStatus = kept.participation() == null ? null : kept.participation().roleStatus();
                 String role = replacing.contains(name) || follows && (kept.isMirror() || home.isNewcomer(name)) ? Hello.Described.REPLACING
-                        : standing != null ? standing.role().toString()
+                        : roleStatus != null ? roleStatus.role().toString()
                         : kept.isMirror() ? Hello.Described.MIRROR
                         : kept.role();
-                described.put(name, new Hello.Described(standing == null ? kept.last() : standing.last(), SchemaSum.of(kept.schema()),
-                        kept.schema().version(), standing == null ? Epoch.NONE : standing.epoch(), role, kept.refusal()));
+                described.put(name, new Hello.Described(roleStatus == null ? kept.last() : roleStatus.last(), SchemaSum.of(kept.schema()),
+                        kept.schema().version(), roleStatus == null ? Epoch.NONE : roleStatus.epoch(), role, kept.refusal()));
             }
         }
         return new Hello(Hello.PROTOCOL, self(), instance, follows ? home.key() : null, follows ? null : PeerIdentity.fingerprint(home.key()), described);
@@ -332,7 +332,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
             return null;
         }
         boolean isBelieved = trust.believes(link, participation);
-        String objection = isBelieved ? null : PeerTrust.objection(link, participation.standing(), message);
+        String objection = isBelieved ? null : PeerTrust.objection(link, participation.roleStatus(), message);
         if (objection == null) {
             participation.tell(new Event.Received(from, PeerTrust.asAllowed(message, isBelieved, !trust.mayBeBackup(link, from))));
         }
@@ -379,7 +379,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     @Override
     public ServerId arrivingFrom(Participation to) {
-        ServerId source = to.standing() == null ? null : to.standing().source();
+        ServerId source = to.roleStatus() == null ? null : to.roleStatus().source();
         PeerLink link = source == null ? null : routes.link(to.database(), source);
         return link != null && link.connection().isReceiving() ? source : copies.from(to.database());
     }

@@ -56,7 +56,7 @@ public final class PeersAdministration implements PairAdministration {
         List<DatabaseStatus> all = new ArrayList<>();
         for (String database : new TreeSet<>(databases.get())) {
             Participation participation = participation(database);
-            if (participation != null && participation.standing() != null) {
+            if (participation != null && participation.roleStatus() != null) {
                 all.add(status(participation));
             }
         }
@@ -82,16 +82,16 @@ public final class PeersAdministration implements PairAdministration {
 
     private DatabaseStatus status(Participation participation) {
         String database = participation.database();
-        RoleStatus standing = participation.standing();
-        return new DatabaseStatus(database, standing, peersOf(database, standing), participation.watch().changedMs(), participation.watch().reason());
+        RoleStatus roleStatus = participation.roleStatus();
+        return new DatabaseStatus(database, roleStatus, peersOf(database, roleStatus), participation.watch().changedMs(), participation.watch().reason());
     }
 
-    private List<PeerStatus> peersOf(String database, RoleStatus standing) {
-        Map<ServerId, FollowerStatus> followers = standing.followers().stream().collect(Collectors.toMap(FollowerStatus::id, one -> one));
+    private List<PeerStatus> peersOf(String database, RoleStatus roleStatus) {
+        Map<ServerId, FollowerStatus> followers = roleStatus.followers().stream().collect(Collectors.toMap(FollowerStatus::id, one -> one));
         Map<ServerId, String> troubles = peers.routes().troubles(database);
         Map<ServerId, PeerLink> links = new TreeMap<>();
         TreeSet<ServerId> ids = new TreeSet<>(followers.keySet());
-        ids.addAll(standing.register().inSync());
+        ids.addAll(roleStatus.register().inSync());
         ids.addAll(troubles.keySet());
         for (PeerLink link : peers.routes().links()) {
             ServerId id = link.hello().server();
@@ -101,13 +101,13 @@ public final class PeersAdministration implements PairAdministration {
             }
         }
         ids.remove(peers.self());
-        return ids.stream().map(id -> peer(id, database, links.get(id), standing, followers.get(id), troubles.get(id))).toList();
+        return ids.stream().map(id -> peer(id, database, links.get(id), roleStatus, followers.get(id), troubles.get(id))).toList();
     }
 
-    private static PeerStatus peer(ServerId id, String database, PeerLink link, RoleStatus standing, FollowerStatus following, String trouble) {
+    private static PeerStatus peer(ServerId id, String database, PeerLink link, RoleStatus roleStatus, FollowerStatus following, String trouble) {
         Hello.Described described = link == null ? null : link.hello().databases().get(database);
         return new PeerStatus(id, link == null ? null : link.connection().name(), described == null ? "" : described.role(),
-                described == null ? null : described.refusal(), standing.register().inSync().contains(id), following, trouble, null);
+                described == null ? null : described.refusal(), roleStatus.register().inSync().contains(id), following, trouble, null);
     }
 
     private Participation participation(String database) {
@@ -137,7 +137,7 @@ public final class PeersAdministration implements PairAdministration {
 
     /** Makes a backup the active server, if nothing acknowledged is lost by it. One that has just begun to follow is given a moment to come into sync. */
     public CompletableFuture<RequestOutcome> takeOver(Participation participation, String reason) {
-        ServerId source = participation.standing() == null ? null : participation.standing().source();
+        ServerId source = participation.roleStatus() == null ? null : participation.roleStatus().source();
         boolean isFollowing = source != null && peers.routes().link(participation.database(), source) != null;
         return inSync(participation, server(), isFollowing ? SYNC_LIMIT_MS / SYNC_LOOK_MS : 0)
                 .thenCompose(ready -> promotion.promote(participation, false, reason));
@@ -145,7 +145,7 @@ public final class PeersAdministration implements PairAdministration {
 
     /** Says whether a server is in sync, as soon as it is, or after so many looks. */
     private static CompletableFuture<Boolean> inSync(Participation participation, ServerId server, int looks) {
-        boolean isInSync = participation.standing() != null && participation.standing().register().inSync().contains(server);
+        boolean isInSync = participation.roleStatus() != null && participation.roleStatus().register().inSync().contains(server);
         if (isInSync || looks == 0) {
             return CompletableFuture.completedFuture(isInSync);
         }
@@ -174,16 +174,16 @@ public final class PeersAdministration implements PairAdministration {
         Participation participation = participation(database);
         if (participation == null) {
             return absent(database);
-        } else if (participation.standing() == null) {
+        } else if (participation.roleStatus() == null) {
             return no("not ready yet");
-        } else if (!participation.standing().isActive()) {
-            return no("this server is not active, " + participation.standing().epoch().active() + " is");
+        } else if (!participation.roleStatus().isActive()) {
+            return no("this server is not active, " + participation.roleStatus().epoch().active() + " is");
         } else if (target != null) {
             return participation.switchOver(new ServerId(target));
         }
-        return participation.standing().followers().stream()
+        return participation.roleStatus().followers().stream()
                 .filter(follower -> !follower.isReplica() && follower.isStreaming()
-                        && participation.standing().register().inSync().contains(follower.id()))
+                        && participation.roleStatus().register().inSync().contains(follower.id()))
                 .max((a, b) -> Long.compare(a.held(), b.held()))
                 .map(best -> participation.switchOver(best.id()))
                 .orElseGet(() -> no("no backup is in sync"));
@@ -192,27 +192,27 @@ public final class PeersAdministration implements PairAdministration {
     @Override
     public CompletableFuture<RequestOutcome> rejoin(String database, Rejoin how) {
         Participation participation = participation(database);
-        if (how == Rejoin.REPLACE && (participation == null || !participation.standing().isActive())) {
+        if (how == Rejoin.REPLACE && (participation == null || !participation.roleStatus().isActive())) {
             return peers.replace(database);
         } else if (participation == null) {
             return absent(database);
         }
         return how == Rejoin.DRY_RUN
-                ? CompletableFuture.completedFuture(new RequestOutcome(true, surplus(database, participation.standing())))
+                ? CompletableFuture.completedFuture(new RequestOutcome(true, surplus(database, participation.roleStatus())))
                 : participation.rejoin(how == Rejoin.REPLACE);
     }
 
     /** What only this server has, as far as it knows: what is not committed, or, of an active server, what no backup has said to have. */
-    private String surplus(String database, RoleStatus standing) {
-        boolean isActive = standing.isActive();
-        long known = !isActive ? standing.released()
-                : standing.followers().stream().filter(follower -> !follower.isReplica()).mapToLong(FollowerStatus::held).max().orElse(0);
-        long unsure = standing.last().index() - known;
+    private String surplus(String database, RoleStatus roleStatus) {
+        boolean isActive = roleStatus.isActive();
+        long known = !isActive ? roleStatus.released()
+                : roleStatus.followers().stream().filter(follower -> !follower.isReplica()).mapToLong(FollowerStatus::held).max().orElse(0);
+        long unsure = roleStatus.last().index() - known;
         if (unsure <= 0) {
-            return standing.state() + "; nothing here would be put aside, as far as this server knows";
+            return roleStatus.state() + "; nothing here would be put aside, as far as this server knows";
         }
         String what = unsure + " records after record " + known + (isActive ? " are on no other server, as far as this one knows, and would be put aside"
                 : " would be put aside unless the active server has them");
-        return standing.state() + "; " + what + ":\n  " + String.join("\n  ", peers.home().changesAfter(database, known));
+        return roleStatus.state() + "; " + what + ":\n  " + String.join("\n  ", peers.home().changesAfter(database, known));
     }
 }

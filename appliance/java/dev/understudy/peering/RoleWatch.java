@@ -28,7 +28,7 @@ final class RoleWatch {
     /** Why somebody asked for the change that is under way; empty when nobody did. */
     private String cause = "";
     private final Participation.Means means;
-    private volatile RoleStatus standing;
+    private volatile RoleStatus roleStatus;
     /** Null before the beginning. */
     private RoleStatus.Role role;
     private Epoch epoch = Epoch.NONE;
@@ -39,9 +39,9 @@ final class RoleWatch {
         this.means = means;
     }
 
-    /** As {@link Participation#standing}; null before the beginning. Any thread. */
-    RoleStatus standing() {
-        return standing;
+    /** As {@link Participation#roleStatus}; null before the beginning. Any thread. */
+    RoleStatus roleStatus() {
+        return roleStatus;
     }
 
     /** When the role changed last, in ms since 1970, or 0. Any thread. */
@@ -78,7 +78,7 @@ final class RoleWatch {
     CompletableFuture<RequestOutcome> newAnswer() {
         CompletableFuture<RequestOutcome> answer = new CompletableFuture<>();
         means.timer().schedule(() -> answer.complete(new RequestOutcome(false, "not done after " + OUTCOME_LIMIT_SECONDS + " seconds"
-                + (standing == null ? "" : ": " + standing.role() + ", " + standing.state()))), OUTCOME_LIMIT_SECONDS, TimeUnit.SECONDS);
+                + (roleStatus == null ? "" : ": " + roleStatus.role() + ", " + roleStatus.state()))), OUTCOME_LIMIT_SECONDS, TimeUnit.SECONDS);
         return answer;
     }
 
@@ -100,7 +100,7 @@ final class RoleWatch {
 
     /** Takes how things stand now. */
     void look(RoleStatus now) {
-        standing = now;
+        roleStatus = now;
         if (now.role() != role || !now.epoch().equals(epoch)) {
             changedMs = means.dateMs().getAsLong();
             String what = now.role() + " in epoch " + now.epoch() + ": ";

@@ -125,7 +125,7 @@ final class HealthWatch implements AutoCloseable {
                     sources.obstacle().apply(name), host.storage());
         } else if (sources.clusters().has(name)) {
             ClusterState state = sources.clusters().state(name);
-            return new HealthFacts.Member(state.overview(), state.standing(), model.isAvailable(), model.trouble(), state.remotes(),
+            return new HealthFacts.Member(state.overview(), state.condition(), model.isAvailable(), model.trouble(), state.remotes(),
                     sources.clusters().gone(name));
         }
         String source = sources.relays().source(name);

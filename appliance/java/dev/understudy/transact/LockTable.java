@@ -22,7 +22,7 @@ public final class LockTable {
     }
 
     /** How somebody stands in a line. */
-    public enum Standing {
+    public enum ClaimState {
         WAITS,
         HOLDS,
         /** It has just taken the lock from whoever had it. */
@@ -35,7 +35,7 @@ public final class LockTable {
      * @param number another one for each request for a lock
      * @param stole whether it came by stealing; then it leaves the line when it is robbed
      */
-    public record Claim(long number, String lock, Standing standing, boolean stole) {}
+    public record Claim(long number, String lock, ClaimState state, boolean stole) {}
 
     /**
      * All who are in line, at one moment.
@@ -197,7 +197,7 @@ public final class LockTable {
     public synchronized Lines lines() {
         List<Claim> claims = new ArrayList<>();
         locks.forEach((lock, line) -> line.forEach(waiter -> claims.add(new Claim(waiter.number, lock,
-                !waiter.holds ? Standing.WAITS : waiter.isNews ? Standing.STEALS : Standing.HOLDS, waiter.stole))));
+                !waiter.holds ? ClaimState.WAITS : waiter.isNews ? ClaimState.STEALS : ClaimState.HOLDS, waiter.stole))));
         return new Lines(requests, claims);
     }
 
@@ -225,13 +225,13 @@ public final class LockTable {
 
     /** Puts a client of another server in line. If it holds the lock already, it keeps that if nothing is decided yet and nobody else does. */
     public synchronized void enter(Client client, Claim claim) {
-        if (claim.standing == Standing.STEALS) {
+        if (claim.state == ClaimState.STEALS) {
             lock(client, claim.lock, true);
             return;
         }
         List<Waiter> line = locks.computeIfAbsent(claim.lock, name -> new ArrayList<>(1));
         Waiter waiter = new Waiter(requests + 1, client, claim.stole);
-        if (claim.standing == Standing.HOLDS && decidedElsewhere && line.stream().noneMatch(other -> other.holds)) {
+        if (claim.state == ClaimState.HOLDS && decidedElsewhere && line.stream().noneMatch(other -> other.holds)) {
             line.addFirst(waiter);
             waiter.holds = true;
         } else {

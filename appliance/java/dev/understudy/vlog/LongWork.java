@@ -27,7 +27,7 @@ public final class LongWork implements AutoCloseable {
      * @param total how much there is
      * @param elapsedMs for how long it has been done
      */
-    public record Standing(String what, long done, long total, long elapsedMs) {
+    public record Progress(String what, long done, long total, long elapsedMs) {
         /** From 0 to 100. */
         public long percent() {
             return total <= 0 ? 0 : Math.min(100, 100 * done / total);
@@ -75,8 +75,8 @@ public final class LongWork implements AutoCloseable {
     }
 
     /** What is under way, the oldest first. */
-    public static List<Standing> all() {
-        return ALL.stream().map(work -> new Standing(work.what, work.done.getOpaque(), work.total,
+    public static List<Progress> all() {
+        return ALL.stream().map(work -> new Progress(work.what, work.done.getOpaque(), work.total,
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - work.startNs))).toList();
     }
 

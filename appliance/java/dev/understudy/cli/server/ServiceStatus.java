@@ -20,9 +20,9 @@ final class ServiceStatus {
             }
         });
         for (DatabaseStatus status : server.shared()) {
-            RoleStatus standing = status.standing();
-            text.add(status.database() + ": " + standing.role() + " at " + standing.last().index()
-                    + (standing.state().isEmpty() ? "" : ", " + standing.state()));
+            RoleStatus roleStatus = status.roleStatus();
+            text.add(status.database() + ": " + roleStatus.role() + " at " + roleStatus.last().index()
+                    + (roleStatus.state().isEmpty() ? "" : ", " + roleStatus.state()));
         }
         return text.add(server.memory().getOrDefault("sessions", 0L) + " clients").toString();
     }

@@ -86,13 +86,12 @@ final class InitialDatabase {
             return place;
         };
         ListenAddress own = dialog.ask("Where the other members of the cluster reach this one", given.getOrDefault("address", isGuided ? null : offered),
-                offered,
-                reading, place -> ThisHost.isOwn(place) ? ports.use(place.port()) : place.host() + " is no address of this host");
+                offered, reading, place -> ThisHost.isOwn(place) ? ports.use(place.port()) : place.host() + " is no address of this host");
         String address = scheme + ":" + own;
         String question = "Where one reaches a member that is there" + (isReplacement ? "" : "; Enter to begin a new cluster");
         ListenAddress other = dialog.ask(question, given.getOrDefault("join", isGuided || isReplacement ? null : ""), "",
-                text -> text.isEmpty() && !isReplacement ? null : ListenAddress.read(text, own.port()), place -> place == null ? ""
-                : ThisHost.unreachable(place));
+                text -> text.isEmpty() && !isReplacement ? null : ListenAddress.read(text, own.port()),
+                place -> place == null ? "" : ThisHost.unreachable(place));
         if (other == null) {
             Path contents = Files.exists(database) ? kept() : schema(instance, true);
             command = programs.own("ovsdb-tool", "create-cluster", database.toString(), contents.toString(), address);

@@ -24,7 +24,7 @@ final class CommandWork implements Work {
     public Stand open(ServerKind kind, Path directory) throws IOException {
         SeedFile.EMPTY.write(directory.resolve("db"));
         Path client = kind.program().resolveSibling("../bin/ovsdb-client").normalize();
-        ServerProcess server = ServerProcess.startAndAwaitAnswer(kind, directory);
+        MeasuredServer server = MeasuredServer.startAndAwaitAnswer(kind, directory);
         return new Stand() {
             @Override
             public void round(Sample sample) throws IOException {

@@ -45,15 +45,15 @@ record CompactionWork(String name, SeedFile seed) implements Work {
     @Override
     public Stand open(ServerKind kind, Path directory) throws IOException {
         seed.write(directory.resolve("db"));
-        return new CompactionStand(ServerProcess.startAndAwaitAnswer(kind, directory));
+        return new CompactionStand(MeasuredServer.startAndAwaitAnswer(kind, directory));
     }
 
     private final class CompactionStand implements Stand {
-        private final ServerProcess server;
+        private final MeasuredServer server;
         private final ExecutorService threads = Executors.newFixedThreadPool(2);
         private long value = Template.FIRST_VALUE;
 
-        CompactionStand(ServerProcess server) {
+        CompactionStand(MeasuredServer server) {
             this.server = server;
         }
 

@@ -44,7 +44,7 @@ record FanOutWork(String name, int monitors, int updates, double goalPerSecond) 
     @Override
     public Stand open(ServerKind kind, Path directory) throws IOException {
         SeedFile.EMPTY.write(directory.resolve("db"));
-        ServerProcess server = ServerProcess.start(kind, directory);
+        MeasuredServer server = MeasuredServer.start(kind, directory);
         try {
             FanOutStand stand = new FanOutStand(server);
             stand.run(updates);
@@ -56,7 +56,7 @@ record FanOutWork(String name, int monitors, int updates, double goalPerSecond) 
     }
 
     private final class FanOutStand implements Stand, Connection.Receiver {
-        private final ServerProcess server;
+        private final MeasuredServer server;
         private final Selector selector = Selector.open();
         private final Connection writer;
         private final Template update = Requests.updatePort();
@@ -66,7 +66,7 @@ record FanOutWork(String name, int monitors, int updates, double goalPerSecond) 
         private int awaited;
         private boolean failed;
 
-        FanOutStand(ServerProcess server) throws IOException {
+        FanOutStand(MeasuredServer server) throws IOException {
             this.server = server;
             Template monitor = Requests.monitorPorts();
             for (int i = 0; i < monitors; i++) {

@@ -56,11 +56,11 @@ record HealthWork(String name, int clients, SeedFile seed) implements Work {
     public Stand open(ServerKind kind, Path directory) throws IOException {
         seed.write(directory.resolve("db"));
         if (!kind.isOurs()) {
-            return new HealthStand(ServerProcess.startAndAwaitAnswer(kind, directory), 0);
+            return new HealthStand(MeasuredServer.startAndAwaitAnswer(kind, directory), 0);
         }
         Path program = Files.writeString(directory.resolve("server"), "#!/bin/sh\nexec '" + kind.program() + "' \"$@\" --http=0\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-        ServerProcess server = ServerProcess.startAndAwaitAnswer(new ServerKind(kind.name(), program, kind.jvmOptions()), directory);
+        MeasuredServer server = MeasuredServer.startAndAwaitAnswer(new ServerKind(kind.name(), program, kind.jvmOptions()), directory);
         Matcher listening = LISTENING.matcher(Files.readString(directory.resolve("log")));
         while (!listening.find()) {
             Pause.millis(10);
@@ -70,14 +70,14 @@ record HealthWork(String name, int clients, SeedFile seed) implements Work {
     }
 
     private final class HealthStand implements Stand {
-        private final ServerProcess server;
+        private final MeasuredServer server;
         /** Where it is asked over HTTP; 0 for the peer. */
         private final int port;
         private final ExecutorService threads = Executors.newCachedThreadPool();
         private long value = Template.FIRST_VALUE;
         private volatile boolean ends;
 
-        HealthStand(ServerProcess server, int port) {
+        HealthStand(MeasuredServer server, int port) {
             this.server = server;
             this.port = port;
         }

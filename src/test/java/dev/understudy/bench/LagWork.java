@@ -1,8 +1,8 @@
 package dev.understudy.bench;
 
 import dev.understudy.harness.pair.Client;
-import dev.understudy.harness.pair.Json;
 import dev.understudy.harness.pair.Pair;
+import dev.understudy.real.Json;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
@@ -135,8 +135,8 @@ record LagWork(String name, int rate, int count, Pairs pairs) implements Work {
                 while (left > 0) {
                     Map<String, Object> update = watcher.notification(LIMIT);
                     long now = System.nanoTime();
-                    for (Object row : Json.object(Json.object(Json.array(update.get("params")).get(1)).get("Port")).values()) {
-                        long number = (Long) Json.object(Json.object(row).get("new")).get("sequence") - SEQUENCE_OFFSET - first;
+                    for (Object row : Json.map(Json.map(Json.list(update.get("params")).get(1)).get("Port")).values()) {
+                        long number = (Long) Json.map(Json.map(row).get("new")).get("sequence") - SEQUENCE_OFFSET - first;
                         if (number >= 0 && number < count) {
                             seen.set((int) number, now);
                             left--;

@@ -29,7 +29,7 @@ final class MillionWork implements Work {
             this(Figure.lower(LABEL, task, "s").goal(goalSeconds), Figure.lower(LABEL, task + ", peak above rest", "MiB").goal(ABOVE_REST_GOAL_MIB));
         }
 
-        void measure(ServerProcess server, double restMib, Sample sample, Task task) throws IOException {
+        void measure(MeasuredServer server, double restMib, Sample sample, Task task) throws IOException {
             server.figures().forgetPeak();
             long start = System.nanoTime();
             task.run();
@@ -55,7 +55,7 @@ final class MillionWork implements Work {
             Path backup = Files.createDirectory(directory.resolve("backup"));
             new SeedFile(1, 0, 1_000_000).write(active.resolve("db"));
             SeedFile.EMPTY.write(backup.resolve("db"));
-            try (ServerProcess server = ServerProcess.startAndAwaitAnswer(kind, active)) {
+            try (MeasuredServer server = MeasuredServer.startAndAwaitAnswer(kind, active)) {
                 sample.record(START, (System.nanoTime() - server.startedAt()) / 1e9);
                 sample.record(START_CPU, server.figures().cpuMicros() / 1e6);
                 Pause.millis(SETTLE_MILLIS);
@@ -70,15 +70,15 @@ final class MillionWork implements Work {
         };
     }
 
-    private static void fetch(ServerProcess server) throws IOException {
+    private static void fetch(MeasuredServer server) throws IOException {
         try (Connection client = server.connect()) {
             client.call(Requests.monitorAll(), Template.FIRST_VALUE, 0);
         }
     }
 
     /** A backup shows all of its first copy at once, so one row that it did not have stands for all. */
-    private static void copy(ServerKind kind, Path directory, ServerProcess source) throws IOException {
-        try (ServerProcess backup = ServerProcess.start(kind, directory, "--sync-from=unix:" + source.socket())) {
+    private static void copy(ServerKind kind, Path directory, MeasuredServer source) throws IOException {
+        try (MeasuredServer backup = MeasuredServer.start(kind, directory, "--sync-from=unix:" + source.socket())) {
             Waiting.until(COPY_LIMIT, () -> {
                 try (Connection client = backup.connect()) {
                     client.call(Requests.requireByName(), Template.FIRST_VALUE, Template.FIRST_VALUE);

@@ -62,7 +62,7 @@ public final class NightBench implements Work {
     public Stand open(ServerKind kind, Path directory) {
         return sample -> {
             SEED.write(directory.resolve("db"));
-            try (ServerProcess server = ServerProcess.startAndAwaitAnswer(kind, directory); ExecutorService threads = Executors.newCachedThreadPool()) {
+            try (MeasuredServer server = MeasuredServer.startAndAwaitAnswer(kind, directory); ExecutorService threads = Executors.newCachedThreadPool()) {
                 isOver = false;
                 List<Future<Void>> load = List.<Callable<Void>>of(() -> write(server), () -> visit(server)).stream().map(threads::submit).toList();
                 List<Double> means = new ArrayList<>();
@@ -82,7 +82,7 @@ public final class NightBench implements Work {
         };
     }
 
-    private double meanResidentMib(ServerProcess server) throws IOException {
+    private double meanResidentMib(MeasuredServer server) throws IOException {
         long seconds = length.toSeconds() / PARTS;
         double sum = 0;
         for (long second = 0; second < seconds; second++) {
@@ -93,7 +93,7 @@ public final class NightBench implements Work {
     }
 
     /** Each millisecond a port comes, and an old one goes. */
-    private Void write(ServerProcess server) throws IOException {
+    private Void write(MeasuredServer server) throws IOException {
         try (Connection connection = server.connect()) {
             SteadyClient client = new SteadyClient(connection, Requests.insert(), Template.FIRST_VALUE + LIVE_PORTS);
             Template delete = Requests.deleteInserted();
@@ -106,7 +106,7 @@ public final class NightBench implements Work {
     }
 
     /** Clients come, each with a condition that nobody had before, and the oldest goes. Now and then one watches all, and reads none of the updates. */
-    private Void visit(ServerProcess server) throws IOException {
+    private Void visit(MeasuredServer server) throws IOException {
         Deque<Connection> watchers = new ArrayDeque<>();
         try {
             for (long visit = 1; !isOver; visit++) {

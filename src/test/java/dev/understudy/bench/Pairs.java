@@ -6,7 +6,7 @@ import dev.understudy.harness.pair.LoopbackHost;
 import dev.understudy.harness.pair.ManualPair;
 import dev.understudy.harness.pair.Member;
 import dev.understudy.harness.pair.Pair;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.VotingPair;
 import dev.understudy.harness.pair.Wiring;
 import java.io.IOException;
@@ -69,8 +69,8 @@ final class Pairs implements AutoCloseable {
     }
 
     private static List<Member> members(ServerKind kind, List<Host> hosts, Preparation preparation) throws IOException {
-        Program like = kind.isOurs() ? Program.OURS : Program.PEER;
-        Program program = new Program(kind.name(), kind.program(), like.tool(), like.isOurs());
+        Product like = kind.isOurs() ? Product.OURS : Product.PEER;
+        Product program = new Product(kind.name(), kind.program(), like.tool(), like.isOurs());
         List<Member> members = new ArrayList<>();
         for (Host host : hosts) {
             Member member = new Member(program, host, FILE);

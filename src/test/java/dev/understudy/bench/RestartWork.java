@@ -42,7 +42,7 @@ record RestartWork(String name, String label, SeedFile seed) implements Work {
     public Stand open(ServerKind kind, Path directory) throws IOException {
         seed.write(directory.resolve("db"));
         return sample -> {
-            try (ServerProcess server = ServerProcess.startAndAwaitAnswer(kind, directory)) {
+            try (MeasuredServer server = MeasuredServer.startAndAwaitAnswer(kind, directory)) {
                 sample.record(answer(), (System.nanoTime() - server.startedAt()) / 1e9);
                 sample.record(listening(), server.listeningSeconds());
                 sample.record(cpu(), server.figures().cpuMicros() / 1e6);

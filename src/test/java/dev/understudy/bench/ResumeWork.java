@@ -1,8 +1,8 @@
 package dev.understudy.bench;
 
 import dev.understudy.harness.pair.Client;
-import dev.understudy.harness.pair.Json;
 import dev.understudy.harness.pair.Pair;
+import dev.understudy.real.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -136,9 +136,9 @@ record ResumeWork(String name, SeedFile seed, int ours, int peers, Pairs pairs) 
         private void listen() throws IOException {
             for (int i = 0; i < count; i++) {
                 for (int rows = 0; rows < CHANGES;) {
-                    List<Object> params = Json.array(clients.get(i).notification(LIMIT).get("params"));
+                    List<Object> params = Json.list(clients.get(i).notification(LIMIT).get("params"));
                     ids.set(i, (String) params.get(1));
-                    rows += ((Map<?, ?>) Json.object(params.get(2)).getOrDefault("Port", Map.of())).size();
+                    rows += ((Map<?, ?>) Json.map(params.get(2)).getOrDefault("Port", Map.of())).size();
                 }
             }
         }

@@ -19,7 +19,7 @@ record SteadyWork(String name, SeedFile seed) implements Work {
     public Stand open(ServerKind kind, Path directory) {
         return sample -> {
             seed.write(directory.resolve("db"));
-            try (ServerProcess server = ServerProcess.startAndAwaitAnswer(kind, directory); Connection connection = server.connect()) {
+            try (MeasuredServer server = MeasuredServer.startAndAwaitAnswer(kind, directory); Connection connection = server.connect()) {
                 SteadyClient client = new SteadyClient(connection, Requests.insert(), Template.FIRST_VALUE);
                 Latencies latencies = new Latencies(WRITES);
                 for (int i = 0; i < WRITES; i++) {

@@ -67,14 +67,14 @@ record StormWork(String name, int clients, SeedFile seed, double goalSeconds, do
     @Override
     public Stand open(ServerKind kind, Path directory) throws IOException {
         seed.write(directory.resolve("db"));
-        return new StormStand(ServerProcess.startAndAwaitAnswer(kind, directory));
+        return new StormStand(MeasuredServer.startAndAwaitAnswer(kind, directory));
     }
 
     private final class StormStand implements Stand {
-        private final ServerProcess server;
+        private final MeasuredServer server;
         private boolean stormed;
 
-        StormStand(ServerProcess server) {
+        StormStand(MeasuredServer server) {
             this.server = server;
         }
 
@@ -113,7 +113,7 @@ record StormWork(String name, int clients, SeedFile seed, double goalSeconds, do
         private long length;
         private boolean failed;
 
-        Storm(ServerProcess server, int clients) throws IOException {
+        Storm(MeasuredServer server, int clients) throws IOException {
             received = new long[clients];
             for (int i = 0; i < clients; i++) {
                 Connection connection = server.connect();

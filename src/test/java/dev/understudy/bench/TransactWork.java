@@ -48,7 +48,7 @@ record TransactWork(String name, SeedFile seed, int clients, int inFlight, int r
     @Override
     public Stand open(ServerKind kind, Path directory) throws IOException {
         seed.write(directory.resolve("db"));
-        ServerProcess server = ServerProcess.start(kind, directory);
+        MeasuredServer server = MeasuredServer.start(kind, directory);
         try {
             TransactStand stand = new TransactStand(server);
             stand.run(warmUp, WARM_UP_LIMIT_SECONDS);
@@ -62,7 +62,7 @@ record TransactWork(String name, SeedFile seed, int clients, int inFlight, int r
     /** Measures the first seconds of a server that has just begun to listen. */
     void roundAtOnce(ServerKind kind, Path directory, double seconds, Sample sample) throws IOException {
         seed.write(directory.resolve("db"));
-        try (ServerProcess server = ServerProcess.start(kind, directory)) {
+        try (MeasuredServer server = MeasuredServer.start(kind, directory)) {
             TransactStand stand = new TransactStand(server);
             stand.record(stand.run(requests, seconds), sample);
         }
@@ -79,10 +79,10 @@ record TransactWork(String name, SeedFile seed, int clients, int inFlight, int r
     }
 
     private final class TransactStand implements Stand {
-        private final ServerProcess server;
+        private final MeasuredServer server;
         private final ClosedLoop loop;
 
-        TransactStand(ServerProcess server) throws IOException {
+        TransactStand(MeasuredServer server) throws IOException {
             this.server = server;
             List<Connection> connections = new ArrayList<>();
             for (int i = 0; i < clients; i++) {

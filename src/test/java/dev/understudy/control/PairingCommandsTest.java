@@ -95,11 +95,11 @@ class PairingCommandsTest {
         Position last = new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8));
         Register register = new Register(3, new Epoch(2, A), new TreeSet<>(List.of(inSync)), null);
         FollowerStatus follower = new FollowerStatus(B, false, true, 5, 2, 1_340);
-        RoleStatus standing = new RoleStatus(RoleStatus.Role.ACTIVE, RoleStatus.Condition.WORKING,
+        RoleStatus roleStatus = new RoleStatus(RoleStatus.Role.ACTIVE, RoleStatus.Condition.WORKING,
                 "read and write; " + (inSync.length - 1) + " of " + wanted + " backups in sync", new Epoch(2, A), register,
                 new CommitPolicy.Sync(wanted), null, last, 7, 6, false, List.of(follower));
         PeerStatus peer = new PeerStatus(B, "unix#3", "backup", null, inSync.length > 1, follower, null, null);
-        return new DatabaseStatus(database, standing, List.of(peer), 0, "");
+        return new DatabaseStatus(database, roleStatus, List.of(peer), 0, "");
     }
 
     private String run(String command, String... arguments) {
@@ -133,7 +133,7 @@ class PairingCommandsTest {
     @Test
     void whoLacksWhatItOnceHadIsNotInSync() {
         DatabaseStatus whole = status("nb", 1, A, B);
-        RoleStatus one = whole.standing();
+        RoleStatus one = whole.roleStatus();
         RoleStatus lost = new RoleStatus(one.role(), one.condition(), one.state(), one.epoch(), one.register(), one.policy(), one.source(), one.last(),
                 one.durable(), one.released(), true, one.followers());
         databases.add(new DatabaseStatus("nb", lost, whole.peers(), 0, ""));

@@ -1,6 +1,6 @@
 package dev.understudy.drill;
 
-import dev.understudy.harness.pair.Json;
+import dev.understudy.real.Json;
 import java.io.IOException;
 import java.util.Map;
 
@@ -15,8 +15,8 @@ record Account(String role, String health, String text) {
     /** Asks the server of a machine. */
     static Account of(Machine machine, String target) throws IOException {
         String text = machine.command("/usr/bin/ovs-appctl", "--timeout=10", "-t", target, "understudy/status", "--json").strip();
-        for (Object database : Json.array(Json.object(Json.parse(text)).get("databases"))) {
-            Map<String, Object> status = Json.object(database);
+        for (Object database : Json.list(Json.map(Json.untyped(text)).get("databases"))) {
+            Map<String, Object> status = Json.map(database);
             if (Book.DATABASE.equals(status.get("database"))) {
                 return new Account((String) status.get("role"), (String) status.get("health"), text);
             }

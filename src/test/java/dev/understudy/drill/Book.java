@@ -1,8 +1,8 @@
 package dev.understudy.drill;
 
 import dev.understudy.harness.pair.Client;
-import dev.understudy.harness.pair.Json;
 import dev.understudy.harness.pair.Ledger;
+import dev.understudy.real.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +61,7 @@ final class Book {
         try (Client client = Client.open(server, CONNECT_LIMIT)) {
             Object result = client.call("transact", "['" + DATABASE + "',{'op':'select','table':'Address_Set','columns':['name'],'where':" + where + "}]",
                     ANSWER_LIMIT);
-            if (!(Json.array(result).getFirst() instanceof java.util.Map<?, ?> answer) || !answer.containsKey("rows")) {
+            if (!(Json.list(result).getFirst() instanceof java.util.Map<?, ?> answer) || !answer.containsKey("rows")) {
                 throw new IOException("select: " + result);
             }
             return in(answer.get("rows").toString());

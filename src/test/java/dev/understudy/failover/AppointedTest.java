@@ -194,6 +194,6 @@ class AppointedTest extends ParticipantStage {
         assertTrue(has(Effect.Propose.class, take(new Event.Tick())));
         take(new Event.Unanswered("b was not fenced"));
         nowMs += Timeouts.DEFAULT.answerLimitMs();
-        assertEquals("writes wait: the register does not answer: b was not fenced", server.standing(nowMs).state());
+        assertEquals("writes wait: the register does not answer: b was not fenced", server.roleStatus(nowMs).state());
     }
 }

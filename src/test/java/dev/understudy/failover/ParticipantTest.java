@@ -19,13 +19,13 @@ class ParticipantTest extends ParticipantStage {
         take(new Event.Connected(B));
         take(new Event.Lead(B));
         take(new Event.Failed("no space left on device"));
-        assertTrue(server.standing(nowMs).isBroken());
+        assertTrue(server.roleStatus(nowMs).isBroken());
         nowMs += 60_000;
         take(new Event.Tick());
         take(new Event.Promote(false, "test"));
         assertEquals(RoleStatus.Role.BACKUP, server.role(), "it would fail again");
         said(Message.Follow.class, take(new Event.Recovered()));
-        assertFalse(server.standing(nowMs).isBroken());
+        assertFalse(server.roleStatus(nowMs).isBroken());
     }
 
     @Test
@@ -99,7 +99,7 @@ class ParticipantTest extends ParticipantStage {
             start(new CommitPolicy.Sync(1));
             take(new Event.Lead(B));
             hear(B, new Message.Committed(new Epoch(1, B), 0, true, register(4, 1, B, A, B).holding(log.last())));
-            assertEquals(hasLost ? 0 : log.last().index(), server.standing(nowMs).durable());
+            assertEquals(hasLost ? 0 : log.last().index(), server.roleStatus(nowMs).durable());
         }
     }
 
@@ -210,10 +210,10 @@ class ParticipantTest extends ParticipantStage {
         hear(C, new Message.Start(server.epoch(), true, log.last()));
         take(new Event.Disconnected(B));
         take(new Event.Disconnected(C));
-        assertEquals(2, server.standing(nowMs).followers().size());
+        assertEquals(2, server.roleStatus(nowMs).followers().size());
         nowMs += 3_600_000;
         take(new Event.Tick());
-        assertEquals(List.of(B), server.standing(nowMs).followers().stream().map(FollowerStatus::id).toList());
+        assertEquals(List.of(B), server.roleStatus(nowMs).followers().stream().map(FollowerStatus::id).toList());
     }
 
     @Test

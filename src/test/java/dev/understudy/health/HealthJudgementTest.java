@@ -47,9 +47,9 @@ class HealthJudgementTest {
     private HealthJudgement judge(ServerId self, Role role, Condition condition, String state, ServerId... inSync) {
         Epoch epoch = inSync.length == 0 ? Epoch.NONE : new Epoch(1, A);
         Register register = inSync.length == 0 ? Register.NONE : new Register(1, epoch, new TreeSet<>(List.of(inSync)), null);
-        RoleStatus standing = new RoleStatus(role, condition, state, epoch, register, policy, role == Role.ACTIVE ? null : A,
+        RoleStatus roleStatus = new RoleStatus(role, condition, state, epoch, register, policy, role == Role.ACTIVE ? null : A,
                 new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
-        DatabaseStatus status = new DatabaseStatus("T", standing, peers, 0, "");
+        DatabaseStatus status = new DatabaseStatus("T", roleStatus, peers, 0, "");
         return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, mode, Set.of("w"), null, partner, obstacle, storage), deaf,
                 isReachable));
     }
@@ -237,11 +237,11 @@ class HealthJudgementTest {
 
     private static HealthJudgement member(ClusterState.Condition condition, Condition doing, Role role, boolean isAvailable, ServerId silent) {
         Epoch epoch = new Epoch(3, A);
-        RoleStatus standing = new RoleStatus(role, doing, "what it does", epoch, new Register(3, epoch, new TreeSet<>(List.of(A)), null),
+        RoleStatus roleStatus = new RoleStatus(role, doing, "what it does", epoch, new Register(3, epoch, new TreeSet<>(List.of(A)), null),
                 new CommitPolicy.Sync(1), null, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
         List<PeerStatus> peers = List.of(peer(B, "backup", !B.equals(silent), !B.equals(silent)));
-        return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Member(new DatabaseStatus("T", standing, peers, 0, "", A), condition, isAvailable, "why",
-                List.of("tcp:192.0.2.9:6643"), null), List.of(), true));
+        return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Member(new DatabaseStatus("T", roleStatus, peers, 0, "", A), condition, isAvailable,
+                "why", List.of("tcp:192.0.2.9:6643"), null), List.of(), true));
     }
 
     @Test

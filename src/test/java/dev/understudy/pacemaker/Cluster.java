@@ -1,10 +1,10 @@
 package dev.understudy.pacemaker;
 
 import dev.understudy.harness.pair.Client;
-import dev.understudy.harness.pair.Json;
 import dev.understudy.harness.pair.Ledger;
 import dev.understudy.harness.pair.Trouble;
 import dev.understudy.harness.pair.Waiting;
+import dev.understudy.real.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -156,8 +156,8 @@ public final class Cluster implements AutoCloseable {
             throw new IOException("select: " + reply);
         }
         Set<Ledger.Entry> entries = new HashSet<>();
-        for (Object row : Json.array(Json.object(Json.array(reply.result()).getFirst()).get("rows"))) {
-            String name = (String) Json.object(row).get("name");
+        for (Object row : Json.list(Json.map(Json.list(reply.result()).getFirst()).get("rows"))) {
+            String name = (String) Json.map(row).get("name");
             int colon = name.indexOf(':');
             if (colon > 0 && !entries.add(new Ledger.Entry(Long.parseLong(name.substring(0, colon)), Long.parseLong(name.substring(colon + 1))))) {
                 throw new Trouble("twice: " + name);

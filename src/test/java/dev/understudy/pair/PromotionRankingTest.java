@@ -47,11 +47,11 @@ class PromotionRankingTest {
         members.add(ToldMembers.member(id.name(), id.equals(A), presence, report));
     }
 
-    private static RoleStatus standing(RoleStatus.Role role, Register register, FollowerStatus... followers) {
-        return standing(role, register, false, followers);
+    private static RoleStatus roleStatus(RoleStatus.Role role, Register register, FollowerStatus... followers) {
+        return roleStatus(role, register, false, followers);
     }
 
-    private static RoleStatus standing(RoleStatus.Role role, Register register, boolean hasLost, FollowerStatus... followers) {
+    private static RoleStatus roleStatus(RoleStatus.Role role, Register register, boolean hasLost, FollowerStatus... followers) {
         return new RoleStatus(role, RoleStatus.Condition.WORKING, "following b", register.epoch(), register,
                 new CommitPolicy.Sync(1), null, new Position(LINEAGE, 7, UuidAtom.of(0, 8)), 7, 7,
                 hasLost, List.of(followers));
@@ -61,12 +61,12 @@ class PromotionRankingTest {
         return new Register(3, new Epoch(2, active), new TreeSet<>(List.of(inSync)), null);
     }
 
-    private PromotionRanking ranking(RoleStatus standing) {
-        return ranking(standing, true);
+    private PromotionRanking ranking(RoleStatus roleStatus) {
+        return ranking(roleStatus, true);
     }
 
-    private PromotionRanking ranking(RoleStatus standing, boolean isFit) {
-        return PromotionRanking.of("nb", A, standing, isFit, told());
+    private PromotionRanking ranking(RoleStatus roleStatus, boolean isFit) {
+        return PromotionRanking.of("nb", A, roleStatus, isFit, told());
     }
 
     /** As it is told to whoever promotes. */
@@ -76,7 +76,7 @@ class PromotionRankingTest {
 
     @Test
     void theActiveServerNamesWhoFollowsInSyncBestFirst() {
-        PromotionRanking ranking = ranking(standing(RoleStatus.Role.ACTIVE, register(A, A, B, C, new ServerId("d")),
+        PromotionRanking ranking = ranking(roleStatus(RoleStatus.Role.ACTIVE, register(A, A, B, C, new ServerId("d")),
                 new FollowerStatus(B, false, true, 5, 2, 0),
                 new FollowerStatus(C, false, true, 7, 0, 0), new FollowerStatus(new ServerId("d"), false, false, 7, 0, 0),
                 new FollowerStatus(new ServerId("e"), false, true, 7, 0, 0), new FollowerStatus(new ServerId("r"), true, true, 7, 0, 0)));
@@ -87,7 +87,7 @@ class PromotionRankingTest {
     void aBackupLeavesThatToTheActiveServer() {
         member(A, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 7);
         member(B, Presence.PRESENT, DatabaseReport.Role.ACTIVE, LINEAGE, 7);
-        assertEquals(new PromotionRanking("nb", "backup", B, List.of(), Set.of()), ranking(standing(RoleStatus.Role.BACKUP, register(B, A, B))));
+        assertEquals(new PromotionRanking("nb", "backup", B, List.of(), Set.of()), ranking(roleStatus(RoleStatus.Role.BACKUP, register(B, A, B))));
     }
 
     @Test
@@ -95,15 +95,15 @@ class PromotionRankingTest {
         member(A, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 7);
         member(B, Presence.SUSPECTED, DatabaseReport.Role.ACTIVE, LINEAGE, 9);
         member(C, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 8);
-        assertEquals(List.of(C, A), ranking(standing(RoleStatus.Role.BACKUP, register(B, A, B, C))).candidates());
-        assertEquals(List.of(A), ranking(standing(RoleStatus.Role.BACKUP, register(B, A, B))).candidates());
-        assertEquals(List.of(), ranking(standing(RoleStatus.Role.BACKUP, register(B, B))).candidates());
+        assertEquals(List.of(C, A), ranking(roleStatus(RoleStatus.Role.BACKUP, register(B, A, B, C))).candidates());
+        assertEquals(List.of(A), ranking(roleStatus(RoleStatus.Role.BACKUP, register(B, A, B))).candidates());
+        assertEquals(List.of(), ranking(roleStatus(RoleStatus.Role.BACKUP, register(B, B))).candidates());
     }
 
     private static RoleStatus activeWith(ServerId... followers) {
         List<ServerId> inSync = new ArrayList<>(List.of(followers));
         inSync.add(A);
-        return standing(RoleStatus.Role.ACTIVE, register(A, inSync.toArray(ServerId[]::new)),
+        return roleStatus(RoleStatus.Role.ACTIVE, register(A, inSync.toArray(ServerId[]::new)),
                 inSync.stream().filter(one -> one != A).map(one -> new FollowerStatus(one, false, true, 7, 0, 0)).toArray(FollowerStatus[]::new));
     }
 
@@ -141,42 +141,42 @@ class PromotionRankingTest {
     @Test
     void withoutAnActiveServerWhoCannotWriteIsTheLast() {
         member(C, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 6, true);
-        RoleStatus standing = standing(RoleStatus.Role.BACKUP, register(B, A, B, C));
-        assertEquals(List.of(A, C), order(ranking(standing, true)));
-        assertEquals(List.of(C, A), order(ranking(standing, false)));
+        RoleStatus roleStatus = roleStatus(RoleStatus.Role.BACKUP, register(B, A, B, C));
+        assertEquals(List.of(A, C), order(ranking(roleStatus, true)));
+        assertEquals(List.of(C, A), order(ranking(roleStatus, false)));
     }
 
     @Test
     void whoHasLostSomethingIsNotNamed() {
         member(A, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 7);
-        assertEquals(List.of(), ranking(standing(RoleStatus.Role.BACKUP, register(A, A, B), true)).candidates());
+        assertEquals(List.of(), ranking(roleStatus(RoleStatus.Role.BACKUP, register(A, A, B), true)).candidates());
     }
 
     @Test
     void theFirstIsChosenWhenAllAreThere() {
-        RoleStatus standing = standing(RoleStatus.Role.BACKUP, Register.NONE);
+        RoleStatus roleStatus = roleStatus(RoleStatus.Role.BACKUP, Register.NONE);
         member(A, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 7);
         member(B, Presence.UNSEEN, DatabaseReport.Role.BACKUP, LINEAGE, 1);
-        assertEquals(List.of(), ranking(standing).candidates());
+        assertEquals(List.of(), ranking(roleStatus).candidates());
         members.removeLast();
         member(B, Presence.PRESENT, DatabaseReport.Role.BACKUP, OTHER, 0);
-        assertEquals(List.of(A), ranking(standing).candidates());
+        assertEquals(List.of(A), ranking(roleStatus).candidates());
         member(C, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 8);
-        assertEquals(List.of(), ranking(standing).candidates());
+        assertEquals(List.of(), ranking(roleStatus).candidates());
         members.removeLast();
         // One record is all that a compaction leaves.
         member(C, Presence.PRESENT, DatabaseReport.Role.BACKUP, OTHER, 1);
-        assertEquals(List.of(), ranking(standing).candidates());
-        String obstacle = PromotionRanking.obstacleToFirst(ReportedCopies.own(A, standing), told());
+        assertEquals(List.of(), ranking(roleStatus).candidates());
+        String obstacle = PromotionRanking.obstacleToFirst(ReportedCopies.own(A, roleStatus), told());
         assertTrue(obstacle.contains("c has a copy of another history"), obstacle);
         members.removeLast();
-        assertNull(PromotionRanking.obstacleToFirst(ReportedCopies.own(A, standing), told()));
+        assertNull(PromotionRanking.obstacleToFirst(ReportedCopies.own(A, roleStatus), told()));
     }
 
     @Test
     void ofThoseThatHaveAsMuchEachCanBeTheFirst() {
-        RoleStatus standing = standing(RoleStatus.Role.BACKUP, Register.NONE);
-        Candidate own = ReportedCopies.own(B, standing);
+        RoleStatus roleStatus = roleStatus(RoleStatus.Role.BACKUP, Register.NONE);
+        Candidate own = ReportedCopies.own(B, roleStatus);
         member(A, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 7);
         member(C, Presence.PRESENT, DatabaseReport.Role.BACKUP, LINEAGE, 7);
         assertNull(PromotionRanking.obstacleToFirst(own, told()));
@@ -189,7 +189,7 @@ class PromotionRankingTest {
     }
 
     private void checkObstacleToNewRegister(String expected, Register known) {
-        String obstacle = PromotionRanking.obstacleToNewRegister(A, standing(RoleStatus.Role.BACKUP, known), told());
+        String obstacle = PromotionRanking.obstacleToNewRegister(A, roleStatus(RoleStatus.Role.BACKUP, known), told());
         assertEquals(expected == null ? null : "the register remembers nothing, and " + expected, obstacle);
         members.clear();
     }

@@ -47,7 +47,7 @@ class OutgoingSnapshotTest {
     }
 
     private static long percent() {
-        return LongWork.all().stream().filter(work -> work.what().equals(SENDING)).mapToLong(LongWork.Standing::percent).findFirst().orElse(-1);
+        return LongWork.all().stream().filter(work -> work.what().equals(SENDING)).mapToLong(LongWork.Progress::percent).findFirst().orElse(-1);
     }
 
     /** Of a database of twice as many parts as may be under way. */

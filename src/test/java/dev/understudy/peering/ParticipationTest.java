@@ -41,7 +41,7 @@ class ParticipationTest {
     private volatile ServerId arrivingFrom;
     private final Participation participation = new Participation("D",
             new Settings(new ServerId("a"), new CommitPolicy.Async(100), Timeouts.DEFAULT, false, InitialRole.STANDALONE), new Silence(),
-            new Participation.Means(timer, own, () -> System.nanoTime() / 1_000_000, System::currentTimeMillis, (standing, why) -> { }));
+            new Participation.Means(timer, own, () -> System.nanoTime() / 1_000_000, System::currentTimeMillis, (roleStatus, why) -> { }));
 
     /** What the log was when others were asked where theirs parts from it. */
     private final List<Position> asked = new CopyOnWriteArrayList<>();
@@ -94,7 +94,7 @@ class ParticipationTest {
         beActive();
         arrivingFrom = OTHER;
         Position last = copy.add("{}");
-        Site.await("known to be released", () -> participation.standing().released() == last.index());
+        Site.await("known to be released", () -> participation.roleStatus().released() == last.index());
         participation.written(last);
         Site.await("released", () -> copy.released == last.index());
     }

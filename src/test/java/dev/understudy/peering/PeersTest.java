@@ -39,7 +39,7 @@ class PeersTest {
             }
             awaitEqual(a, b);
             Site.await("all is committed", () -> a.copy.released == a.copy.last().index());
-            assertEquals("a", b.status().standing().source().name());
+            assertEquals("a", b.status().roleStatus().source().name());
             PeerStatus peer = a.status().peers().getFirst();
             assertEquals(new ServerId("b"), peer.id());
             assertTrue(peer.inSync() && peer.following().isStreaming());
@@ -252,7 +252,7 @@ class PeersTest {
             a.copy.write("{\"T\":{}}");
             awaitEqual(a, b);
             assertTrue(a.isActive());
-            assertEquals(1, a.participation.standing().epoch().number());
+            assertEquals(1, a.participation.roleStatus().epoch().number());
         }
     }
 
@@ -309,8 +309,8 @@ class PeersTest {
             String next = at.replace("," + before + ",", "," + (before + 1) + ",");
             link.send(("{\"id\":null,\"method\":\"understudy.records\",\"params\":[\"D\",[1,\"a\"]," + at + ","
                     + next + ",0,[{\"T\":{}}]]}").getBytes(StandardCharsets.UTF_8));
-            Site.await("b says so", () -> b.status().standing().state().contains("are not what it says"));
-            assertTrue(b.status().standing().state().contains("record " + (before + 1)), b.status().standing().state());
+            Site.await("b says so", () -> b.status().roleStatus().state().contains("are not what it says"));
+            assertTrue(b.status().roleStatus().state().contains("record " + (before + 1)), b.status().roleStatus().state());
             assertEquals(before, b.copy.last().index());
             assertTrue(a.isActive());
         }

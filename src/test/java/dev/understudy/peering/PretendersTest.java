@@ -177,11 +177,11 @@ class PretendersTest {
     }
 
     private static void assertUnchanged(Site a, Site b, String after) {
-        assertTrue(a.isActive(), after + ": " + a.participation.standing());
+        assertTrue(a.isActive(), after + ": " + a.participation.roleStatus());
         assertEquals("backup", b.role(), after);
         for (Site one : List.of(a, b)) {
-            assertEquals(1, one.participation.standing().epoch().number(), after);
-            assertTrue(one.hasInSync("a") && one.hasInSync("b"), after + ": " + one.participation.standing());
+            assertEquals(1, one.participation.roleStatus().epoch().number(), after);
+            assertTrue(one.hasInSync("a") && one.hasInSync("b"), after + ": " + one.participation.roleStatus());
             assertEquals(0, one.copy.discarded + one.copy.installed, after);
         }
     }

@@ -211,7 +211,7 @@ final class Site implements LocalServer, AutoCloseable {
         if (participation == null) {
             Settings settings = new Settings(new ServerId(name), new CommitPolicy.Sync(1), TIMING, isReplica, lazily);
             Participation made = new Participation(database, settings, peers,
-                    new Participation.Means(timer, own, () -> System.nanoTime() / 1_000_000, System::currentTimeMillis, (standing, why) -> { }));
+                    new Participation.Means(timer, own, () -> System.nanoTime() / 1_000_000, System::currentTimeMillis, (roleStatus, why) -> { }));
             copy.tell(made);
             copy.released = copy.last().index();
             participation = made;
@@ -265,7 +265,7 @@ final class Site implements LocalServer, AutoCloseable {
     }
 
     String role() {
-        return participation == null || participation.standing() == null ? "none" : participation.standing().role().toString();
+        return participation == null || participation.roleStatus() == null ? "none" : participation.roleStatus().role().toString();
     }
 
     boolean isActive() {
@@ -273,7 +273,7 @@ final class Site implements LocalServer, AutoCloseable {
     }
 
     boolean hasInSync(String other) {
-        return participation.standing().register().inSync().contains(new ServerId(other));
+        return participation.roleStatus().register().inSync().contains(new ServerId(other));
     }
 
     DatabaseStatus status() {

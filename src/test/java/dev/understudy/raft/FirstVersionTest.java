@@ -94,8 +94,7 @@ class FirstVersionTest {
         GrpcConfigKeys.Server.setPort(properties, port);
         RaftPeerId id = RaftPeerId.valueOf(settings.self().toString());
         RatisStateMachine machine = new RatisStateMachine(listener, 0, new ElectionHistory(RaftGroupMemberId.valueOf(id, settings.group()),
-                settings.directory()), false,
-                SyncedMark.begin(Files.createDirectory(settings.directory()), 0));
+                settings.directory()), false, SyncedMark.begin(Files.createDirectory(settings.directory()), 0));
         RaftServer server = RaftServer.newBuilder().setServerId(id).setGroup(RaftGroup.valueOf(settings.group())).setStateMachine(machine)
                 .setProperties(properties).setParameters(parameters).build();
         server.start();

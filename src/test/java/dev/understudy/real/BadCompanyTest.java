@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.Contents;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,8 +55,8 @@ class BadCompanyTest {
 
     @Test
     void aStreamThatIsChangedOnItsWay() throws IOException {
-        Member active = stage.member(Program.OURS, "a");
-        Member backup = stage.member(Program.OURS, "b");
+        Member active = stage.member(Product.OURS, "a");
+        Member backup = stage.member(Product.OURS, "b");
         active.start(List.of());
         try (Tap tap = new Tap(active.address())) {
             backup.start(List.of("--sync-from=" + tap.remote()));
@@ -81,8 +81,8 @@ class BadCompanyTest {
     /** Of two that are told to be active, both empty, one gives way, whoever was there first. */
     @Test
     void twoServersThatAreToBeActive() throws IOException {
-        Member one = stage.member(Program.OURS, "a");
-        Member other = stage.member(Program.OURS, "b");
+        Member one = stage.member(Product.OURS, "a");
+        Member other = stage.member(Product.OURS, "b");
         one.launch(List.of("--server-name=a", "--active", "--sync-from=" + other.remote()));
         other.start(List.of("--server-name=b", "--active", "--sync-from=" + one.remote()));
         awaitTrouble(other, "two servers are to be active");
@@ -94,8 +94,8 @@ class BadCompanyTest {
 
     @Test
     void twoServersThatAreActiveEachWithItsOwn() throws IOException {
-        Member one = stage.member(Program.OURS, "a");
-        Member other = stage.member(Program.OURS, "b");
+        Member one = stage.member(Product.OURS, "a");
+        Member other = stage.member(Product.OURS, "b");
         one.start(List.of("--server-name=a"));
         other.start(List.of("--server-name=b"));
         write(one, 1, 10);
@@ -122,8 +122,8 @@ class BadCompanyTest {
 
     @Test
     void twoMembersThatAreToBeActive() throws IOException {
-        Member one = stage.member(Program.OURS, "a");
-        Member other = stage.member(Program.OURS, "b");
+        Member one = stage.member(Product.OURS, "a");
+        Member other = stage.member(Product.OURS, "b");
         for (Member member : List.of(other, one)) {
             List<String> options = new ArrayList<>(ofGroup(member, SECRET, one, other));
             options.add("--active");
@@ -138,8 +138,8 @@ class BadCompanyTest {
 
     @Test
     void aMemberThatDoesNotKnowTheSecret() throws IOException {
-        Member active = stage.member(Program.OURS, "a");
-        Member stranger = stage.member(Program.OURS, "b");
+        Member active = stage.member(Product.OURS, "a");
+        Member stranger = stage.member(Product.OURS, "b");
         List<String> options = new ArrayList<>(ofGroup(active, SECRET, active, stranger));
         options.add("--active");
         active.start(options);
@@ -155,8 +155,8 @@ class BadCompanyTest {
 
     @Test
     void aVoteOfTwo() throws IOException {
-        Member one = stage.member(Program.OURS, "a");
-        Member other = stage.member(Program.OURS, "b");
+        Member one = stage.member(Product.OURS, "a");
+        Member other = stage.member(Product.OURS, "b");
         byte[] before = Files.readAllBytes(one.database());
         List<String> command = new ArrayList<>(List.of(ServerKind.OURS.server(), one.database().toString(), "--unixctl=" + one.control(), "--failover=vote"));
         command.addAll(ofGroup(one, SECRET, one, other));

@@ -51,7 +51,7 @@ class FailoverClientsTest {
     private void start(List<String> names, List<Path> schemas) throws IOException {
         databases = names;
         for (String host : List.of("a", "b")) {
-            Member member = new Member(dev.understudy.harness.pair.Program.OURS, new LoopbackHost(directory, host), names.getFirst() + ".db");
+            Member member = new Member(dev.understudy.harness.pair.Product.OURS, new LoopbackHost(directory, host), names.getFirst() + ".db");
             for (int i = 0; i < names.size(); i++) {
                 DatabaseFile.create(ServerKind.OURS, member.database().getParent(), names.get(i), schemas.get(i));
             }

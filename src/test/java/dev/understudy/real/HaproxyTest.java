@@ -6,7 +6,7 @@ import dev.understudy.harness.pair.Client;
 import dev.understudy.harness.pair.ManualPair;
 import dev.understudy.harness.pair.Member;
 import dev.understudy.harness.pair.Ports;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,7 +33,7 @@ class HaproxyTest {
         List<String> options = new ArrayList<>(certificates.options("server"));
         options.add("--http=0.0.0.0:0");
         try (PairStage stage = new PairStage(directory)) {
-            ManualPair pair = stage.pair(Program.OURS, options.toArray(String[]::new));
+            ManualPair pair = stage.pair(Product.OURS, options.toArray(String[]::new));
             InetSocketAddress writers = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free());
             Path configuration = Files.writeString(directory.resolve("haproxy.cfg"), configuration(pair, certificates, writers.getPort()));
             try (var proxy = dev.understudy.real.Program.of("haproxy", "-db", "-f", configuration.toString()).start()) {

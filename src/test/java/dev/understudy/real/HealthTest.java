@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.ManualPair;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,7 +34,7 @@ class HealthTest {
     @Test
     void whoIsActiveIsToldThroughASwitchover() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
-            ManualPair pair = stage.pair(Program.OURS, "--http=0");
+            ManualPair pair = stage.pair(Product.OURS, "--http=0");
             assertRoles(pair);
             pair.switchOver();
             pair.awaitReady();
@@ -52,7 +52,7 @@ class HealthTest {
     @Test
     void aServerThatHangsIsNotWellAndOneThatIsDeadIsNotThere() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
-            Member backup = stage.pair(Program.OURS, "--http=0").backup();
+            Member backup = stage.pair(Product.OURS, "--http=0").backup();
             Waiting.until(PairStage.LIMIT, () -> status(backup, "/livez") == 200, () -> "not alive");
             backup.pause();
             Waiting.until(PairStage.LIMIT, () -> status(backup, "/livez") == 503, () -> "well although it does nothing");
@@ -75,7 +75,7 @@ class HealthTest {
     @Test
     void theStatusIsThereInJson() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
-            ManualPair pair = stage.pair(Program.OURS, "--http=0");
+            ManualPair pair = stage.pair(Product.OURS, "--http=0");
             String status = new String(connection(pair.active(), "/status").getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertTrue(status.startsWith("{") && status.contains("\"Ledger\""), status);
         }
@@ -84,7 +84,7 @@ class HealthTest {
     @Test
     void theExitStatusOfTheStatusIsWhatItSays() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
-            ManualPair pair = stage.pair(Program.OURS);
+            ManualPair pair = stage.pair(Product.OURS);
             dev.understudy.real.Program status = dev.understudy.real.Program.of(UNDERSTUDY.toString(), "status", "--check", "-t",
                     pair.active().control().toString());
             Waiting.until(PairStage.LIMIT, () -> status.run().status() == 0, () -> status.run().toString());
@@ -98,7 +98,7 @@ class HealthTest {
     @Test
     void topShowsASecondWhereThereIsNoTerminal() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
-            ManualPair pair = stage.pair(Program.OURS);
+            ManualPair pair = stage.pair(Product.OURS);
             String shown = dev.understudy.real.Program.of(UNDERSTUDY.toString(), "top", "-t", pair.active().control().toString()).output();
             assertTrue(shown.matches("(?s)Understudy .*\nDATABASE .*\nLedger +active .*read and write.* in sync +no lag\n\nCLIENT .*"), shown);
         }
@@ -107,7 +107,7 @@ class HealthTest {
     @Test
     void topDrawsOnATerminalAndLeavesItAsItWas() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
-            ManualPair pair = stage.pair(Program.OURS);
+            ManualPair pair = stage.pair(Product.OURS);
             String drawn = dev.understudy.real.Program.of("script", "-qec", UNDERSTUDY + " top -T 2 -t " + pair.active().control(), "/dev/null").output();
             assertTrue(drawn.contains("\033[?1049h") && drawn.contains("Ledger") && drawn.endsWith("\033[?1049l"), drawn);
         }

@@ -8,7 +8,7 @@ import dev.understudy.harness.pair.Fault;
 import dev.understudy.harness.pair.ManualPair;
 import dev.understudy.harness.pair.Member;
 import dev.understudy.harness.pair.Pair;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Round;
 import dev.understudy.harness.pair.VotingPair;
 import dev.understudy.harness.pair.Wiring;
@@ -56,7 +56,7 @@ class LossTest {
         try (Wiring wiring = new Wiring(directory)) {
             List<Member> members = new ArrayList<>();
             for (String name : List.of("a", "b")) {
-                members.add(new Member(Program.OURS, wiring.host(name), "ledger.db"));
+                members.add(new Member(Product.OURS, wiring.host(name), "ledger.db"));
                 Contents.create(members.getLast());
             }
             try (Pair pair = kind.of(wiring, members)) {

@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.understudy.harness.pair.Contents;
 import dev.understudy.harness.pair.ManualPair;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.VotingPair;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
@@ -79,8 +79,8 @@ class LostDiskTest {
     /** Its options say that it is to be active, as they did when the pair was new. */
     @Test
     void anEmptyServerThatIsToBeActiveLeavesItToItsPartnerWhichHasEverything() throws IOException {
-        Member a = stage.member(Program.OURS, "a");
-        Member b = stage.member(Program.OURS, "b");
+        Member a = stage.member(Product.OURS, "a");
+        Member b = stage.member(Product.OURS, "b");
         List<String> options = List.of("--server-name=a", "--active", "--sync-from=" + b.remote());
         a.start(options);
         write(a, 1, 1);
@@ -114,8 +114,8 @@ class LostDiskTest {
     /** Neither is told where the other is: one never was, the other remembers it, or would go on without what it has acknowledged since. */
     @Test
     void anActiveServerThatIsRestoredWithItsMemoryAsksWhereItFoundItsPartner() throws IOException {
-        Member a = stage.member(Program.OURS, "a");
-        Member b = stage.member(Program.OURS, "b");
+        Member a = stage.member(Product.OURS, "a");
+        Member b = stage.member(Product.OURS, "b");
         startWithTenWrites(a, b);
         awaitMemory(b, a.remote());
         awaitMemory(b, BOTH_IN_SYNC);
@@ -142,8 +142,8 @@ class LostDiskTest {
 
     @Test
     void aBackupKeepsWhatItHasWhenTheActiveServerWasRestoredWhileItWasAway() throws IOException {
-        Member a = stage.member(Program.OURS, "a");
-        Member b = stage.member(Program.OURS, "b");
+        Member a = stage.member(Product.OURS, "a");
+        Member b = stage.member(Product.OURS, "b");
         startWithTenWrites(a, b);
         awaitMemory(a, BOTH_IN_SYNC);
         Path old = Files.createDirectory(directory.resolve("old"));
@@ -188,7 +188,7 @@ class LostDiskTest {
     /** Whoever restores an old file on the active server has to say that it is to count; what is newer is put aside elsewhere, not lost. */
     @Test
     void anOlderFileCountsOnlyWhenAPersonSaysSo() throws IOException {
-        ManualPair pair = stage.pair(Program.OURS);
+        ManualPair pair = stage.pair(Product.OURS);
         Member active = pair.active();
         Member backup = pair.backup();
         write(active, 1, 10);

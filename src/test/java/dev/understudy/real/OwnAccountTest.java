@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.harness.pair.ManualPair;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,7 +33,7 @@ class OwnAccountTest {
     @Test
     void whoeverIsLeftOfAPairSaysSo() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
-            ManualPair pair = stage.pair(Program.OURS, "--http=0");
+            ManualPair pair = stage.pair(Product.OURS, "--http=0");
             Member active = pair.active();
             Member backup = pair.backup();
             awaitHealth(active, "ok");
@@ -64,7 +64,7 @@ class OwnAccountTest {
     @Test
     void thePageDoesNotCutWhatIsWrong() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
-            ManualPair pair = stage.pair(Program.OURS, "--http=0");
+            ManualPair pair = stage.pair(Product.OURS, "--http=0");
             pair.backup().stop();
             Waiting.until(PairStage.LIMIT, () -> get(pair.active(), "/").contains("0 of 1 back"), () -> get(pair.active(), "/"));
             String page = get(pair.active(), "/");
@@ -75,7 +75,7 @@ class OwnAccountTest {
     @Test
     void aPartnerThatCannotBeFoundIsMissed() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
-            Member alone = stage.member(Program.OURS, "a");
+            Member alone = stage.member(Product.OURS, "a");
             alone.start(List.of("--http=0", "--active", "--sync-from=tcp:nowhere.invalid:6641"));
             awaitHealth(alone, "degraded");
             String told = PairStage.control(alone, "understudy/status");
@@ -87,7 +87,7 @@ class OwnAccountTest {
     @Test
     void aPortForHttpThatSomebodyElseHasIsNamedUntilItIsFree() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
-            Member server = stage.member(Program.OURS, "a");
+            Member server = stage.member(Product.OURS, "a");
             try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 String option = "--http=127.0.0.1:" + taken.getLocalPort();
                 server.start(List.of(option));
@@ -101,7 +101,7 @@ class OwnAccountTest {
     void whatKeepsClientsAwayOrWritesFromTheDiskIsNamed() throws IOException {
         Path noKey = Files.writeString(directory.resolve("no.pem"), "no key\n");
         try (PairStage stage = new PairStage(directory); ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Member server = stage.member(Program.OURS, "a");
+            Member server = stage.member(Product.OURS, "a");
             String busy = "ptcp:" + taken.getLocalPort() + ":127.0.0.1";
             server.start(List.of("--http=0", "--remote=" + busy, "--remote=pssl:0:127.0.0.1", "--remote=punix:" + directory.resolve("none/sock"),
                     "--private-key=" + noKey, "--certificate=" + noKey, "--ca-cert=" + noKey));
@@ -136,7 +136,7 @@ class OwnAccountTest {
     @Test
     void aDamagedFileIsNamedUntilSomebodyHasSeenToItAndATornOneIsNot() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
-            Member server = stage.member(Program.OURS, "a");
+            Member server = stage.member(Product.OURS, "a");
             server.start(List.of());
             PairStage.write(server, 1, 3);
             server.stop();

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.ManualPair;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ class PageTest {
     void aPairIsSeenAsItIs() throws IOException {
         Path token = Files.writeString(directory.resolve("token"), TOKEN);
         try (PairStage stage = new PairStage(directory); Browser browser = new Browser(directory)) {
-            ManualPair pair = stage.pair(Program.OURS, "--http=0", "--http-token=" + token);
+            ManualPair pair = stage.pair(Product.OURS, "--http=0", "--http-token=" + token);
             PairStage.write(pair.active(), 1, 3_000);
 
             browser.open(address(pair.active(), "/"));

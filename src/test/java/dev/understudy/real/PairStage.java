@@ -5,7 +5,7 @@ import dev.understudy.harness.pair.Contents;
 import dev.understudy.harness.pair.LoopbackHost;
 import dev.understudy.harness.pair.ManualPair;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.VotingPair;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
@@ -31,7 +31,7 @@ final class PairStage implements AutoCloseable {
     }
 
     /** A server that is not started, with an empty database. */
-    Member member(Program program, String name) {
+    Member member(Product program, String name) {
         Member member = new Member(program, new LoopbackHost(directory, name), "ledger.db");
         members.add(member);
         try {
@@ -43,7 +43,7 @@ final class PairStage implements AutoCloseable {
     }
 
     /** An active server and a backup that has caught up. */
-    ManualPair pair(Program program, String... options) throws IOException {
+    ManualPair pair(Product program, String... options) throws IOException {
         ManualPair pair = new ManualPair(Contents.LEDGER, List.of(member(program, "a"), member(program, "b")), List.of(options));
         pair.start();
         pair.awaitReady();
@@ -52,7 +52,7 @@ final class PairStage implements AutoCloseable {
 
     /** Two servers and a witness, who decide themselves; the backup has caught up. */
     VotingPair votingPair(String... options) throws IOException {
-        VotingPair pair = new VotingPair(Contents.LEDGER, List.of(member(Program.OURS, "a"), member(Program.OURS, "b")), new LoopbackHost(directory, "w"),
+        VotingPair pair = new VotingPair(Contents.LEDGER, List.of(member(Product.OURS, "a"), member(Product.OURS, "b")), new LoopbackHost(directory, "w"),
                 List.of(options));
         groups.add(pair);
         pair.start();

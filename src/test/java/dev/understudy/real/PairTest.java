@@ -16,7 +16,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.harness.pair.Contents;
 import dev.understudy.harness.pair.ManualPair;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +51,7 @@ class PairTest {
 
     @Test
     void theBackupFollowsOverRestartsOfBoth() throws IOException {
-        ManualPair pair = stage.pair(Program.OURS);
+        ManualPair pair = stage.pair(Product.OURS);
         write(pair.active(), 1, 10);
         awaitSerials(pair.backup(), numbers(1, 10));
         pair.backup().stop();
@@ -87,7 +87,7 @@ class PairTest {
 
     @Test
     void aBackupThatMissedNothingStaysInSyncThoughNobodyWrites() throws IOException, InterruptedException {
-        ManualPair pair = stage.pair(Program.OURS, "--commit-policy=sync");
+        ManualPair pair = stage.pair(Product.OURS, "--commit-policy=sync");
         pair.backup().stop();
         pair.backup().start();
         pair.awaitReady();
@@ -99,7 +99,7 @@ class PairTest {
     /** Roles have changed since the servers were told theirs. */
     @Test
     void aSettingThatSaysNothingOfRolesChangesNone() throws IOException {
-        ManualPair pair = stage.pair(Program.OURS, "--commit-policy=sync");
+        ManualPair pair = stage.pair(Product.OURS, "--commit-policy=sync");
         pair.switchOver();
         for (Member member : List.of(pair.active(), pair.backup())) {
             member.control("ovsdb-server/set-active-ovsdb-server-probe-interval", "7000");
@@ -120,7 +120,7 @@ class PairTest {
     @ValueSource(strings = {"sync", "async"})
     void whatOnlyTheReturningServerHasIsPutAsideReadable(String policy) throws IOException {
         String option = "--commit-policy=" + policy;
-        ManualPair pair = stage.pair(Program.OURS, option);
+        ManualPair pair = stage.pair(Product.OURS, option);
         write(pair.active(), 1, 10);
         awaitSerials(pair.backup(), numbers(1, 10));
         Member old = pair.active();
@@ -162,7 +162,7 @@ class PairTest {
 
     @Test
     void aSwitchoverLosesNeitherSessionsNorTheirPlace() throws IOException {
-        ManualPair pair = stage.pair(Program.OURS);
+        ManualPair pair = stage.pair(Product.OURS);
         Member first = pair.active();
         Member second = pair.backup();
         write(first, 1, 5);
@@ -205,9 +205,9 @@ class PairTest {
 
     @Test
     void aBackupRefusesWritesInThePeersWords() throws IOException {
-        ManualPair ours = stage.pair(Program.OURS);
-        Member peersActive = stage.member(Program.PEER, "c");
-        Member peersBackup = stage.member(Program.PEER, "d");
+        ManualPair ours = stage.pair(Product.OURS);
+        Member peersActive = stage.member(Product.PEER, "c");
+        Member peersBackup = stage.member(Product.PEER, "d");
         peersActive.start(List.of());
         peersBackup.start(List.of("--sync-from=" + peersActive.remote()));
         for (String request : List.of("{'op':'insert','table':'Entry','row':{}}", "{'op':'update','table':'Entry','where':[],'row':{'text':'x'}}",
@@ -227,8 +227,8 @@ class PairTest {
     /** A server with a past of its own that is told to follow keeps its file beside a copy. Who watches it sees what is different, nothing else. */
     @Test
     void aFullCopyIsADifferenceToWhoeverWatches() throws IOException {
-        Member source = stage.member(Program.OURS, "a");
-        Member other = stage.member(Program.OURS, "b");
+        Member source = stage.member(Product.OURS, "a");
+        Member other = stage.member(Product.OURS, "b");
         source.start(List.of());
         other.start(List.of());
         write(source, 1, 30);
@@ -259,8 +259,8 @@ class PairTest {
 
     @Test
     void aReplicaOfABackupFollowsThroughASwitchover() throws IOException {
-        ManualPair pair = stage.pair(Program.OURS);
-        Member replica = stage.member(Program.OURS, "r");
+        ManualPair pair = stage.pair(Product.OURS);
+        Member replica = stage.member(Product.OURS, "r");
         replica.start(List.of("--replica", "--sync-from=" + pair.backup().remote()));
         write(pair.active(), 1, 10);
         awaitSerials(replica, numbers(1, 10));
@@ -278,7 +278,7 @@ class PairTest {
 
     @Test
     void strictlyInSyncMeansNoWriteWithoutABackup() throws IOException {
-        ManualPair pair = stage.pair(Program.OURS, "--commit-policy=sync-strict");
+        ManualPair pair = stage.pair(Product.OURS, "--commit-policy=sync-strict");
         write(pair.active(), 1, 5);
         pair.backup().stop();
         Waiting.until(PairStage.LIMIT, () -> answer(pair.active(), "{'op':'insert','table':'Entry','row':{'serial':6}}").toString().contains("error"),
@@ -294,7 +294,7 @@ class PairTest {
     /** Be it both, with command lines of a time when the other one was active, or it alone. */
     @Test
     void whoWasActiveLastIsActiveAfterARestart() throws IOException {
-        ManualPair pair = stage.pair(Program.OURS);
+        ManualPair pair = stage.pair(Product.OURS);
         pair.switchOver();
         pair.awaitWritable();
         write(pair.active(), 1, 10);
@@ -317,7 +317,7 @@ class PairTest {
     /** It was told of nobody, but the one that was promoted seeks it, and finds it before it takes writes. */
     @Test
     void whoReturnsHearsOfItsSuccessorInTime() throws IOException, InterruptedException {
-        ManualPair pair = stage.pair(Program.OURS);
+        ManualPair pair = stage.pair(Product.OURS);
         Member old = pair.active();
         write(old, 1, 10);
         old.kill();
@@ -332,7 +332,7 @@ class PairTest {
     /** As OVN's resource agent does: each server is started as a backup of nobody, and the first one then told to be active. */
     @Test
     void whoWasActiveAloneIsPromotedAfterARestartThoughItIsToldToFollow() throws IOException {
-        ManualPair pair = stage.pair(Program.OURS);
+        ManualPair pair = stage.pair(Product.OURS);
         pair.backup().stop();
         Waiting.until(PairStage.LIMIT, () -> pair.active().logText().contains("going on without"), pair::toString);
         write(pair.active(), 1, 10);
@@ -347,7 +347,7 @@ class PairTest {
     /** As it does after a power cut of the whole site: both were in sync, and neither is told where the other one is. */
     @Test
     void whoWasActiveInSyncIsPromotedAfterARestartOfBothThoughBothAreToldToFollowNobody() throws IOException {
-        ManualPair pair = stage.pair(Program.OURS);
+        ManualPair pair = stage.pair(Product.OURS);
         write(pair.active(), 1, 10);
         pair.backup().kill();
         pair.active().kill();
@@ -365,7 +365,7 @@ class PairTest {
     /** The same, but the other one is chosen: it asks the one that was active, where it was found before. */
     @Test
     void whoWasABackupInSyncIsPromotedAfterARestartOfBothIfTheOtherDidNotGoOnAlone() throws IOException {
-        ManualPair pair = stage.pair(Program.OURS);
+        ManualPair pair = stage.pair(Product.OURS);
         Member active = pair.active();
         Member backup = pair.backup();
         write(active, 1, 10);
@@ -391,8 +391,8 @@ class PairTest {
     /** Such a record is on its way for longer than a server may be silent. */
     @Test
     void aLongRecordComesThroughASlowLink() throws IOException {
-        Member source = stage.member(Program.OURS, "a");
-        Member backup = stage.member(Program.OURS, "b");
+        Member source = stage.member(Product.OURS, "a");
+        Member backup = stage.member(Product.OURS, "b");
         source.start(List.of());
         try (Tap tap = new Tap(source.address())) {
             backup.start(List.of("--sync-from=" + tap.remote()));
@@ -408,7 +408,7 @@ class PairTest {
 
     @Test
     void promotingWhoIsInSyncTakesNoForceAndLosesNothing() throws IOException {
-        ManualPair pair = stage.pair(Program.OURS);
+        ManualPair pair = stage.pair(Product.OURS);
         for (int turn = 1; turn <= 3; turn++) {
             write(pair.active(), 10 * turn, 10 * turn + 9);
             pair.active().kill();

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.understudy.harness.pair.Contents;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,8 +54,8 @@ class SchemaVersionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"\"version\":\"1.0.0\",\"cksum\":\"1 2\"", "\"version\":\"1.1.0\""})
     void theBackupIsInSyncAndOneOfTwoThatAreActiveGivesWay(String by) throws IOException {
-        Member a = stage.member(Program.OURS, "a");
-        Member b = stage.member(Program.OURS, "b");
+        Member a = stage.member(Product.OURS, "a");
+        Member b = stage.member(Product.OURS, "b");
         alter(b, "\"version\":\"1.0.0\"", by);
         if (by.contains("1.1.0")) {
             alter(b, "\"text\":{\"type\":\"string\"}", "\"text\":{\"type\":\"string\"},\"more\":{\"type\":\"string\"}");

@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.harness.pair.Contents;
 import dev.understudy.harness.pair.ManualPair;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,8 +53,8 @@ class SourceChangeTest {
 
     @Test
     void aBackupOfOursFollowsAServerOfThePeerAndReturns() throws IOException {
-        ManualPair pair = stage.pair(Program.OURS);
-        Member peer = stage.member(Program.PEER, "c");
+        ManualPair pair = stage.pair(Product.OURS);
+        Member peer = stage.member(Product.PEER, "c");
         peer.start(List.of());
         write(pair.active(), 1, 10);
         awaitSerials(pair.backup(), numbers(1, 10));
@@ -78,9 +78,9 @@ class SourceChangeTest {
     /** What it has is a copy, so a copy of something else may take its place, also after a restart; the file that was there is kept. */
     @Test
     void aBackupOfThePeersServerFollowsOneOfOursWhateverThatHas() throws IOException {
-        Member peer = stage.member(Program.PEER, "c");
-        Member ours = stage.member(Program.OURS, "a");
-        Member backup = stage.member(Program.OURS, "b");
+        Member peer = stage.member(Product.PEER, "c");
+        Member ours = stage.member(Product.OURS, "a");
+        Member backup = stage.member(Product.OURS, "b");
         peer.start(List.of());
         ours.start(List.of());
         write(peer, 101, 110);
@@ -110,8 +110,8 @@ class SourceChangeTest {
     /** The peer's server has no part in it, so this one sees to it that nothing is thrown away. */
     @Test
     void whatWasWrittenHereIsKeptWhenAServerOfThePeerTakesOver() throws IOException {
-        Member peer = stage.member(Program.PEER, "c");
-        Member ours = stage.member(Program.OURS, "a");
+        Member peer = stage.member(Product.PEER, "c");
+        Member ours = stage.member(Product.OURS, "a");
         peer.start(List.of());
         ours.start(List.of());
         write(peer, 101, 110);
@@ -133,9 +133,9 @@ class SourceChangeTest {
     /** Whoever follows such a backup cannot share its records, and follows it by its monitors. */
     @Test
     void aReplicaOfABackupOfThePeersServer() throws IOException {
-        Member peer = stage.member(Program.PEER, "c");
-        Member backup = stage.member(Program.OURS, "b");
-        Member replica = stage.member(Program.OURS, "r");
+        Member peer = stage.member(Product.PEER, "c");
+        Member backup = stage.member(Product.OURS, "b");
+        Member replica = stage.member(Product.OURS, "r");
         peer.start(List.of());
         write(peer, 1, 10);
         backup.start(List.of("--sync-from=" + peer.remote()));

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.harness.pair.ManualPair;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ class UpgradeTest {
     @BeforeEach
     void prepare() throws IOException {
         stage = new PairStage(directory);
-        pair = stage.pair(Program.OURS);
+        pair = stage.pair(Product.OURS);
         write(pair.active(), 1, 10);
         awaitSerials(pair.backup(), numbers(1, 10));
     }

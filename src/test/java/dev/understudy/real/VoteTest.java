@@ -14,7 +14,7 @@ import dev.understudy.harness.pair.Contents;
 import dev.understudy.harness.pair.Fault;
 import dev.understudy.harness.pair.LoopbackHost;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Round;
 import dev.understudy.harness.pair.Shell;
 import dev.understudy.harness.pair.VotingPair;
@@ -46,7 +46,7 @@ class VoteTest {
     @BeforeEach
     void prepare() throws IOException {
         stage = new PairStage(directory);
-        pair = new VotingPair(Contents.LEDGER, List.of(stage.member(Program.OURS, "a"), stage.member(Program.OURS, "b")), new LoopbackHost(directory, "w"),
+        pair = new VotingPair(Contents.LEDGER, List.of(stage.member(Product.OURS, "a"), stage.member(Product.OURS, "b")), new LoopbackHost(directory, "w"),
                 List.of());
         pair.start();
         pair.awaitReady();
@@ -161,8 +161,8 @@ class VoteTest {
     @Test
     void statusNamesEverybodyWhoHasToDoWithADatabase() throws IOException {
         Member active = pair.active();
-        Member replica = stage.member(Program.OURS, "r");
-        Member peer = stage.member(Program.PEER, "c");
+        Member replica = stage.member(Product.OURS, "r");
+        Member peer = stage.member(Product.PEER, "c");
         replica.start(List.of("--server-name=r", "--replica", "--sync-from=" + active.remote()));
         peer.start(List.of("--sync-from=" + active.remote()));
         write(active, 1, 10);

@@ -66,7 +66,7 @@ class AdministrationTest {
         try (TestServer server = TestServer.start(directory, 1)) {
             server.serve("T", TestServer.SCHEMA);
             DatabaseStatus only = server.server.pairing().overview().getFirst();
-            assertEquals("T active read and write", only.database() + " " + only.standing().role() + " " + only.standing().state());
+            assertEquals("T active read and write", only.database() + " " + only.roleStatus().role() + " " + only.roleStatus().state());
         }
     }
 

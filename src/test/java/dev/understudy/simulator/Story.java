@@ -368,7 +368,7 @@ final class Story {
         }
         replaceWhatIsAhead();
         if (isPeace || isForceUsed) {
-            servers.stream().filter(server -> server.isUp() && server.participant().standing(nowMs()).state().contains("older copy")).forEach(this::choose);
+            servers.stream().filter(server -> server.isUp() && server.participant().roleStatus(nowMs()).state().contains("older copy")).forEach(this::choose);
         }
         in(100 + random.nextInt(400), this::look);
     }
@@ -386,7 +386,7 @@ final class Story {
     /** Has replicas take a copy that wait for what somebody has given up: at rest nothing is under way any more for which they could wait. */
     private void replaceWhatIsAhead() {
         if (isRest) {
-            servers.stream().filter(server -> server.isUp() && server.participant().standing(nowMs()).state().endsWith(", which is behind"))
+            servers.stream().filter(server -> server.isUp() && server.participant().roleStatus(nowMs()).state().endsWith(", which is behind"))
                     .forEach(server -> server.handle(new Event.Rejoin(true)));
         }
     }

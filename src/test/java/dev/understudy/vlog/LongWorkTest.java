@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 class LongWorkTest {
     @Test
     void theRestTakesAsLongAsTheBeginningDid() {
-        LongWork.Standing quarter = new LongWork.Standing("reading x", 25, 100, 5_000);
+        LongWork.Progress quarter = new LongWork.Progress("reading x", 25, 100, 5_000);
         assertEquals("reading x: 25%, 5% a second, 15 s left", quarter.toString());
-        assertEquals("reading x: 0%", new LongWork.Standing("reading x", 0, 100, 5_000).toString());
-        assertEquals(100, new LongWork.Standing("longer than expected", 101, 100, 1).percent());
+        assertEquals("reading x: 0%", new LongWork.Progress("reading x", 0, 100, 5_000).toString());
+        assertEquals(100, new LongWork.Progress("longer than expected", 101, 100, 1).percent());
     }
 
     @Test
@@ -23,11 +23,11 @@ class LongWorkTest {
         LongWork.whenBegun(() -> begun.add("begun"));
         try (LongWork work = LongWork.begin("a test", 10)) {
             work.reach(5);
-            assertTrue(LongWork.all().stream().anyMatch(standing -> standing.what().equals("a test") && standing.percent() == 50));
+            assertTrue(LongWork.all().stream().anyMatch(progress -> progress.what().equals("a test") && progress.percent() == 50));
         } finally {
             LongWork.whenBegun(() -> { });
         }
-        assertTrue(LongWork.all().stream().noneMatch(standing -> standing.what().equals("a test")));
+        assertTrue(LongWork.all().stream().noneMatch(progress -> progress.what().equals("a test")));
         assertEquals("begun", begun.getFirst());
     }
 }

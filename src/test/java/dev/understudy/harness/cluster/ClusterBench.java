@@ -3,7 +3,7 @@ package dev.understudy.harness.cluster;
 import dev.understudy.harness.pair.Client;
 import dev.understudy.harness.pair.LoopbackHost;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Shell;
 import dev.understudy.harness.pair.Waiting;
 import dev.understudy.harness.pair.Writers;
@@ -34,12 +34,12 @@ public final class ClusterBench {
     private static final int WARM_SECONDS = 5;
     private static final String TEXT = "x".repeat(330);
 
-    private final Program program;
+    private final Product program;
     private final Path directory;
     private final List<Member> members = new ArrayList<>();
     private final List<String> addresses = new ArrayList<>();
 
-    private ClusterBench(Program program, Path directory) {
+    private ClusterBench(Product program, Path directory) {
         this.program = program;
         this.directory = directory;
     }
@@ -49,8 +49,8 @@ public final class ClusterBench {
         int rounds = 1;
         int rows = 0;
         int seconds = 10;
-        Program ours = Program.OURS;
-        Program peer = Program.PEER;
+        Product ours = Product.OURS;
+        Product peer = Product.PEER;
         for (String argument : arguments) {
             String value = argument.substring(argument.indexOf('=') + 1);
             switch (value.isEmpty() ? "" : argument.substring(0, argument.indexOf('='))) {

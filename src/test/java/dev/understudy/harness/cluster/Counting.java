@@ -1,8 +1,8 @@
 package dev.understudy.harness.cluster;
 
 import dev.understudy.harness.pair.Client;
-import dev.understudy.harness.pair.Json;
 import dev.understudy.harness.pair.Waiting;
+import dev.understudy.real.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -36,7 +36,7 @@ final class Counting implements AutoCloseable {
         this.servers = servers;
         try (Client client = Client.open(servers.getFirst(), PATIENCE)) {
             Object made = client.call("transact", "['Ledger',{'op':'insert','table':'Entry','row':{'writer':0,'serial':0,'text':'the number'}}]", PATIENCE);
-            Object id = Json.array(Json.object(Json.array(made).getFirst()).get("uuid")).get(1);
+            Object id = Json.list(Json.map(Json.list(made).getFirst()).get("uuid")).get(1);
             String where = "'table':'Entry','where':[['_uuid','==',['uuid','" + id + "']]]";
             request = "['Ledger',{'op':'mutate'," + where + ",'mutations':[['serial','+=',1]]},{'op':'select'," + where + ",'columns':['serial']}]";
         }
@@ -58,7 +58,7 @@ final class Counting implements AutoCloseable {
                         unanswered++;
                     }
                     Object result = client.call("transact", request, PATIENCE);
-                    long number = (Long) Json.object(Json.array(Json.object(Json.array(result).get(1)).get("rows")).getFirst()).get("serial");
+                    long number = (Long) Json.map(Json.list(Json.map(Json.list(result).get(1)).get("rows")).getFirst()).get("serial");
                     synchronized (this) {
                         unanswered--;
                         counts.add(new Count(number, start, System.nanoTime()));

@@ -5,7 +5,7 @@ import dev.understudy.harness.pair.Contents;
 import dev.understudy.harness.pair.Disk;
 import dev.understudy.harness.pair.Ledger;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Shell;
 import dev.understudy.harness.pair.Waiting;
 import dev.understudy.harness.pair.Wiring;
@@ -65,7 +65,7 @@ public final class Faults implements AutoCloseable {
         directory = Files.createTempDirectory("cluster-faults");
         wiring = new Wiring(directory);
         for (int i = 0; i < 3; i++) {
-            Member member = new Member(Program.OURS, wiring.host("s" + i), "ledger.db");
+            Member member = new Member(Product.OURS, wiring.host("s" + i), "ledger.db");
             create(member);
             member.start(List.of());
             members.add(member);
@@ -79,7 +79,7 @@ public final class Faults implements AutoCloseable {
 
     /** Makes the file of a new server. */
     private void create(Member member) throws IOException {
-        List<String> command = new ArrayList<>(List.of(Program.OURS.tool().toString(), members.isEmpty() ? "create-cluster" : "join-cluster",
+        List<String> command = new ArrayList<>(List.of(Product.OURS.tool().toString(), members.isEmpty() ? "create-cluster" : "join-cluster",
                 member.database().toString(), members.isEmpty() ? LedgerSchema.in(directory).toString() : "Ledger", address(member)));
         members.stream().filter(other -> other != member).map(Faults::address).forEach(command::add);
         Shell.run(command);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.understudy.harness.pair.Client;
 import dev.understudy.harness.pair.Host;
 import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Program;
+import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Shell;
 import dev.understudy.harness.pair.Waiting;
 import dev.understudy.harness.pair.Wiring;
@@ -33,8 +33,8 @@ class SlowNetworkTest {
 
     private Member member(Wiring wiring, String name, String command, String... more) throws IOException {
         Host host = wiring.host(name);
-        Member member = new Member(Program.OURS, host, "ledger.db");
-        List<String> words = new ArrayList<>(List.of(Program.OURS.tool().toString(), command, member.database().toString(),
+        Member member = new Member(Product.OURS, host, "ledger.db");
+        List<String> words = new ArrayList<>(List.of(Product.OURS.tool().toString(), command, member.database().toString(),
                 command.equals("create-cluster") ? LedgerSchema.in(directory).toString() : "Ledger", address(host)));
         words.addAll(List.of(more));
         Shell.run(words);

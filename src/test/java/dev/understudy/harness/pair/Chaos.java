@@ -76,7 +76,7 @@ public final class Chaos {
         try (Wiring wiring = new Wiring(directory)) {
             List<Member> members = new ArrayList<>();
             for (String name : List.of("a", "b")) {
-                members.add(new Member(Program.OURS, wiring.host(name), "ledger.db"));
+                members.add(new Member(Product.OURS, wiring.host(name), "ledger.db"));
                 Contents.create(members.getLast());
             }
             try (VotingPair pair = new VotingPair(Contents.LEDGER, members, wiring.host("w"), List.of())) {

@@ -1,5 +1,6 @@
 package dev.understudy.harness.pair;
 
+import dev.understudy.real.Json;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -121,7 +122,7 @@ public final class Client implements AutoCloseable {
             if (frame() == 0) {
                 read(Long.MAX_VALUE);
             } else if (!answersProbe()) {
-                notifications.add(Json.object(Json.parse(take())));
+                notifications.add(Json.map(Json.untyped(take())));
             }
         }
     }
@@ -147,7 +148,7 @@ public final class Client implements AutoCloseable {
 
     private Map<String, Object> message(long deadline) throws IOException {
         awaitFrame(deadline);
-        return Json.object(Json.parse(take()));
+        return Json.map(Json.untyped(take()));
     }
 
     /** Returns when there is a whole message that is no probe; probes are answered. */
@@ -163,7 +164,7 @@ public final class Client implements AutoCloseable {
         if (framed > PROBE_LENGTH_LIMIT_BYTES || !text(framed).contains("\"echo\"")) {
             return false;
         }
-        Map<String, Object> message = Json.object(Json.parse(text(framed)));
+        Map<String, Object> message = Json.map(Json.untyped(text(framed)));
         if (!"echo".equals(message.get("method")) || message.get("id") == null) {
             return false;
         }

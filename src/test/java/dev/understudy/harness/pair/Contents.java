@@ -1,5 +1,6 @@
 package dev.understudy.harness.pair;
 
+import dev.understudy.real.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ public final class Contents {
     public static Set<Ledger.Entry> entries(Member member) throws IOException {
         Set<Ledger.Entry> entries = new HashSet<>();
         for (Object row : LEDGER.rows(member, "{'op':'select','table':'Entry','where':[],'columns':['writer','serial']}")) {
-            Map<String, Object> columns = Json.object(row);
+            Map<String, Object> columns = Json.map(row);
             if (!entries.add(new Ledger.Entry((Long) columns.get("writer"), (Long) columns.get("serial")))) {
                 throw new Trouble("twice in " + member.name() + ": " + columns);
             }

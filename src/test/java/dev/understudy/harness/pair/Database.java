@@ -1,5 +1,6 @@
 package dev.understudy.harness.pair;
 
+import dev.understudy.real.Json;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -34,11 +35,11 @@ public record Database(String name, String insertMark, String findMark) {
     public Iterable<Object> rows(Member member, String select) throws IOException {
         try (Client client = member.connect()) {
             Object result = client.call("transact", "['" + name + "'," + select + "]", LIMIT);
-            Object rows = Json.object(Json.array(result).getFirst()).get("rows");
+            Object rows = Json.map(Json.list(result).getFirst()).get("rows");
             if (rows == null) {
                 throw new IOException("select: " + result);
             }
-            return Json.array(rows);
+            return Json.list(rows);
         }
     }
 

@@ -29,7 +29,7 @@ public final class Demonstration {
 
     public static void main(String[] arguments) throws IOException {
         Path directory = Files.createTempDirectory(Path.of("/tmp"), "understudy-demo-");
-        Program program = List.of(arguments).contains("peer") ? Program.PEER : Program.OURS;
+        Product program = List.of(arguments).contains("peer") ? Product.PEER : Product.OURS;
         int lost;
         try {
             List<Member> members = new ArrayList<>();

@@ -20,7 +20,7 @@ public final class Member implements AutoCloseable {
     private static final long END_LIMIT_SECONDS = 20;
     private static final int TAIL_CHARACTERS = 3_000;
 
-    private final Program program;
+    private final Product program;
     private final Host host;
     private final Path database;
     private final Thread endWithUs = new Thread(this::end);
@@ -28,14 +28,14 @@ public final class Member implements AutoCloseable {
     private List<String> options = List.of();
 
     /** @param database the file's name, on the host's disk */
-    public Member(Program program, Host host, String database) {
+    public Member(Product program, Host host, String database) {
         this.program = program;
         this.host = host;
         this.database = host.disk().resolve(database);
         Runtime.getRuntime().addShutdownHook(endWithUs);
     }
 
-    public Program program() {
+    public Product program() {
         return program;
     }
 

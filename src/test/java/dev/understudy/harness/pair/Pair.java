@@ -1,5 +1,6 @@
 package dev.understudy.harness.pair;
 
+import dev.understudy.real.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -84,9 +85,9 @@ public abstract class Pair implements AutoCloseable {
         if (!active.program().isOurs()) {
             return true;
         }
-        Object status = Json.array(Json.object(Json.parse(active.control("understudy/status", "--json", database.name()))).get("databases")).getFirst();
-        for (Object server : Json.array(Json.object(status).get("servers"))) {
-            Map<String, Object> follower = Json.object(server);
+        Object status = Json.list(Json.map(Json.untyped(active.control("understudy/status", "--json", database.name()))).get("databases")).getFirst();
+        for (Object server : Json.list(Json.map(status).get("servers"))) {
+            Map<String, Object> follower = Json.map(server);
             if (Boolean.TRUE.equals(follower.get("in_sync")) && Boolean.TRUE.equals(follower.get("streaming"))) {
                 return true;
             }
@@ -104,12 +105,12 @@ public abstract class Pair implements AutoCloseable {
         awaitWritable();
         long mark = ++marks;
         database.mark(active, mark);
-        Waiting.until(LIMIT, () -> database.hasMark(backup(), mark), () -> "the backup does not follow: " + this + standings());
+        Waiting.until(LIMIT, () -> database.hasMark(backup(), mark), () -> "the backup does not follow: " + this + statuses());
         Waiting.until(LIMIT, this::isBackupInSync, () -> "the backup is not in sync: " + this);
     }
 
     /** What the servers themselves say of the database, as far as they do. */
-    private String standings() {
+    private String statuses() {
         StringBuilder text = new StringBuilder();
         for (Member member : members) {
             if (member.program().isOurs() && member.isRunning()) {

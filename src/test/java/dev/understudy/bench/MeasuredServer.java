@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Closing it ends it, by its process id: first politely, then not. An interrupted benchmark ends it too, and removes its directory.
  */
-final class ServerProcess implements AutoCloseable {
+final class MeasuredServer implements AutoCloseable {
     private static final long START_LIMIT_SECONDS = 120;
     private static final long STOP_LIMIT_SECONDS = 20;
     private static final long CONNECT_RETRY_NANOS = 500_000;
@@ -26,7 +26,7 @@ final class ServerProcess implements AutoCloseable {
     private final ProcessFigures figures;
     private final Thread endWithUs = new Thread(this::abandon);
 
-    private ServerProcess(ServerKind kind, Path directory, Process process, long startedAt) throws IOException {
+    private MeasuredServer(ServerKind kind, Path directory, Process process, long startedAt) throws IOException {
         this.kind = kind;
         this.directory = directory;
         this.process = process;
@@ -43,7 +43,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Starts the server on the file {@code db} of the directory and returns when its socket takes connections. */
-    static ServerProcess start(ServerKind kind, Path directory, String... options) throws IOException {
+    static MeasuredServer start(ServerKind kind, Path directory, String... options) throws IOException {
         Files.deleteIfExists(directory.resolve("pid"));
         ProcessBuilder builder = new ProcessBuilder("setsid", kind.program().toString(), directory.resolve("db").toString(),
                 "--remote=punix:" + directory.resolve("sock"), "--unixctl=" + directory.resolve("ctl"),
@@ -56,12 +56,12 @@ final class ServerProcess implements AutoCloseable {
             builder.environment().put("UNDERSTUDY_JVM_OPTIONS", kind.jvmOptions());
         }
         long startedAt = System.nanoTime();
-        return new ServerProcess(kind, directory, builder.start(), startedAt);
+        return new MeasuredServer(kind, directory, builder.start(), startedAt);
     }
 
     /** The same, and returns when it has answered a request: a server may take connections while it is still busy loading. */
-    static ServerProcess startAndAwaitAnswer(ServerKind kind, Path directory) throws IOException {
-        ServerProcess server = start(kind, directory);
+    static MeasuredServer startAndAwaitAnswer(ServerKind kind, Path directory) throws IOException {
+        MeasuredServer server = start(kind, directory);
         try (Connection client = server.connect()) {
             client.call(Requests.selectDatapath(), Template.FIRST_VALUE, 0);
             return server;

@@ -4,6 +4,7 @@ import dev.understudy.engine.Row;
 import dev.understudy.json.JsonWriter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The encoded pages of one {@link SharedView}. A page is recognised by its array, which is the same one as long as no row in it changed, so that a later dump
@@ -15,6 +16,8 @@ final class DumpCache {
     /** How much is kept for others while only one client has asked. */
     static final long ALONE_LIMIT_BYTES = 40L << 20;
     private static final ByteBuffer NO_ROWS = ByteBuffer.allocate(0);
+    /** As {@link Monitors#droppedDirectBytes}. */
+    static final LongAdder DROPPED_BYTES = new LongAdder();
 
     private final SharedView view;
     private final DumpBudget budget;
@@ -117,6 +120,7 @@ final class DumpCache {
 
     private void giveBack(Piece piece) {
         budget.giveBack(piece.keptBytes);
+        DROPPED_BYTES.add(piece.keptBytes < DIRECT_MIN_BYTES ? 0 : piece.keptBytes);
         piece.keptBytes = 0;
     }
 

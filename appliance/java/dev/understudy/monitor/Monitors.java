@@ -100,6 +100,11 @@ public final class Monitors {
         views.computeIfPresent(view.key(), (key, shared) -> shared.monitors.decrementAndGet() == 0 && !view.dumps().isWarm() ? null : shared);
     }
 
+    /** How much memory outside the heap all databases of this process have let go since its start. Only a collection of the heap frees it. */
+    public static long droppedDirectBytes() {
+        return DumpCache.DROPPED_BYTES.sum();
+    }
+
     /** Releases the encoded pages that no dump used for {@link #DUMP_CACHE_IDLE_MS}. To be called every few seconds. */
     public void releaseIdle(long nowMs) {
         for (SharedViewKey key : views.keySet()) {

@@ -1,5 +1,6 @@
 package dev.understudy.cli.server;
 
+import dev.understudy.monitor.Monitors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,10 +41,14 @@ final class HeapKeeper {
     }
 
     private void keep(Runtime runtime) throws InterruptedException {
+        long freedDirectBytes = 0;
         while (true) {
             Thread.sleep(LOOK_INTERVAL_MS);
             long before = runtime.totalMemory();
-            if (isDue(before)) {
+            long droppedDirectBytes = Monitors.droppedDirectBytes();
+            // A server that is only read from would collect nothing by itself, however much of this there is.
+            if (isDue(before + droppedDirectBytes - freedDirectBytes)) {
+                freedDirectBytes = droppedDirectBytes;
                 System.gc();
                 long after = runtime.totalMemory();
                 collected(after - runtime.freeMemory(), after);

@@ -198,6 +198,16 @@ class DumpTest {
     }
 
     @Test
+    void releasedPagesCountTowardsACollection() {
+        TestSink.textOf(watch(db, EVERYTHING), db.moment());
+        long held = db.monitors.dumpCacheBytes();
+        long before = Monitors.droppedDirectBytes();
+        db.monitors.releaseIdle(0);
+        db.monitors.releaseIdle(Monitors.DUMP_CACHE_IDLE_MS);
+        assertTrue(Monitors.droppedDirectBytes() - before > held / 2, "all but the short ones lie outside the heap");
+    }
+
+    @Test
     void pagesOutliveTheMonitorThatAskedFirst() {
         Monitor monitor = watch(db, EVERYTHING);
         TestSink.textOf(monitor, db.moment());

@@ -49,6 +49,15 @@ public final class Configurator {
      */
     private record Failure(String what, String reason, boolean isOfDatabase) {}
 
+    private enum Occasion {
+        /** One thing is changed. */
+        CHANGE,
+        /** Remotes that stay must be possible still: a database in which one was named may have gone. */
+        RELOAD,
+        /** No remote is opened if a database fails: a server that runs may have its lock, and would lose its unix sockets to this one. */
+        START
+    }
+
     /**
      * Takes a server that serves nothing yet.
      *
@@ -83,7 +92,7 @@ public final class Configurator {
      */
     public synchronized void change(UnaryOperator<Configuration> change) {
         forgetLost();
-        throwAny(configure(change.apply(present), false));
+        throwAny(configure(change.apply(present), Occasion.CHANGE));
     }
 
     /**
@@ -98,7 +107,7 @@ public final class Configurator {
                 pairs.remove(name);
             }
         });
-        throwAny(configure(present.withSync(present.sync().withBackup(backup)), false));
+        throwAny(configure(present.withSync(present.sync().withBackup(backup)), Occasion.CHANGE));
     }
 
     /** Leaves out the databases that the server has ceased to serve of its own accord, as it does when it is removed from a cluster. */
@@ -122,7 +131,15 @@ public final class Configurator {
     /** Goes to a whole configuration; what cannot be done is logged, and returned one reason each. */
     public synchronized List<String> load(Configuration wanted) {
         forgetLost();
-        List<Failure> failures = configure(wanted, true);
+        return logged(configure(wanted, Occasion.RELOAD));
+    }
+
+    /** The same for a server that ends if anything cannot be done. */
+    public synchronized List<String> start(Configuration wanted) {
+        return logged(configure(wanted, Occasion.START));
+    }
+
+    private static List<String> logged(List<Failure> failures) {
         failures.forEach(failure -> LOG.warn("{}: {}", failure.what(), failure.reason()));
         if (failures.stream().anyMatch(Failure::isOfDatabase)) {
             LOG.warn("failed to configure databases");
@@ -130,14 +147,16 @@ public final class Configurator {
         return failures.stream().map(Failure::reason).toList();
     }
 
-    /** @param anew whether remotes that stay must be possible still: a database in which one was named may have gone */
-    private List<Failure> configure(Configuration wanted, boolean anew) {
+    private List<Failure> configure(Configuration wanted, Occasion occasion) {
         List<Failure> failures = new ArrayList<>();
         SortedMap<String, DatabaseSettings> databases = configureDatabases(wanted, failures);
+        if (occasion == Occasion.START && !failures.isEmpty()) {
+            return failures;
+        }
         // A role that was refused is not kept for the next start.
         boolean refused = wanted.sync().backup() != present.sync().backup() && failures.stream().anyMatch(Failure::isOfDatabase);
         SyncSettings sync = refused ? present.sync() : wanted.sync();
-        present = new Configuration(configureRemotes(wanted.remotes(), anew, failures), databases, wanted.pairs(), sync);
+        present = new Configuration(configureRemotes(wanted.remotes(), occasion != Occasion.CHANGE, failures), databases, wanted.pairs(), sync);
         if (refused) {
             names.forEach((name, database) -> pairs.put(name, present.pair(name, database, failover)));
         }

@@ -161,7 +161,7 @@ final class ServerProgram {
     }
 
     private static void load(Configurator configurator, Configuration configuration) {
-        List<String> failures = configurator.load(configuration);
+        List<String> failures = configurator.start(configuration);
         if (!failures.isEmpty()) {
             throw new FatalException(FAILURE + failures.getFirst());
         }

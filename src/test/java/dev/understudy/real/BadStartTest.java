@@ -58,6 +58,19 @@ class BadStartTest {
     }
 
     @Test
+    void aSecondStartLeavesTheSocketOfTheFirst() {
+        Path file = database("taken");
+        try (ServerProcess first = ServerProcess.plan(ServerKind.underTest(), directory).database(file).start()) {
+            Program.Outcome outcome = ServerProcess.plan(ServerKind.underTest(), directory).name("second").database(file)
+                    .option("--remote=punix:" + first.socket()).startAndFail();
+            assertTrue(said(outcome).contains("failed to lock lockfile"), outcome::toString);
+            try (JsonRpcClient client = first.connect()) {
+                client.transact("['db',{'op':'insert','table':'Thing','row':{'name':'n'}}]");
+            }
+        }
+    }
+
+    @Test
     void aDirectory() throws IOException {
         refuses(Files.createDirectory(directory.resolve("directory.db")));
     }

@@ -152,6 +152,7 @@ class MutantsTest {
     }
 
     private Path compile(Mutant mutant) throws IOException {
+        mutant.edits().forEach(edit -> assertTrue(Files.exists(SOURCES.resolve(edit.file() + ".java")), "no file " + edit.file() + " for: " + mutant));
         Path sources = Files.createDirectories(directory.resolve("source"));
         List<String> arguments = new ArrayList<>(List.of("-nowarn", "-proc:none", "-d", directory.resolve("classes").toString(),
                 "-cp", System.getProperty("java.class.path")));

@@ -16,7 +16,6 @@ import dev.understudy.harness.pair.LoopbackHost;
 import dev.understudy.harness.pair.Member;
 import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Round;
-import dev.understudy.harness.pair.Shell;
 import dev.understudy.harness.pair.VotingPair;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
@@ -121,17 +120,44 @@ class VoteTest {
         assertEquals(numbers(1, 20), serials(active));
     }
 
+    /** Takes its directory away from the voter of a server that runs; returns where that was. */
+    private Path removeVotes(Member server) throws IOException {
+        Path votes = server.host().disk().resolve(server.name() + ".vote");
+        Waiting.until(PairStage.LIMIT, () -> hasJoined(votes), server::toString);
+        Files.move(votes, directory.resolve("removed"));
+        return votes;
+    }
+
+    private static boolean hasJoined(Path votes) {
+        return Files.exists(votes.resolve("member"));
+    }
+
+    private static void awaitJoined(Member server, Path votes) {
+        Waiting.until(PairStage.LIMIT, () -> hasJoined(votes) && control(server, "understudy/status", "--check").startsWith("ok"), server::toString);
+    }
+
     @Test
     void aServerWhoseVotesAreRemovedSaysSoUntilItHasJoinedAnew() throws IOException {
         Member backup = pair.backup();
-        Path votes = backup.host().disk().resolve(backup.name() + ".vote");
-        Waiting.until(PairStage.LIMIT, () -> Files.exists(votes.resolve("member")), backup::toString);
-        Shell.run("rm", "-r", votes.toString());
-        awaitStatus(backup, "degraded: " + votes + " was removed or emptied");
+        Path votes = removeVotes(backup);
+        // An election may come first, as in the next test.
+        Waiting.until(PairStage.LIMIT, () -> control(backup, "understudy/status").contains("degraded: " + votes + " was removed or emptied")
+                || hasJoined(votes), backup::toString);
         backup.kill();
         backup.start();
-        Waiting.until(PairStage.LIMIT, () -> Files.exists(votes.resolve("member")), backup::toString);
-        Waiting.until(PairStage.LIMIT, () -> control(backup, "understudy/status", "--check").startsWith("ok"), backup::toString);
+        awaitJoined(backup, votes);
+    }
+
+    @Test
+    void aVoterThatCannotSaveItsVoteJoinsAnewByItself() throws IOException {
+        Member backup = pair.backup();
+        Path votes = removeVotes(backup);
+        pair.witness().kill();
+        pair.witness().start();
+        awaitJoined(backup, votes);
+        pair.active().kill();
+        pair.takeOver();
+        pair.awaitWritable();
     }
 
     private static void awaitStatus(Member asked, String text) {

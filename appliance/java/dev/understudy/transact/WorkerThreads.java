@@ -2,9 +2,13 @@ package dev.understudy.transact;
 
 import dev.understudy.replay.Tape;
 import dev.understudy.wire.IoLoops;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.RunnableScheduledFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -22,14 +26,29 @@ public final class WorkerThreads implements AutoCloseable {
     private final IoLoops loops;
     private final boolean many;
     private final ThreadPoolExecutor encoders;
-    private final ScheduledExecutorService timer = newTimer("timer");
-    private final ScheduledThreadPoolExecutor administration = newTimer("administration");
+    private final ScheduledExecutorService timer = newTimer();
+    /** While there is a recording: what administration was given. The executor's own counts leave out a task that is just beginning. */
+    private final Queue<Future<?>> given = new ConcurrentLinkedQueue<>();
+    private final ScheduledExecutorService administration = new ScheduledThreadPoolExecutor(1, daemon("administration")) {
+        @Override
+        protected <V> RunnableScheduledFuture<V> decorateTask(Runnable work, RunnableScheduledFuture<V> task) {
+            if (!many) {
+                given.add(task);
+            }
+            return task;
+        }
+    };
 
     public WorkerThreads(IoLoops loops, Tape tape) {
         this.loops = loops;
         this.many = tape.isLive();
         this.encoders = newPool(Math.max(ENCODERS_MIN_THREADS, Runtime.getRuntime().availableProcessors()), "encoder");
-        tape.waitFor(() -> administration.getTaskCount() > administration.getCompletedTaskCount());
+        tape.waitFor(this::isAdministrationBusy);
+    }
+
+    private boolean isAdministrationBusy() {
+        given.removeIf(Future::isDone);
+        return !given.isEmpty();
     }
 
     /** Where work is done whose length grows with a database and that is neither a writer's nor a session's. */
@@ -65,8 +84,8 @@ public final class WorkerThreads implements AutoCloseable {
     }
 
     /** A timer that forgets at once what was canceled. */
-    private static ScheduledThreadPoolExecutor newTimer(String name) {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, daemon(name));
+    private static ScheduledThreadPoolExecutor newTimer() {
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, daemon("timer"));
         timer.setRemoveOnCancelPolicy(true);
         return timer;
     }

@@ -241,7 +241,7 @@ public final class Connection {
         // Not before: until then nobody could say more than that the other side has gone.
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         if (tape instanceof Recording recording) {
-            turnTaker = new RecordedInput(recording, receiver);
+            turnTaker = new RecordedInput(recording, this, receiver);
             channel.pipeline().addLast(turnTaker);
             recording.take(() -> beginRecorded(recording));
         } else {
@@ -291,7 +291,7 @@ public final class Connection {
         if (closed) {
             return;
         }
-        if (why == CloseReason.END_OF_FILE && turnTaker != null && channel.isOpen()) {
+        if (why == CloseReason.END_OF_FILE && turnTaker != null && !turnTaker.hasEnded()) {
             channel.close(); // A recording has a turn for the end that the other side made, which begins with this.
             return;
         }

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.io.IOException;
 
 /**
@@ -16,14 +17,17 @@ import java.io.IOException;
  */
 final class RecordedInput extends ChannelDuplexHandler {
     private final Recording recording;
+    private final Connection connection;
     /** Called directly: when the turn of a connection's end comes, the transport may have taken its pipeline apart. */
     private final Receiver receiver;
     private ChannelHandlerContext context;
     private Recording.Stream stream;
     private boolean wanted = true;
+    private boolean ended;
 
-    RecordedInput(Recording recording, Receiver receiver) {
+    RecordedInput(Recording recording, Connection connection, Receiver receiver) {
         this.recording = recording;
+        this.connection = connection;
         this.receiver = receiver;
     }
 
@@ -75,7 +79,10 @@ final class RecordedInput extends ChannelDuplexHandler {
         if (event instanceof ChannelInputShutdownEvent) {
             HalfCloseWriter.takeOver(here.channel());
         }
-        recording.take(() -> receiver.userEventTriggered(here, event));
+        // A recording has one entry for the end of a connection, so the handler learns of nothing before that. All that was asked is answered by now.
+        if (event instanceof ChannelInputShutdownEvent || event instanceof SslCloseCompletionEvent) {
+            recording.take(() -> connection.closeWhenSent(CloseReason.END_OF_FILE));
+        }
     }
 
     @Override
@@ -96,7 +103,13 @@ final class RecordedInput extends ChannelDuplexHandler {
         });
     }
 
+    /** Whether the turn of the connection's end has come. */
+    boolean hasEnded() {
+        return ended;
+    }
+
     private void end(String error) {
+        ended = true;
         if (stream != null) {
             stream.ended(error);
         }

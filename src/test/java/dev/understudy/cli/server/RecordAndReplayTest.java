@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +37,7 @@ class RecordAndReplayTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int CLIENTS = 4;
     private static final int REQUESTS = 60;
+    private static final int MORE_THAN_A_SOCKET_BYTES = 2 << 20;
     private static final int SHOWN_CHARACTERS = 300;
     private static final String SCHEMA = """
             {"name":"D","version":"1.0.0","tables":{
@@ -211,6 +213,24 @@ class RecordAndReplayTest {
                     client.transact("[\"D\",{\"op\":\"delete\",\"table\":\"Remote\",\"where\":[]}]");
                     assertTrue(other.closedWithin(PATIENCE));
                 }
+            }
+        });
+    }
+
+    /** It has not read its answer, so its connection stays for a while after it has said all. */
+    @Test
+    void aClientThatShutsDownItsHalfWhileOthersWrite() throws Exception {
+        assertReplays(() -> {
+            try (JsonRpcClient writer = connect(); SocketChannel leaver = SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("s")))) {
+                String large = "x".repeat(MORE_THAN_A_SOCKET_BYTES);
+                writer.transact("[\"D\",{\"op\":\"insert\",\"table\":\"T\",\"row\":{\"v\":\"%s\"}}]".formatted(large));
+                leaver.write(StandardCharsets.UTF_8.encode("{\"id\":0,\"method\":\"monitor\",\"params\":[\"D\",0,{\"T\":{}}]}"));
+                assertEquals(1, leaver.read(ByteBuffer.allocate(1)));
+                leaver.shutdownOutput();
+                for (int key = 0; key < REQUESTS; key++) {
+                    writer.transact("[\"D\",{\"op\":\"insert\",\"table\":\"T\",\"row\":{\"k\":%d}}]".formatted(key));
+                }
+                assertTrue(new String(Channels.newInputStream(leaver).readAllBytes(), StandardCharsets.UTF_8).contains(large));
             }
         });
     }

@@ -7,6 +7,10 @@ import java.util.List;
 public record Changes(List<TableChanges> tables) {
     public static final Changes NONE = new Changes(List.of());
 
+    public Changes {
+        tables = List.copyOf(tables);
+    }
+
     public boolean isEmpty() {
         return tables.isEmpty();
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.Future;
  * begins with what the reader left of the one before. Used by one thread.
  */
 final class LargeRecord implements AutoCloseable {
-    private static final int BLOCK_BYTES = 1 << 20;
+    static final int BLOCK_BYTES = 1 << 20;
     /** How many blocks the hash may be behind. */
     private static final int BLOCKS = 4;
 

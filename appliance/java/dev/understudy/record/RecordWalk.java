@@ -12,6 +12,9 @@ import java.io.IOException;
  * and what it has read counts from {@link #take} on.
  */
 abstract class RecordWalk {
+    /** With less of a block left, a step begins with the next. Each place in the code at which a text ends for the first time has the JVM compile it anew. */
+    private static final int STEP_ROOM_BYTES = 64 << 10;
+
     /** Where in the record the reader is. */
     private enum Place {
         BEFORE_RECORD,
@@ -61,6 +64,9 @@ abstract class RecordWalk {
      */
     final void walk() throws IOException {
         while (place != Place.AFTER_RECORD) {
+            if (record != null && record.limit() - reader.position() < STEP_ROOM_BYTES && !record.isComplete()) {
+                advance(reader.position());
+            }
             int checkpoint = reader.position();
             Place before = place;
             if (tryStep()) {

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,14 +100,32 @@ class LargeRecordTest {
         Path path = directory.resolve("db");
         AppendBuffer buffer = new AppendBuffer();
         buffer.add(RandomStory.SCHEMA.text());
-        StringBuilder body = new StringBuilder("{\"Root\":{");
-        for (int i = 0; i < 1200; i++) {
-            body.append("\"00000000-0000-0000-0000-%012d\":{\"number\":%d,\"name\":\"%s%d\"},".formatted(i, i, "n".repeat(1000), i));
-        }
-        body.setLength(body.length() - 1);
-        buffer.add(body.append(rows).toString().getBytes(StandardCharsets.UTF_8));
+        buffer.add((firstRows() + rows).getBytes(StandardCharsets.UTF_8));
         Files.write(path, Arrays.copyOf(buffer.bytes(), buffer.length()));
         return replay(path);
+    }
+
+    private static String firstRows() {
+        StringJoiner rows = new StringJoiner(",", "{\"Root\":{", "");
+        for (int i = 0; i < 1200; i++) {
+            rows.add("\"00000000-0000-0000-0000-%012d\":{\"number\":%d,\"name\":\"%s%d\"}".formatted(i, i, "n".repeat(1000), i));
+        }
+        return rows.toString();
+    }
+
+    /** Only a long row is read up to the end of a block. */
+    @Test
+    void aBlockMayEndAtEachByteOfALongRow() throws IOException {
+        String beginning = ",\"00000000-0000-0000-1111-000000000000\":{\"name\":\"";
+        String end = "\",\"map\":[\"map\",[[\"k\\\"é\",\"v\"]]],\"flag\":true,\"number\":-12345}}}";
+        int untilEndOfBlock = 2 * LargeRecord.BLOCK_BYTES - firstRows().length() - beginning.length();
+        String expected = Contents.of(withRows(beginning + "x" + end).database());
+        for (int inBlock = 0; inBlock <= end.length(); inBlock++) {
+            String name = "x".repeat(untilEndOfBlock - inBlock);
+            FileReplay replay = withRows(beginning + name + end);
+            assertNull(replay.failure());
+            assertEquals(expected, Contents.of(replay.database()).replaceFirst("name=\"x+\"", "name=\"x\""));
+        }
     }
 
     @Test

@@ -16,6 +16,7 @@ import dev.understudy.harness.pair.LoopbackHost;
 import dev.understudy.harness.pair.Member;
 import dev.understudy.harness.pair.Product;
 import dev.understudy.harness.pair.Round;
+import dev.understudy.harness.pair.Shell;
 import dev.understudy.harness.pair.VotingPair;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
@@ -149,11 +150,18 @@ class VoteTest {
     }
 
     @Test
-    void aVoterThatCannotSaveItsVoteJoinsAnewByItself() throws IOException {
+    void aVoterThatCannotSaveItsVoteSaysSoAndJoinsAnewWhenItCan() throws IOException {
         Member backup = pair.backup();
         Path votes = removeVotes(backup);
+        // Whatever the voter has made there meanwhile, it can make nothing more.
+        Waiting.until(PairStage.LIMIT, () -> {
+            Shell.run("rm", "-rf", votes.toString());
+            return Files.isRegularFile(Files.createFile(votes));
+        }, backup::toString);
         pair.witness().kill();
         pair.witness().start();
+        awaitStatus(backup, "degraded: the voter here has ");
+        Files.delete(votes);
         awaitJoined(backup, votes);
         pair.active().kill();
         pair.takeOver();

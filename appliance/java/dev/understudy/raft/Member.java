@@ -360,13 +360,12 @@ public final class Member implements AutoCloseable {
     /** Returns when the log is closed and the address is free. */
     @Override
     public void close() {
-        // On a thread that nobody interrupts: that would leave the log half closed.
-        CompletableFuture.runAsync(() -> {
+        RatisClosing.run(() -> {
             try (synced; transport) {
                 server.close();
             } catch (IOException | RuntimeException e) {
                 LOG.debug("while closing the log: {}", e.getMessage());
             }
-        }, transport.threads()).join();
+        }, division);
     }
 }

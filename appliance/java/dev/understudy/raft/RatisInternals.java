@@ -28,10 +28,19 @@ final class RatisInternals {
     /** Saves a hand-over between threads for each entry, and a wait that now and then lasts 100 ms. */
     static void shortenPaths(RaftServer.Division division) {
         put(division, "serverExecutor", new FollowersExecutor(division.getInfo(), (ExecutorService) get(division, "serverExecutor")));
-        Object updater = call(call(division, "getState"), "getStateMachineUpdater");
+        Object updater = updater(division);
         AwaitForSignal before = (AwaitForSignal) get(updater, "awaitForSignal");
         put(updater, "awaitForSignal", new KeptSignal());
         before.signal();
+    }
+
+    /** Ends the thread that applies entries, after the one that it is at. */
+    static void stopApplying(RaftServer.Division division) {
+        call(updater(division), "stop");
+    }
+
+    private static Object updater(RaftServer.Division division) {
+        return call(call(division, "getState"), "getStateMachineUpdater");
     }
 
     /** Has a leader find out what is committed, on the thread that runs it. Changes of members are left to the leader's own thread: they may end this one. */

@@ -2,6 +2,7 @@ package dev.understudy.vote;
 
 import dev.understudy.disk.PrivateDirectory;
 import dev.understudy.failover.Register;
+import dev.understudy.raft.RatisClosing;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -126,12 +127,8 @@ final class RegisterVoter implements AutoCloseable {
 
     /** What Ratis says of this voter, or null when it has given up. */
     DivisionInfo info() {
-        try {
-            DivisionInfo info = server.getDivision(settings.id()).getInfo();
-            return info.isAlive() && server.getLifeCycleState() == LifeCycle.State.RUNNING ? info : null;
-        } catch (IOException | RuntimeException e) {
-            return null;
-        }
+        RaftServer.Division division = division();
+        return division != null && division.getInfo().isAlive() && server.getLifeCycleState() == LifeCycle.State.RUNNING ? division.getInfo() : null;
     }
 
     /** Who leads the voters now, as far as this one knows; or null. */
@@ -175,10 +172,21 @@ final class RegisterVoter implements AutoCloseable {
 
     @Override
     public void close() {
+        RatisClosing.run(() -> {
+            try {
+                server.close();
+            } catch (IOException | RuntimeException e) {
+                LOG.warn("while closing the voter: {}", e.getMessage());
+            }
+        }, division());
+    }
+
+    /** Null when this voter is in no group. */
+    private RaftServer.Division division() {
         try {
-            server.close();
+            return server.getDivision(settings.id());
         } catch (IOException | RuntimeException e) {
-            LOG.warn("while closing the voter: {}", e.getMessage());
+            return null;
         }
     }
 }

@@ -199,7 +199,7 @@ final class LeaderAppender extends LogAppenderBase {
 
     private void install(SnapshotInfo snapshot) throws IOException {
         for (InstallSnapshotRequestProto part : newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)) {
-            InstallSnapshotReplyProto reply = call(() -> transport.installSnapshot(part));
+            InstallSnapshotReplyProto reply = call(() -> transport.installSnapshot(withMembersAtEnds(part)));
             if (reply.getResult() != InstallSnapshotResult.SUCCESS && reply.getResult() != InstallSnapshotResult.ALREADY_INSTALLED) {
                 throw refusal(reply.getResult(), reply.getTerm());
             }
@@ -207,6 +207,12 @@ final class LeaderAppender extends LogAppenderBase {
         getFollower().setSnapshotIndex(snapshot.getIndex());
         getFollower().setAttemptedToInstallSnapshot();
         getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+    }
+
+    /** Ratis names the members in each part of a snapshot, and whoever gets them syncs its files of members each time. */
+    private static InstallSnapshotRequestProto withMembersAtEnds(InstallSnapshotRequestProto part) {
+        boolean isEnd = part.getSnapshotChunk().getRequestIndex() == 0 || part.getSnapshotChunk().getDone();
+        return isEnd ? part : part.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
     }
 
     /** This server steps down if the member's term is a later one. */

@@ -1,5 +1,6 @@
 package dev.understudy.raft;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.Waiting;
@@ -9,35 +10,68 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a member ends. */
+/** How a member gets its database, and how it ends. */
 class MemberTest {
     private static final int LIMIT_SECONDS = 30;
+    private static final int DATABASE_BYTES = 5 << 20;
 
     @TempDir
     Path directory;
 
-    /** Fails at the first entry, once the member waits for that to be applied. */
-    private static final class FailingListener extends QuietListener {
+    /** Begins a cluster with a database of many parts, or gets that from one. */
+    private static class LoadingListener extends QuietListener {
         final CompletableFuture<Long> term = new CompletableFuture<>();
-        final CompletableFuture<Void> applying = new CompletableFuture<>();
+        final CompletableFuture<Long> restoredBytes = new CompletableFuture<>();
+        final AtomicInteger toldMembers = new AtomicInteger();
+        private final boolean founds;
 
-        @Override
-        public boolean begin(Path file) throws IOException {
-            Files.writeString(file, "contents");
-            return true;
+        LoadingListener(boolean founds) {
+            this.founds = founds;
         }
 
         @Override
-        public void restored(Path file, long entryTerm, long index) {}
+        public boolean begin(Path file) throws IOException {
+            if (founds) {
+                Files.write(file, new byte[DATABASE_BYTES]);
+            }
+            return founds;
+        }
+
+        @Override
+        public void restored(Path file, long entryTerm, long index) {
+            restoredBytes.complete(file.toFile().length());
+        }
 
         @Override
         public void leads(long newTerm) {
             term.complete(newTerm);
+        }
+
+        @Override
+        public void committed(long entryTerm, long index, byte[] entry) {}
+
+        @Override
+        public void membersChanged(SortedMap<UuidAtom, String> members) {
+            toldMembers.incrementAndGet();
+        }
+
+        @Override
+        public void failed(String reason) {}
+    }
+
+    /** Fails at the first entry, once the member waits for that to be applied. */
+    private static final class FailingListener extends LoadingListener {
+        final CompletableFuture<Void> applying = new CompletableFuture<>();
+
+        FailingListener() {
+            super(true);
         }
 
         @Override
@@ -50,16 +84,31 @@ class MemberTest {
         private static boolean waitsForEntries(StackTraceElement[] stack) {
             return Arrays.stream(stack).map(StackTraceElement::getMethodName).toList().containsAll(List.of("stopAndJoin", "join"));
         }
+    }
 
-        @Override
-        public void failed(String reason) {}
+    private Member start(int number, LoadingListener listener) throws IOException {
+        return new Member(new MemberSettings(UuidAtom.of(1, 1), UuidAtom.of(2, number), "unix:socket" + number, directory, directory.resolve("log" + number),
+                false, listener.founds, 60_000, null), listener, 0);
+    }
+
+    @Test
+    void aNewMemberDoesNotSaveTheMembersForEachPartOfItsDatabase() throws Exception {
+        LoadingListener first = new LoadingListener(true);
+        LoadingListener second = new LoadingListener(false);
+        try (Member founder = start(1, first); Member joiner = start(2, second)) {
+            first.term.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            founder.add(joiner.settings().self(), joiner.settings().address(), true);
+            assertEquals(DATABASE_BYTES, second.restoredBytes.get(LIMIT_SECONDS, TimeUnit.SECONDS));
+            Waiting.until("it knows that it is a member", joiner::isListed);
+            // The two ends of the snapshot, and the three entries of the log that name members.
+            assertTrue(second.toldMembers.get() <= 5, "told " + second.toldMembers + " times");
+        }
     }
 
     @Test
     void aCloseEndsThoughAnEntryFailsMeanwhile() throws Exception {
         FailingListener listener = new FailingListener();
-        Member member = new Member(new MemberSettings(UuidAtom.of(1, 1), UuidAtom.of(2, 2), "unix:socket", directory, directory.resolve("log"), false, true,
-                60_000, null), listener, 0);
+        Member member = start(1, listener);
         long term = listener.term.get(LIMIT_SECONDS, TimeUnit.SECONDS);
         assertTrue(member.propose(Member.pieces(new Entry.ElectionTimer(term, 2_000)).getFirst()));
         listener.applying.get(LIMIT_SECONDS, TimeUnit.SECONDS);

@@ -38,7 +38,7 @@ public final class BulkLoad {
             return false;
         }
         Row row = new Row(uuid, database.uuids().nextHigh(), database.uuids().nextLow(), columns);
-        table.put(table.allocate(), row);
+        table.load(row);
         atoms += row.atomCount();
         return true;
     }
@@ -47,7 +47,7 @@ public final class BulkLoad {
     public boolean finish() {
         for (TableSchema schema : database.tableSchemas()) {
             Table table = database.table(schema);
-            if (table.rowCount() > schema.maxRows() || !isUnique(table) || !refer(table)) {
+            if (table.rowCount() > schema.maxRows() || !table.indexKeys() || !refer(table)) {
                 return false;
             }
         }
@@ -57,17 +57,6 @@ public final class BulkLoad {
             }
         }
         database.addAtoms(atoms);
-        return true;
-    }
-
-    private static boolean isUnique(Table table) {
-        for (int index = 0; index < table.indexCount(); index++) {
-            for (int slot = 0; slot < table.slotLimit(); slot++) {
-                if (table.findDuplicate(index, slot) >= 0) {
-                    return false;
-                }
-            }
-        }
         return true;
     }
 

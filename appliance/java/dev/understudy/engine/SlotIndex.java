@@ -26,6 +26,31 @@ final class SlotIndex {
         size++;
     }
 
+    /** Tells whether the rows in two slots have the same key. */
+    interface Keys {
+        boolean areEqual(int slot, int other);
+    }
+
+    /**
+     * Fills an empty index with the slots from 0 on. Much faster than adding them between other work: in so short a loop the processor waits for many places
+     * in memory at once.
+     *
+     * @param hashes by slot
+     * @return false when two have the same key; the index is of no use then
+     */
+    boolean fill(int[] hashes, Keys keys) {
+        entries = new int[Math.max(entries.length, Integer.highestOneBit(3 * hashes.length) * 2)];
+        for (int slot = 0; slot < hashes.length; slot++) {
+            for (int at = first(hashes[slot]); at >= 0; at = after(at)) {
+                if (keys.areEqual(slot, slotAt(at))) {
+                    return false;
+                }
+            }
+            add(hashes[slot], slot);
+        }
+        return true;
+    }
+
     /** Removes the entry of a slot, which must be there. */
     void remove(int hash, int slot) {
         int mixed = mix(hash);

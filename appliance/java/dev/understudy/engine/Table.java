@@ -206,6 +206,27 @@ final class Table {
         page[slot & PAGE_MASK] = row;
     }
 
+    /** Adds a row to a table that is being loaded. Until {@link #indexKeys} it is found by its UUID only. */
+    void load(Row row) {
+        int slot = allocate();
+        byUuid.add(row.uuid().hashCode(), slot);
+        pages[slot >>> PAGE_BITS][slot & PAGE_MASK] = row;
+        rowCount++;
+    }
+
+    /** Ends a load. Returns false when two rows have the same values in the columns of an index. */
+    boolean indexKeys() {
+        for (int i = 0; i < indexes.length; i++) {
+            int index = i;
+            int[] hashes = new int[slotCount];
+            Arrays.setAll(hashes, slot -> keyHash(index, row(slot)));
+            if (!indexes[index].fill(hashes, (slot, other) -> sameKey(index, row(slot), row(other)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private static boolean differ(int[] columns, Row a, Row b) {
         for (int column : columns) {
             if (a.get(column) != b.get(column)) {

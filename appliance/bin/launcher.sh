@@ -175,6 +175,8 @@ server="$common -XX:+UseCompactObjectHeaders -XX:MaxRAMPercentage=70 -Xms64m -XX
 server="$server -XX:InlineSmallCode=1000 -XX:LoopUnrollLimit=0 -Djdk.reflect.useNativeAccessorOnly=true"
 # Only the second compiler uses the processor's instructions for SHA-1, which the check of a file needs from the start.
 server="$server -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.SHA::implCompress,0.01"
+# With the profiles of a cache, the second compiler takes a method as soon as the first one's code reports, by default after 2^11 calls: too soon for a start.
+server="$server -XX:Tier2InvokeNotifyFreqLog=13 -XX:Tier2BackedgeNotifyFreqLog=16"
 # The C library keeps what buffers and compilers have freed, unless it is told to give that back.
 server="$server -XX:TrimNativeHeapInterval=5000"
 
@@ -201,6 +203,8 @@ launch() {
             [ "$in_group$in_cluster" = nono ] && cache=server.aot || cache=member.aot
             # Each write of a cluster runs through so much code that compiling it with full inlining takes a processor for a minute.
             [ "$in_cluster" = no ] || server="$server -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"
+            # So does each entry of the log that a start applies, and there are about 2^14 of them.
+            [ "$in_cluster" = no ] || server="$server -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2BackedgeNotifyFreqLog=17"
             limit_young_generation
             start "$cache" dev.understudy.cli.server.ServerMain "$server" "$@"
             ;;

@@ -48,6 +48,8 @@ final class Daemon implements AutoCloseable {
         command.addAll(List.of("--unixctl=" + control(), "--pidfile=" + pidfile(), "--log-file=" + stage.resolve(name + ".log"), "--detach"));
         stage.run(cache, command.toArray(String[]::new));
         process = ProcessHandle.of(Long.parseLong(Files.readString(pidfile()).strip())).orElseThrow();
+        // It is detached, so an interrupt of the build does not reach it.
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     }
 
     /** Sends a control command; returns whether it was carried out. */

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Which databases in files are backups, and of whom, as far as that is configured. Any thread may call. */
-public final class BackupSources implements Participants.Connections, AutoCloseable {
+public final class BackupSources implements PairedDatabases.Connections, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("replication");
     /** How long it is tried to reach a server that is sought. */
     private static final int SEEK_SECONDS = 5;
@@ -32,7 +32,7 @@ public final class BackupSources implements Participants.Connections, AutoClosea
     private final String serverId;
     private final SourceLink.Network network;
     private final Executor readers;
-    private final Participants participants;
+    private final PairedDatabases paired;
     private final Map<String, Pair> pairs = new ConcurrentSkipListMap<>();
     /** Where the server of the group is that was last active for a database and is another one. */
     private final Map<String, String> actives = new HashMap<>();
@@ -69,14 +69,14 @@ public final class BackupSources implements Participants.Connections, AutoClosea
     /**
      * @param serverId what this server answers to "get_server_id"
      * @param readers where contents are built, and others may be waited for
-     * @param participants who decides on databases that Understudy servers have together
+     * @param paired who decides on databases that Understudy servers have together
      */
-    public BackupSources(String serverId, SourceLink.Network network, Executor readers, Participants participants) {
+    public BackupSources(String serverId, SourceLink.Network network, Executor readers, PairedDatabases paired) {
         this.serverId = serverId;
         this.network = network;
         this.readers = readers;
-        this.participants = participants;
-        participants.connectWith(this);
+        this.paired = paired;
+        paired.connectWith(this);
     }
 
     /** Takes a database that nobody can write yet. */
@@ -102,7 +102,7 @@ public final class BackupSources implements Participants.Connections, AutoClosea
     /** @param before what it was told until now, or null */
     private void set(Pair pair, PairSettings before, PairSettings settings) {
         pair.host.copy().setModel(settings.model());
-        boolean takesPart = participants.set(pair.name(), settings);
+        boolean takesPart = paired.set(pair.name(), settings);
         pair.settings = settings;
         if (pair.source != null && isSameSource(before, settings, takesPart)) {
             pair.source.setFollowing(settings.backup());
@@ -140,14 +140,14 @@ public final class BackupSources implements Participants.Connections, AutoClosea
         } catch (OvsdbException e) {
             LOG.warn("{}: {}", host.served().name(), e.getMessage());
         }
-        participants.changed();
+        paired.changed();
     }
 
     private void start(Pair pair) {
         PairSettings settings = pair.settings.followsGroup() ? pair.settings.following(actives.get(pair.name())) : pair.settings;
-        boolean isOfUse = settings.backup() || participants != Participants.NONE && settings.excludedTables().isEmpty();
+        boolean isOfUse = settings.backup() || paired != PairedDatabases.NONE && settings.excludedTables().isEmpty();
         if (settings.source() != null && isOfUse) {
-            pair.source = new PlainBackup(pair.host, serverId, settings, network, readers, participants,
+            pair.source = new PlainBackup(pair.host, serverId, settings, network, readers, paired,
                     source -> readers.execute(() -> leave(pair, source)));
             pair.source.follow(settings.source());
         }
@@ -159,7 +159,7 @@ public final class BackupSources implements Participants.Connections, AutoClosea
             return;
         }
         try {
-            participants.leave(pair.name());
+            paired.leave(pair.name());
             pair.host.serve(new ClientService.Backup("backup"));
             source.retry();
         } catch (AdministrationException e) {
@@ -213,7 +213,7 @@ public final class BackupSources implements Participants.Connections, AutoClosea
         SourceSettings told = pair.settings.source();
         SourceSettings source = new SourceSettings(remotes, told == null ? ConnectionSettings.DEFAULT : told.connection());
         PairSettings settings = new PairSettings(source, false, pair.settings.excludedTables(), pair.settings.policy(), pair.settings.model(), false);
-        PlainBackup made = new PlainBackup(pair.host, serverId, settings, network, readers, participants, other -> {});
+        PlainBackup made = new PlainBackup(pair.host, serverId, settings, network, readers, paired, other -> {});
         made.follow(source);
         network.timer().schedule(() -> {
             if (!made.isConnected()) {
@@ -244,7 +244,7 @@ public final class BackupSources implements Participants.Connections, AutoClosea
     public SortedMap<String, SyncState> states() {
         SortedMap<String, SyncState> states = new TreeMap<>();
         pairs.forEach((name, pair) -> {
-            SyncState together = participants.state(name);
+            SyncState together = paired.state(name);
             boolean isWorse = together instanceof SyncState.Connecting && pair.state() instanceof SyncState.Failed;
             states.put(name, together == null || isWorse ? pair.state() : together);
         });

@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
  * The parts that this server has in the replication of its databases with other Understudy servers. A database in a file has one as soon as another server
  * follows it or it follows another, and from the start if it ever had one. Any thread may call.
  */
-public final class Participations implements LocalServer, Participants, AutoCloseable {
+public final class Participations implements LocalServer, PairedDatabases, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("failover");
 
     /** How often it is looked whether other servers have fallen silent. */

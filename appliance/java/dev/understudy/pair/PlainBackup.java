@@ -40,7 +40,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
     private final CopyTerms.Backup terms;
     private final SortedSet<String> excludedTables;
     private final SourceLink link;
-    private final Participants participants;
+    private final PairedDatabases paired;
     private final Consumer<PlainBackup> leave;
     private volatile SyncState.Backup state;
     /** Whether the source is to be followed; otherwise there is a connection for the case that Understudy is at the other end. */
@@ -55,14 +55,14 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
      *
      * @param serverId what this server answers to "get_server_id"
      * @param readers where contents are built
-     * @param participants who finds out what a source is
+     * @param paired who finds out what a source is
      * @param leave called when the source is of another kind than those with which the database takes part; must not wait
      */
-    PlainBackup(DatabaseHost host, String serverId, PairSettings settings, SourceLink.Network network, Executor readers, Participants participants,
+    PlainBackup(DatabaseHost host, String serverId, PairSettings settings, SourceLink.Network network, Executor readers, PairedDatabases paired,
             Consumer<PlainBackup> leave) {
         this.host = host;
         this.leave = leave;
-        this.participants = participants;
+        this.paired = paired;
         this.following = settings.backup();
         this.readers = readers;
         this.source = settings.source().target();
@@ -82,7 +82,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
             made.close(CloseReason.local("no server"));
             return new Nobody();
         }
-        return excludedTables.isEmpty() ? participants.greet(name, made, connection -> plain(connection, plain), this::trouble) : plain(made, plain);
+        return excludedTables.isEmpty() ? paired.greet(name, made, connection -> plain(connection, plain), this::trouble) : plain(made, plain);
     }
 
     /** The source is no Understudy server. */
@@ -91,7 +91,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
             LOG.info("{}: {} is not followed, and is not asked again", name(), source);
             link.close();
             return new Nobody();
-        } else if (!participants.mirror(name())) {
+        } else if (!paired.mirror(name())) {
             made.close(CloseReason.local("not followed yet"));
             leave.accept(this);
             return new Nobody();

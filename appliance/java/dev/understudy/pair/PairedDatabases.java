@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The databases of this server that other Understudy servers have, or may have: their roles are decided together with those. Any thread may call. */
-interface Participants {
+interface PairedDatabases {
     /** Nobody takes part, and no server is asked whether it would. */
-    Participants NONE = new Participants() {
+    PairedDatabases NONE = new PairedDatabases() {
         @Override
         public ConnectionHandler greet(String database, Connection made, Function<Connection, ConnectionHandler> plain, Consumer<String> trouble) {
             return plain.apply(made);

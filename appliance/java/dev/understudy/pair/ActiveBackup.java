@@ -27,6 +27,8 @@ final class ActiveBackup implements ServiceModel {
     private final DatabaseHost host;
     private volatile ClientService service = new ClientService.Active(Epoch.NONE);
     private volatile long serviceSinceMs;
+    /** When {@code _Server} was told that this is a backup; null as long as it may say something else. */
+    private volatile Long backupSinceNs;
 
     /** @param alwaysDurable whether every transaction is answered only when it is on stable storage */
     ActiveBackup(Database database, DatabaseHost host, Journal journal, CommitListener listener, boolean alwaysDurable, Execution.Means means) {
@@ -49,6 +51,12 @@ final class ActiveBackup implements ServiceModel {
     @Override
     public boolean isLeader() {
         return !copy().isShownAsClustered() || !(service instanceof ClientService.Backup);
+    }
+
+    @Override
+    public boolean wasShownAsLeaderSince(long ns) {
+        Long since = backupSinceNs;
+        return copy().isShownAsClustered() && (since == null || since - ns > 0);
     }
 
     @Override
@@ -92,20 +100,25 @@ final class ActiveBackup implements ServiceModel {
 
     /** Serves clients so, from the transactions on that come after this. */
     void serve(ClientService next) {
-        note(next);
-        execution.serve(next);
+        change(next, execution::serve);
     }
 
     /** The same at once, on the writer. */
     void serveNow(ClientService next) {
-        note(next);
-        execution.transactor().serve(next);
+        change(next, execution.transactor()::serve);
     }
 
-    private void note(ClientService next) {
+    private void change(ClientService next, Consumer<ClientService> admission) {
         if (!next.equals(service)) {
             serviceSinceMs = means.nowMs();
             service = next;
+        }
+        admission.accept(next);
+        host.tellOfService();
+        if (!(next instanceof ClientService.Backup)) {
+            backupSinceNs = null;
+        } else if (backupSinceNs == null) {
+            backupSinceNs = System.nanoTime();
         }
     }
 }

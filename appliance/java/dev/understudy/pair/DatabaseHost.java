@@ -235,13 +235,11 @@ public final class DatabaseHost implements AutoCloseable {
     /** Serves clients so, from the transactions on that come after this. Any thread. */
     void serve(ClientService service) {
         model.serve(service);
-        tellOfService();
     }
 
     /** The same at once, on the writer. */
     void serveNow(ClientService service) {
         model.serveNow(service);
-        tellOfService();
         if (service instanceof ClientService.Active) {
             offline.redo(this, owner);
         }

@@ -88,6 +88,11 @@ final class SessionMonitors {
         return watches.size();
     }
 
+    /** Whether the client watches {@code _Server}, as those do who look for a leader. */
+    boolean watchesServer() {
+        return watches.values().stream().anyMatch(watch -> watch.database.isReserved());
+    }
+
     /** From now on transactions are told one by one, as long as the client keeps up: a relay wants to know the id of each. */
     void tellEachTransaction() {
         eachTransaction = true;

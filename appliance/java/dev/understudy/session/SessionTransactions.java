@@ -49,6 +49,7 @@ final class SessionTransactions implements PendingTransaction.Client {
     private final SessionMonitors monitors;
     private final Map<MessageId, ReplyOrder.Place> pending = new HashMap<>();
     private final ReplyOrder order;
+    private final long openedNs = System.nanoTime();
     /** The places of requests to withdraw transactions that are not answered yet. */
     private final Map<PendingTransaction, ReplyOrder.Place> withdrawals = new HashMap<>(0);
     private long keptBytes;
@@ -190,7 +191,11 @@ final class SessionTransactions implements PendingTransaction.Client {
             return;
         }
         note(transaction);
-        if (order.isTurnOf(place)) {
+        if (isMisled(transaction)) {
+            goesElsewhere = true;
+            place.letPass();
+            goOn();
+        } else if (order.isTurnOf(place)) {
             monitors.flushAll();
             connection.sendCopy(text, from, to);
             goOn();
@@ -296,6 +301,15 @@ final class SessionTransactions implements PendingTransaction.Client {
             // Clients such as ovn-controller expect every member of a cluster to take writes, and would try here for ever.
             case FOR_ANOTHER_SERVER -> goesElsewhere |= hasWritten || !transaction.database().model().isLeader();
         }
+    }
+
+    /**
+     * Whether a write was refused that came here because this server called itself the leader. Such a client takes a refusal as final, but after a lost
+     * connection it tries again at the next leader, so it gets no answer.
+     */
+    private boolean isMisled(PendingTransaction transaction) {
+        return transaction.fate() == PendingTransaction.Fate.FOR_ANOTHER_SERVER && transaction.database().model().wasShownAsLeaderSince(openedNs)
+                && monitors.watchesServer();
     }
 
     /** The client will ask for nothing more, but may still listen: it gets its answers, but for those that wait for others to change something. */

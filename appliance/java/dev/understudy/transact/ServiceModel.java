@@ -38,6 +38,11 @@ public interface ServiceModel {
     /** Whether writes are decided here. */
     boolean isLeader();
 
+    /** Whether {@code _Server} has called this server the leader among several at some time since then, by {@link System#nanoTime}. */
+    default boolean wasShownAsLeaderSince(long ns) {
+        return false;
+    }
+
     DatabaseSchema schema();
 
     /** The id of the cluster that the database belongs to: zero when that is not known yet, null when there is none. */

@@ -2,6 +2,7 @@ package dev.understudy.pair;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,8 +12,11 @@ import dev.understudy.failover.ClientService;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.ServerId;
 import dev.understudy.harness.pair.Waiting;
+import dev.understudy.real.DatabaseFile;
 import dev.understudy.real.Json;
 import dev.understudy.real.JsonRpcClient;
+import dev.understudy.real.Program;
+import dev.understudy.real.ServerKind;
 import dev.understudy.schema.SchemaReader;
 import dev.understudy.server.TestServer;
 import dev.understudy.transact.ServedDatabase;
@@ -32,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two servers' copies of one database, with the test in the place of the protocol between them. */
 class ServedCopyTest {
     private static final Duration SHORT = Duration.ofMillis(100);
+    /** How often a refusal and the news of a new leader race to a client. */
+    private static final int RACES = 40;
     private static final Epoch FIRST = new Epoch(1, new ServerId("a"));
 
     @TempDir
@@ -305,6 +311,50 @@ class ServedCopyTest {
         assertEquals("", backup.keys());
         assertEquals("not allowed", backup.client.reply(backup.insert(1)).expectResult().get(0).get("error").asText());
         assertTrue(backup.client.closedWithin(TestServer.PATIENCE));
+    }
+
+    /** A server that was active before its restart has writers wait while it asks its partner, and may learn that it is active no more. */
+    @Test
+    void asAClusterAToolThatFoundTheLeaderHereWritesAtTheNextOne() throws IOException {
+        String name = "OVN_Northbound";
+        String schema = Files.readString(DatabaseFile.NORTHBOUND);
+        active.server.serve(name, schema);
+        backup.server.serve(name, schema);
+        ServedDatabase returning = backup.server.served(name);
+        ServedCopy copy = ((ActiveBackup) returning.model()).copy();
+        copy.tell(backup);
+        copy.setModel(PairModel.CLUSTERED);
+        copy.begin().join();
+        String remotes = "--db=unix:" + backup.server.socket() + ",unix:" + active.server.socket();
+        for (int round = 0; round < RACES; round++) {
+            copy.serve(new ClientService.Draining(FIRST));
+            Waiting.until(TestServer.PATIENCE, returning.model()::isLeader, () -> "it does not lead");
+            double executed = returning.timings().execute().totalSeconds();
+            try (Program.Running tool = Program.of(ServerKind.installed("/usr/bin/ovn-nbctl"), "--no-shuffle-remotes", remotes, "ls-add").start()) {
+                Waiting.until(TestServer.PATIENCE, () -> returning.timings().execute().totalSeconds() > executed, tool::errSoFar);
+                copy.serve(new ClientService.Backup("following a"));
+                tool.await(TestServer.PATIENCE).expectSuccess();
+            }
+        }
+        try (JsonRpcClient reader = active.server.connect()) {
+            assertEquals(RACES, reader.transact("['" + name + "',{'op':'select','table':'Logical_Switch','where':[]}]").get(0).get("rows").size());
+        }
+    }
+
+    @Test
+    void asAClusterOnlyThoseGetNoRefusalWhoWereToldThatThisServerLeads() {
+        JsonNode monitor = Json.of("['_Server',1,{'Database':{'columns':['leader']}}]");
+        active.copy.setModel(PairModel.CLUSTERED);
+        try (JsonRpcClient early = active.server.connect()) {
+            early.call("monitor", monitor).expectResult();
+            active.copy.serve(new ClientService.Backup("b is active"));
+            assertNull(early.replyUnlessClosed(early.request("transact", Json.of("['T',{'op':'insert','table':'a','row':{}}]"))));
+        }
+        assertEquals("not allowed", active.client.reply(active.insert(1)).expectResult().get(0).get("error").asText());
+        try (JsonRpcClient late = active.server.connect()) {
+            late.call("monitor", monitor).expectResult();
+            assertEquals("not allowed", late.transact("['T',{'op':'insert','table':'a','row':{}}]").get(0).get("error").asText());
+        }
     }
 
     @Test

@@ -180,6 +180,11 @@ server="$server -XX:Tier2InvokeNotifyFreqLog=13 -XX:Tier2BackedgeNotifyFreqLog=1
 # The C library keeps what buffers and compilers have freed, unless it is told to give that back.
 server="$server -XX:TrimNativeHeapInterval=5000"
 
+# A member of a cluster. Each write runs through so much code that compiling it with full inlining takes a processor for a minute.
+cluster="-XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"
+# A start applies about 2^14 entries of the log. The second compiler waits until that is done.
+cluster="$cluster -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2BackedgeNotifyFreqLog=17"
+
 # A server's pauses, and the memory that its garbage passes through, shall not grow with the database. Of a heap that somebody has made small this would take
 # too much.
 limit_young_generation() {
@@ -201,10 +206,7 @@ launch() {
             silent=$detaching
             # A member of a group, or of a cluster, loads three times as many classes: a cache with all of them would slow down every other server.
             [ "$in_group$in_cluster" = nono ] && cache=server.aot || cache=member.aot
-            # Each write of a cluster runs through so much code that compiling it with full inlining takes a processor for a minute.
-            [ "$in_cluster" = no ] || server="$server -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"
-            # So does each entry of the log that a start applies, and there are about 2^14 of them.
-            [ "$in_cluster" = no ] || server="$server -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2BackedgeNotifyFreqLog=17"
+            [ "$in_cluster" = no ] || server="$server $cluster"
             limit_young_generation
             start "$cache" dev.understudy.cli.server.ServerMain "$server" "$@"
             ;;

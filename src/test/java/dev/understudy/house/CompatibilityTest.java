@@ -83,6 +83,16 @@ class CompatibilityTest {
         assertEquals(Map.of(), missing);
     }
 
+    /** A line of the list is a program, the kind of a section of its manual, and a name. */
+    @Test
+    void everyOptionAndCommandOfTheFirstVersionIsStillThere() {
+        List<String> gone = House.text(Path.of("src/test/resources/stored/version-1/names.txt")).lines().filter(line -> {
+            String[] words = line.split(" ");
+            return !names(Manual.of(words[0]), Section.Kind.valueOf(words[1])).contains(words[2]);
+        }).toList();
+        assertEquals(List.of(), gone);
+    }
+
     @Test
     void nothingIsClaimedThatIsNotThere() {
         List<String> offences = new ArrayList<>();

@@ -1,6 +1,8 @@
 package dev.understudy.real;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.harness.pair.Waiting;
@@ -75,6 +77,29 @@ class StoredExamplesTest {
             assertEquals(Set.of("compacted", "last"), actors(server));
             awaitWrite(server);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("versions")
+    void aConfigurationFile(Path version) throws IOException {
+        unpack(version, "standalone");
+        try (Program.Running server = Program.of(ServerKind.underTest().server(), "--config-file=" + version.resolve("configuration.json"),
+                "--unixctl=" + directory.resolve("ctl")).in(directory).environment("OVS_RUNDIR", directory.toString()).start()) {
+            Waiting.until(LIMIT, () -> appctl("ovsdb-server/reload").run().status() == 0, server::errSoFar);
+            assertEquals("Theatre\nTour\n_Server\n", appctl("ovsdb-server/list-dbs").output());
+            assertTrue(appctl("understudy/status", "--json").output().contains("async"));
+            try (JsonRpcClient writer = JsonRpcClient.connect(directory.resolve("all.sock"));
+                    JsonRpcClient reader = JsonRpcClient.connect(directory.resolve("readers.sock"))) {
+                String insert = "['Theatre',{'op':'insert','table':'Actor','row':{'name':'new'}}]";
+                assertEquals("not allowed", reader.transact(insert).get(0).get("error").asText());
+                assertTrue(writer.transact(insert).get(0).has("uuid"));
+            }
+            assertFalse(server.errSoFar().contains("|WARN|"), server::errSoFar);
+        }
+    }
+
+    private Program appctl(String... command) {
+        return Program.of("/usr/bin/ovs-appctl", "-t", directory.resolve("ctl").toString()).with(command);
     }
 
     /** The server that was handed over to is active, although the other one's options name that. */

@@ -136,6 +136,16 @@ public interface Administration extends AutoCloseable {
     /** Says whether memory freed by a compaction is given back to the system. */
     void setMemoryTrim(boolean on);
 
+    /** Has the server warm up in the background whenever it is a backup, or a member of a cluster that does not lead. Called once at most. */
+    void warmUpWhileWaiting();
+
+    /**
+     * Has the JVM compile now what many new clients need, and returns when that is done.
+     *
+     * @throws AdministrationException saying why that failed
+     */
+    void warmUp();
+
     /** Numbers of things held in memory, by the names that {@code memory/show} prints. */
     SortedMap<String, Long> memory();
 

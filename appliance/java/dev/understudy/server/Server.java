@@ -75,6 +75,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private final WorkerThreads threads;
     private final MemoryTrim memoryTrim;
     private final HealthWatch health;
+    private final WarmUp warmUp;
     private boolean columnDiffs;
 
     public Server(ServerOptions options) {
@@ -90,6 +91,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         threads.timer().scheduleWithFixedDelay(() -> databases.all().forEach(database -> database.monitors().releaseIdle(nowMs())),
                 IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
         this.tls = new TlsConfiguration(options.tls(), new Tls(loops.background()), databases);
+        this.warmUp = new WarmUp(databases, tls.tls()::loaded, WarmUp.WARM_CLIENTS, WarmUp.LONG_REST_MS);
         this.participations = new Participations(id.toString(), options, threads, hosts, this::syncStates, this::health);
         this.sessions = new Sessions(new Sessions.Means(id, databases, locks, threads.encoders(), participations.peers(), this));
         this.remotes = new Remotes(sessions, loops, tls.tls(), options.runDirectory(), threads.administration(), options.tape().isLive());
@@ -344,6 +346,16 @@ public final class Server implements Administration, Sessions.Converter, Databas
     }
 
     @Override
+    public void warmUpWhileWaiting() {
+        warmUp.start();
+    }
+
+    @Override
+    public void warmUp() {
+        warmUp.finish();
+    }
+
+    @Override
     public SortedMap<String, Long> memory() {
         SortedMap<String, Long> memory = databases.memory();
         sessions.addMemory(memory);
@@ -414,6 +426,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
     /** Takes no more connections, closes those there are, and closes the files. */
     @Override
     public synchronized void close() {
+        warmUp.close();
         health.close();
         participations.leaveGroup();
         clusters.handOver();

@@ -241,8 +241,7 @@ public final class Remotes implements AutoCloseable {
     }
 
     private Session begin(Connection connection, Live live) {
-        Session session = new Session(sessions, connection, live.configuration.sessions());
-        sessions.add(session);
+        Session session = sessions.begin(connection, live.configuration.sessions());
         live.session = session;
         return session;
     }

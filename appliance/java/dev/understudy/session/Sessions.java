@@ -7,6 +7,8 @@ import dev.understudy.transact.LockTable;
 import dev.understudy.transact.ServedDatabase;
 import dev.understudy.value.UuidAtom;
 import dev.understudy.wire.CloseReason;
+import dev.understudy.wire.Connection;
+import dev.understudy.wire.ConnectionHandler;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -61,8 +63,15 @@ public final class Sessions {
         return means;
     }
 
-    void add(Session session) {
+    /** Begins the session of a client that may do everything. On the loop of its connection. */
+    public ConnectionHandler begin(Connection connection) {
+        return begin(connection, new SessionOptions(false, ""));
+    }
+
+    Session begin(Connection connection, SessionOptions options) {
+        Session session = new Session(this, connection, options);
         sessions.add(session);
+        return session;
     }
 
     void remove(Session session) {

@@ -52,6 +52,11 @@ public final class Tls {
         return refresh();
     }
 
+    /** What the files said when they were read last, or null. Nothing waits. */
+    public TlsContext loaded() {
+        return context;
+    }
+
     /** Who we are at each handshake, for a library that does TLS itself. */
     public KeyManager keyManager() {
         return TlsMembers.key(this);

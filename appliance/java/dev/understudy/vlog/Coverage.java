@@ -22,12 +22,14 @@ public final class Coverage {
 
         /** Counts one event. */
         public void increment() {
-            total.increment();
+            add(1);
         }
 
         /** Counts several events. */
         public void add(long events) {
-            total.add(events);
+            if (!WarmUpThreads.isHere()) {
+                total.add(events);
+            }
         }
 
         /** How many events there have been since the program started. */

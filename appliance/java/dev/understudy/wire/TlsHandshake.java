@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -42,20 +43,20 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
     /** Begins the handshake of an accepted connection. */
     static void accept(IoLoops loops, Connection connection, Tls tls) {
-        begin(loops, connection, tls, TlsContext::serverEngine);
+        begin(loops, connection, tls::current, TlsContext::serverEngine);
     }
 
     /** Begins the handshake of a connection that we made to {@code host}. */
     static void connect(IoLoops loops, Connection connection, Tls tls, String host) {
-        begin(loops, connection, tls, now -> now.clientEngine(host));
+        begin(loops, connection, tls::current, now -> now.clientEngine(host));
     }
 
     /** Looks at the files on another thread; the connection is not read meanwhile. */
-    private static void begin(IoLoops loops, Connection connection, Tls tls, Function<TlsContext, SSLEngine> maker) {
+    static void begin(IoLoops loops, Connection connection, Supplier<TlsContext> tls, Function<TlsContext, SSLEngine> maker) {
         connection.setReading(false);
         connection.channel().pipeline().addLast(new EarlyEnd(connection));
         loops.background().execute(() -> {
-            TlsContext now = tls.current();
+            TlsContext now = tls.get();
             connection.execute(() -> {
                 if (connection.isClosed()) {
                     return;

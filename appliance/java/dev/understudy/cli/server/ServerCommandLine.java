@@ -44,6 +44,7 @@ final class ServerCommandLine {
     private boolean noDatabases;
     private boolean columnDiff = true;
     private boolean dataConversion = true;
+    private boolean warmsUp = true;
     private String configurationFile;
     private final PairOptionsReader pair;
     private final HttpOptions http = new HttpOptions();
@@ -73,7 +74,7 @@ final class ServerCommandLine {
             checkThatTapesCan(configuration);
         }
         return new ServerSettings(configuration, file(operands), controlSocket(), daemon, run, tlsNames(), durability, columnDiff,
-                dataConversion, tape.ofServer(), pair.failover(daemon::lasting), http.settings(tls, daemon::lasting), clusterSecret());
+                dataConversion, tape.ofServer(), pair.failover(daemon::lasting), http.settings(tls, daemon::lasting), clusterSecret(), warmsUp);
     }
 
     /** All options, in the order in which an ambiguity lists them. */
@@ -95,7 +96,8 @@ final class ServerCommandLine {
                         Option.flag("disable-file-no-data-conversion", () -> dataConversion = false),
                         Option.required("config-file", value -> configurationFile = value),
                         Option.required("cluster-secret", value -> clusterSecret = value).yielding(),
-                        Option.required("durability", value -> durability = durability(value)).yielding()))
+                        Option.required("durability", value -> durability = durability(value)).yielding(),
+                        Option.flag("no-warm-up", () -> warmsUp = false).yielding()))
                 .flatMap(List::stream).toList();
     }
 

@@ -118,6 +118,9 @@ final class ServerProgram {
         }
         HeapKeeper.start();
         MemoryReport.start(server);
+        if (settings.warmsUp()) {
+            server.warmUpWhileWaiting();
+        }
         if (child == null) {
             LOG.info("{}", Version.line(program));
         }
@@ -197,6 +200,10 @@ final class ServerProgram {
         RemoteCommands.register(commands, server);
         ConstantCommands.register(commands);
         commands.add(new Command("understudy/figures", "", 0, 0, (options, arguments) -> CommandReply.text(OverviewJson.json(server))));
+        commands.add(new Command("understudy/warm-up", "", 0, 0, (options, arguments) -> {
+            server.warmUp();
+            return CommandReply.empty();
+        }));
         ClusterCommands.register(commands, server);
         ConfigurationCommands.register(commands, server, configurator, settings.configurationFile(), resolver);
         if (!settings.columnDiff()) {

@@ -27,7 +27,9 @@ import java.nio.file.Path;
  * @param failover what holds for all databases that other servers have copies of
  * @param http where health and figures are told over HTTP, or null for nowhere
  * @param clusterSecret by which the members of its clusters know each other, or null
+ * @param warmsUp whether it warms up while it waits to take over
  */
 record ServerSettings(Configuration configuration, ConfigurationFile configurationFile, Path unixctl, DaemonOptions daemon, String run, TlsNames tls,
-        Durability durability, boolean columnDiff, boolean dataConversion, Tape tape, FailoverSettings failover, HttpSettings http, Credentials clusterSecret) {
+        Durability durability, boolean columnDiff, boolean dataConversion, Tape tape, FailoverSettings failover, HttpSettings http, Credentials clusterSecret,
+        boolean warmsUp) {
 }

@@ -25,6 +25,8 @@ final class Works {
                 new FanOutWork("fanout1000", 1_000, 200, NONE),
                 new StormWork("storm20", 20, flows(FLOWS_37_MB), 0.7, 250, 400),
                 new StormWork("storm50", 50, flows(FLOWS_37_MB), NONE, NONE, NONE),
+                new HandshakeWork("tls-cold", false),
+                new HandshakeWork("tls-warm", true),
                 new RestartWork("restart37", "start on 100,000 flows, 37 MB", flows(FLOWS_37_MB)),
                 new RestartWork("restart200", "start on 540,000 flows, 200 MB", flows(FLOWS_200_MB)),
                 new CompactionWork("compaction37", flows(FLOWS_37_MB)),

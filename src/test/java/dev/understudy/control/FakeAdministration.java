@@ -111,6 +111,16 @@ public final class FakeAdministration implements Administration {
     }
 
     @Override
+    public synchronized void warmUpWhileWaiting() {
+        calls.add("warm up while waiting");
+    }
+
+    @Override
+    public synchronized void warmUp() {
+        calls.add("warm up");
+    }
+
+    @Override
     public SortedMap<String, Long> memory() {
         return new TreeMap<>(Map.of("cells", 20L, "atoms", 14L));
     }

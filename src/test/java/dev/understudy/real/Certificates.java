@@ -22,14 +22,26 @@ public final class Certificates {
     private static final String DAYS = "2";
 
     private final Path directory;
+    /** What openssl is told of new keys. */
+    private final List<String> keys;
 
-    private Certificates(Path directory) {
+    private Certificates(Path directory, List<String> keys) {
         this.directory = directory;
+        this.keys = keys;
     }
 
     /** Makes the authority, and the certificates {@code server} and {@code client}. */
     public static Certificates make(Path directory) {
-        Certificates made = new Certificates(directory);
+        return make(directory, List.of("ec", "-pkeyopt", "ec_paramgen_curve:prime256v1"));
+    }
+
+    /** The same with keys as ovs-pki makes them, which takes longer. */
+    public static Certificates makeWithRsa(Path directory) {
+        return make(directory, List.of("rsa:2048"));
+    }
+
+    private static Certificates make(Path directory, List<String> keys) {
+        Certificates made = new Certificates(directory, keys);
         made.openssl("authority", List.of("-subj", "/CN=authority", "-addext", "basicConstraints=critical,CA:TRUE"));
         made.sign("server");
         made.sign("client");
@@ -55,9 +67,8 @@ public final class Certificates {
     }
 
     private void openssl(String name, List<String> more) {
-        Program.of("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes",
-                "-days", DAYS, "-keyout", key(name).toString(), "-out", certificate(name).toString())
-                .with(more).output();
+        Program.of("openssl", "req", "-x509", "-newkey").with(keys)
+                .with("-nodes", "-days", DAYS, "-keyout", key(name).toString(), "-out", certificate(name).toString()).with(more).output();
     }
 
     public Path key(String name) {
@@ -91,7 +102,8 @@ public final class Certificates {
             KeyStore own = KeyStore.getInstance("PKCS12");
             own.load(null, null);
             if (name != null) {
-                own.setKeyEntry(name, readKey(key(name)), new char[0], new Certificate[] {readCertificate(certificate(name))});
+                Certificate certificate = readCertificate(certificate(name));
+                own.setKeyEntry(name, readKey(key(name), certificate.getPublicKey().getAlgorithm()), new char[0], new Certificate[] {certificate});
             }
             KeyManagerFactory keyManagers = KeyManagerFactory.getInstance("PKIX");
             keyManagers.init(own, new char[0]);
@@ -109,9 +121,9 @@ public final class Certificates {
                 .generateCertificate(new ByteArrayInputStream(Files.readAllBytes(file)));
     }
 
-    private static PrivateKey readKey(Path file) throws GeneralSecurityException, IOException {
+    private static PrivateKey readKey(Path file, String algorithm) throws GeneralSecurityException, IOException {
         String text = Files.readString(file).replaceAll("-----[A-Z ]+-----", "");
         byte[] encoded = Base64.getMimeDecoder().decode(text);
-        return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(encoded));
+        return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
     }
 }

@@ -20,12 +20,19 @@ final class MemoryTrim {
 
     private final ScheduledExecutorService timer;
     private final LongSupplier commits;
+    private final Runnable collector;
     private volatile boolean on = true;
+    /** How often it is still looked; 0 when no collection is wanted. One collection serves all compactions that have ended before it. */
+    private int looksLeft;
 
-    /** @param commits how many transactions were committed so far */
-    MemoryTrim(ScheduledExecutorService timer, LongSupplier commits) {
+    /**
+     * @param commits how many transactions were committed so far
+     * @param collector makes a full collection
+     */
+    MemoryTrim(ScheduledExecutorService timer, LongSupplier commits, Runnable collector) {
         this.timer = timer;
         this.commits = commits;
+        this.collector = collector;
     }
 
     void set(boolean enabled) {
@@ -34,20 +41,26 @@ final class MemoryTrim {
     }
 
     /** A compaction has ended. */
-    void compacted() {
+    synchronized void compacted() {
         if (on) {
-            look(ATTEMPTS_LIMIT, commits.getAsLong());
+            if (looksLeft == 0) {
+                lookLater();
+            }
+            looksLeft = ATTEMPTS_LIMIT;
         }
     }
 
-    private void look(int attempts, long commitsBefore) {
-        timer.schedule(() -> {
-            long now = commits.getAsLong();
-            if (now == commitsBefore) {
-                System.gc();
-            } else if (attempts > 1) {
-                look(attempts - 1, now);
-            }
-        }, IDLE_MS, TimeUnit.MILLISECONDS);
+    private void lookLater() {
+        long before = commits.getAsLong();
+        timer.schedule(() -> look(before), IDLE_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private synchronized void look(long commitsBefore) {
+        if (commits.getAsLong() == commitsBefore) {
+            looksLeft = 0;
+            collector.run();
+        } else if (--looksLeft > 0) {
+            lookLater();
+        }
     }
 }

@@ -85,7 +85,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         this.id = UuidAtom.of(uuids.nextHigh(), uuids.nextLow());
         this.loops = new IoLoops(options.ioLoops(), WireLimits.defaults(), options.tape());
         this.threads = new WorkerThreads(loops, options.tape());
-        this.memoryTrim = new MemoryTrim(threads.timer(), databases::commitCount);
+        this.memoryTrim = new MemoryTrim(threads.timer(), databases::commitCount, System::gc);
         this.serverDatabase = new ServerDatabase(options.tape(), threads, this::nowMs);
         databases.add(serverDatabase.served());
         threads.timer().scheduleWithFixedDelay(() -> databases.all().forEach(database -> database.monitors().releaseIdle(nowMs())),

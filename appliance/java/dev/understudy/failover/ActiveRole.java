@@ -350,10 +350,11 @@ final class ActiveRole implements Role {
             return new ClientService.Draining(epoch);
         }
         if (!isConfirmed(nowMs)) {
-            return new ClientService.Refusing(epoch, self.awaitingRegister("the register has not confirmed this server for too long"));
+            return new ClientService.Refusing(epoch, self.awaitingRegister("the register has not confirmed this server for too long"), true);
         }
         if (self.policy() instanceof CommitPolicy.SyncStrict(int backups) && followers.streaming(register) < backups) {
-            return new ClientService.Refusing(epoch, followers.streaming(register) + " of " + backups + " backups in sync, and sync-strict demands them");
+            return new ClientService.Refusing(epoch, followers.streaming(register) + " of " + backups + " backups in sync, and sync-strict demands them",
+                    false);
         }
         return new ClientService.Active(epoch);
     }
@@ -398,8 +399,8 @@ final class ActiveRole implements Role {
         } else if (proposed != null && nowMs - waitingSinceMs >= self.timing.answerLimitMs()) {
             return new Activity(RoleStatus.Condition.REFUSING, self.awaitingRegister("writes wait: the register does not answer"));
         }
-        return serviceNow(nowMs) instanceof ClientService.Refusing(Epoch epoch, String reason)
-                ? new Activity(RoleStatus.Condition.REFUSING, "writes are refused: " + reason)
+        return serviceNow(nowMs) instanceof ClientService.Refusing refusing
+                ? new Activity(RoleStatus.Condition.REFUSING, "writes are refused: " + refusing.reason())
                 : new Activity(RoleStatus.Condition.WORKING, "read and write; " + inSync());
     }
 

@@ -8,8 +8,12 @@ public sealed interface ClientService {
     /** Read; writers wait for a moment: this server is about to be active, or not to be. {@link Event.Drained} follows. */
     record Draining(Epoch epoch) implements ClientService {}
 
-    /** Read; writers are refused although this server is active. */
-    record Refusing(Epoch epoch, String reason) implements ClientService {}
+    /**
+     * Read; writers are refused although this server is active, as far as it knows.
+     *
+     * @param mayBeDeposed whether the reason is that it has not heard from the register: another server may be active by now
+     */
+    record Refusing(Epoch epoch, String reason, boolean mayBeDeposed) implements ClientService {}
 
     /** Read what the active server has committed; writers are refused. */
     record Backup(String state) implements ClientService {}

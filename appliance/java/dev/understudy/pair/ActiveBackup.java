@@ -27,8 +27,8 @@ final class ActiveBackup implements ServiceModel {
     private final DatabaseHost host;
     private volatile ClientService service = new ClientService.Active(Epoch.NONE);
     private volatile long serviceSinceMs;
-    /** When {@code _Server} was told that this is a backup; null as long as it may say something else. */
-    private volatile Long backupSinceNs;
+    /** When {@code _Server} was told that this server does not lead; null as long as it may say something else. */
+    private volatile Long ledUntilNs;
 
     /** @param alwaysDurable whether every transaction is answered only when it is on stable storage */
     ActiveBackup(Database database, DatabaseHost host, Journal journal, CommitListener listener, boolean alwaysDurable, Execution.Means means) {
@@ -50,13 +50,27 @@ final class ActiveBackup implements ServiceModel {
 
     @Override
     public boolean isLeader() {
-        return !copy().isShownAsClustered() || !(service instanceof ClientService.Backup);
+        return !copy().isShownAsClustered() || leads(service);
+    }
+
+    /** As a member of a cluster without a majority: clients that only read are to try another server too. */
+    @Override
+    public boolean isConnected() {
+        return !copy().isShownAsClustered() || !mayBeDeposed(service);
+    }
+
+    private static boolean leads(ClientService service) {
+        return !(service instanceof ClientService.Backup) && !mayBeDeposed(service);
+    }
+
+    private static boolean mayBeDeposed(ClientService service) {
+        return service instanceof ClientService.Refusing refusing && refusing.mayBeDeposed();
     }
 
     @Override
     public boolean wasShownAsLeaderSince(long ns) {
-        Long since = backupSinceNs;
-        return copy().isShownAsClustered() && (since == null || since - ns > 0);
+        Long until = ledUntilNs;
+        return copy().isShownAsClustered() && (until == null || until - ns > 0);
     }
 
     @Override
@@ -115,10 +129,10 @@ final class ActiveBackup implements ServiceModel {
         }
         admission.accept(next);
         host.tellOfService();
-        if (!(next instanceof ClientService.Backup)) {
-            backupSinceNs = null;
-        } else if (backupSinceNs == null) {
-            backupSinceNs = System.nanoTime();
+        if (leads(next)) {
+            ledUntilNs = null;
+        } else if (ledUntilNs == null) {
+            ledUntilNs = System.nanoTime();
         }
     }
 }

@@ -300,6 +300,8 @@ final class SessionTransactions implements PendingTransaction.Client {
             case CHANGED -> hasWritten = true;
             // Clients such as ovn-controller expect every member of a cluster to take writes, and would try here for ever.
             case FOR_ANOTHER_SERVER -> goesElsewhere |= hasWritten || !transaction.database().model().isLeader();
+            // A client that is not told who leads has perhaps no other server to try, and this one may be confirmed again.
+            case PERHAPS_FOR_ANOTHER_SERVER -> goesElsewhere |= !transaction.database().model().isLeader();
         }
     }
 
@@ -308,8 +310,10 @@ final class SessionTransactions implements PendingTransaction.Client {
      * connection it tries again at the next leader, so it gets no answer.
      */
     private boolean isMisled(PendingTransaction transaction) {
-        return transaction.fate() == PendingTransaction.Fate.FOR_ANOTHER_SERVER && transaction.database().model().wasShownAsLeaderSince(openedNs)
-                && monitors.watchesServer();
+        return switch (transaction.fate()) {
+            case PLAIN, CHANGED -> false;
+            case FOR_ANOTHER_SERVER, PERHAPS_FOR_ANOTHER_SERVER -> transaction.database().model().wasShownAsLeaderSince(openedNs) && monitors.watchesServer();
+        };
     }
 
     /** The client will ask for nothing more, but may still listen: it gets its answers, but for those that wait for others to change something. */

@@ -52,9 +52,14 @@ final class Admission {
         };
     }
 
-    /** Whether a transaction that failed did so because another server is active. */
-    boolean isForAnotherServer(PendingTransaction transaction) {
-        return service instanceof ClientService.Backup && !OperationSurvey.changesNothing(transaction.params());
+    /** Whether a transaction that failed did so because another server is active, or may be. */
+    PendingTransaction.Fate fateOfFailed(PendingTransaction transaction) {
+        PendingTransaction.Fate ofWrites = switch (service) {
+            case ClientService.Backup _ -> PendingTransaction.Fate.FOR_ANOTHER_SERVER;
+            case ClientService.Refusing refusing when refusing.mayBeDeposed() -> PendingTransaction.Fate.PERHAPS_FOR_ANOTHER_SERVER;
+            case ClientService.Active _, ClientService.Draining _, ClientService.Refusing _ -> PendingTransaction.Fate.PLAIN;
+        };
+        return ofWrites == PendingTransaction.Fate.PLAIN || OperationSurvey.changesNothing(transaction.params()) ? PendingTransaction.Fate.PLAIN : ofWrites;
     }
 
     /** Whether the server may change something of its own accord. */

@@ -75,7 +75,9 @@ public final class PendingTransaction {
         /** It changed something. */
         CHANGED,
         /** It was refused because it would change something, which another server may do now. */
-        FOR_ANOTHER_SERVER
+        FOR_ANOTHER_SERVER,
+        /** The same at a server that does not know whether it is still the active one. */
+        PERHAPS_FOR_ANOTHER_SERVER
     }
 
     /** A request longer than this is not executed on an I/O loop. */

@@ -199,7 +199,7 @@ public final class Transactor {
                 transaction.letOthersPass();
             }
             case TransactOutcome.Failed() -> {
-                transaction.setFate(admission.isForAnotherServer(transaction) ? PendingTransaction.Fate.FOR_ANOTHER_SERVER : PendingTransaction.Fate.PLAIN);
+                transaction.setFate(admission.fateOfFailed(transaction));
                 finish(transaction, outcome, null, answerFrom);
             }
             case TransactOutcome.Committed(Changes changes, String comment, boolean durable) -> {

@@ -367,6 +367,22 @@ class ServedCopyTest {
         assertEquals("{\"connected\":true,\"leader\":true,\"model\":\"clustered\"}", shown(backup, question));
     }
 
+    @Test
+    void asAClusterAnActiveServerThatMayBeDeposedSendsClientsAwayAndOneThatLacksBackupsDoesNot() {
+        String question = "['_Server',{'op':'select','table':'Database','where':[['name','==','T']],'columns':['model','leader','connected']}]";
+        active.copy.serve(new ClientService.Refusing(FIRST, "not confirmed", true));
+        assertEquals("not allowed", active.client.reply(active.insert(1)).expectResult().get(0).get("error").asText());
+        assertEquals("{\"connected\":true,\"leader\":true,\"model\":\"standalone\"}", shown(active, question));
+        active.copy.setModel(PairModel.CLUSTERED);
+        assertEquals("{\"connected\":false,\"leader\":false,\"model\":\"clustered\"}", shown(active, question));
+        active.copy.serve(new ClientService.Refusing(FIRST, "no backup", false));
+        assertEquals("not allowed", active.client.reply(active.insert(1)).expectResult().get(0).get("error").asText());
+        assertEquals("{\"connected\":true,\"leader\":true,\"model\":\"clustered\"}", shown(active, question));
+        active.copy.serve(new ClientService.Refusing(FIRST, "not confirmed", true));
+        assertEquals("not allowed", active.client.reply(active.insert(1)).expectResult().get(0).get("error").asText());
+        assertTrue(active.client.closedWithin(TestServer.PATIENCE));
+    }
+
     private static String shown(CopyOnStage side, String question) {
         side.keys();
         JsonNode row = side.client.transact(question).get(0).get("rows").get(0);

@@ -1,0 +1,55 @@
+package dev.understudy.real;
+
+import dev.understudy.harness.pair.Database;
+import dev.understudy.harness.pair.Member;
+import dev.understudy.harness.pair.Pair;
+import dev.understudy.harness.pair.Product;
+import dev.understudy.harness.pair.VotingPair;
+import dev.understudy.harness.pair.Waiting;
+import dev.understudy.harness.pair.Wiring;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients that look for the leader leave an active server that is cut off from the other voters, although they can still reach it. Needs root. */
+@Tag("long")
+class PartitionedClientsTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String SERIAL = "1000";
+    private static final Database LOG = new Database("log", "{'op':'insert','table':'Event','row':{'serial':NUMBER}}",
+            "{'op':'select','table':'Event','where':[['serial','==',NUMBER]]}");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aWriterAndAReaderGoOnAtTheNewActiveServer() throws IOException {
+        Path schema = Files.writeString(directory.resolve("log.ovsschema"), PythonIdlTest.SCHEMA);
+        try (Wiring wiring = new Wiring(directory)) {
+            List<Member> members = new ArrayList<>();
+            for (String name : List.of("a", "b")) {
+                members.add(new Member(Product.OURS, wiring.host(name), "log.db"));
+                DatabaseFile.create(ServerKind.OURS, members.getLast().database().getParent(), "log", schema);
+            }
+            String remotes = members.stream().map(member -> "tcp:" + member.address().getHostString() + ":" + member.address().getPort())
+                    .collect(Collectors.joining(","));
+            try (Pair pair = new VotingPair(LOG, members, wiring.host("w"), List.of("--pair-model=clustered"))) {
+                pair.start();
+                pair.awaitReady();
+                try (Program.Running reader = ServerKind.python("follow.py").with(remotes, schema.toString(), SERIAL).start()) {
+                    Waiting.until(LIMIT, () -> reader.outSoFar().startsWith("ready"), reader::errSoFar);
+                    pair.active().host().cutFromMembers();
+                    ServerKind.python("write.py").with(remotes, schema.toString(), SERIAL, "1").limit(LIMIT).output();
+                    reader.await(LIMIT).expectSuccess();
+                }
+            }
+        }
+    }
+}

@@ -15,6 +15,14 @@ public sealed interface ClientService {
      */
     record Refusing(Epoch epoch, String reason, boolean mayBeDeposed) implements ClientService {}
 
-    /** Read what the active server has committed; writers are refused. */
-    record Backup(String state) implements ClientService {}
+    /**
+     * Read what the active server has committed; writers are refused.
+     *
+     * @param isStale whether it has followed nobody for longer than a lease, in which time others have found an active server if there can be one
+     */
+    record Backup(String state, boolean isStale) implements ClientService {
+        public Backup(String state) {
+            this(state, false);
+        }
+    }
 }

@@ -27,6 +27,9 @@ final class FollowingRole implements Role {
     private String trouble;
     private long heardMs;
     private long lookedMs;
+    /** When it was last seen to have a source that it can follow. */
+    private long followedMs;
+    private boolean isStale;
     /** Whether a copy shall take the place of what there is here, whatever that is. */
     private boolean replacing;
     private long heartbeatMs;
@@ -50,6 +53,7 @@ final class FollowingRole implements Role {
         this.retryTimer = new RetryTimer(self.timing.retryMs());
         this.reports = new FollowerReports(self);
         this.lookedMs = nowMs;
+        this.followedMs = nowMs;
         follow(source, nowMs);
         if (handOver != null && phase == FollowerPhase.COMPARING) {
             stream(self.log.last(), nowMs); // It has all that there is here, so the answer need not be waited for.
@@ -219,6 +223,19 @@ final class FollowingRole implements Role {
         if (nowMs - Math.max(lookedMs, heardMs) >= self.timing.lookMs()) { // Its source tells it what the register says.
             lookedMs = nowMs;
             self.add(new Effect.ReadRegister());
+        }
+        noteStaleness(nowMs);
+    }
+
+    /** Where there is no lease a person promotes, and until then this copy may be the only one that can be read. */
+    private void noteStaleness(long nowMs) {
+        if (phase != FollowerPhase.ALONE && phase != FollowerPhase.BROKEN) {
+            followedMs = nowMs;
+        }
+        boolean isStaleNow = self.timing.leaseMs() > 0 && nowMs - followedMs >= self.timing.leaseMs();
+        if (isStaleNow != isStale) {
+            isStale = isStaleNow;
+            show(activity.condition(), activity.text());
         }
     }
 
@@ -420,7 +437,7 @@ final class FollowingRole implements Role {
 
     private void show(RoleStatus.Condition condition, String text) {
         activity = new Activity(condition, text);
-        self.serve(new ClientService.Backup(text));
+        self.serve(new ClientService.Backup(text, isStale));
     }
 
     Activity activity() {

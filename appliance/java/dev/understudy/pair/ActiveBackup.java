@@ -56,7 +56,8 @@ final class ActiveBackup implements ServiceModel {
     /** As a member of a cluster without a majority: clients that only read are to try another server too. */
     @Override
     public boolean isConnected() {
-        return !copy().isShownAsClustered() || !mayBeDeposed(service);
+        ClientService now = service;
+        return !copy().isShownAsClustered() || !(now instanceof ClientService.Backup backup ? backup.isStale() : mayBeDeposed(now));
     }
 
     private static boolean leads(ClientService service) {

@@ -1,5 +1,6 @@
 package dev.understudy.real;
 
+import dev.understudy.harness.pair.Client;
 import dev.understudy.harness.pair.Database;
 import dev.understudy.harness.pair.Member;
 import dev.understudy.harness.pair.Pair;
@@ -14,11 +15,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that look for the leader leave an active server that is cut off from the other voters, although they can still reach it. Needs root. */
+/** Clients leave a server of a pair that is cut off from the other voters, although they can still reach it. Needs root. */
 @Tag("long")
 class PartitionedClientsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -29,27 +32,58 @@ class PartitionedClientsTest {
     @TempDir
     Path directory;
 
+    private Path schema;
+    private Wiring wiring;
+    private Pair pair;
+
+    @BeforeEach
+    void start() throws IOException {
+        schema = Files.writeString(directory.resolve("log.ovsschema"), PythonIdlTest.SCHEMA);
+        wiring = new Wiring(directory);
+        List<Member> members = new ArrayList<>();
+        for (String name : List.of("a", "b")) {
+            members.add(new Member(Product.OURS, wiring.host(name), "log.db"));
+            DatabaseFile.create(ServerKind.OURS, members.getLast().database().getParent(), "log", schema);
+        }
+        pair = new VotingPair(LOG, members, wiring.host("w"), List.of("--pair-model=clustered"));
+        pair.start();
+        pair.awaitReady();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        try (Wiring _ = wiring) {
+            pair.close();
+        }
+    }
+
     @Test
     void aWriterAndAReaderGoOnAtTheNewActiveServer() throws IOException {
-        Path schema = Files.writeString(directory.resolve("log.ovsschema"), PythonIdlTest.SCHEMA);
-        try (Wiring wiring = new Wiring(directory)) {
-            List<Member> members = new ArrayList<>();
-            for (String name : List.of("a", "b")) {
-                members.add(new Member(Product.OURS, wiring.host(name), "log.db"));
-                DatabaseFile.create(ServerKind.OURS, members.getLast().database().getParent(), "log", schema);
-            }
-            String remotes = members.stream().map(member -> "tcp:" + member.address().getHostString() + ":" + member.address().getPort())
-                    .collect(Collectors.joining(","));
-            try (Pair pair = new VotingPair(LOG, members, wiring.host("w"), List.of("--pair-model=clustered"))) {
-                pair.start();
-                pair.awaitReady();
-                try (Program.Running reader = ServerKind.python("follow.py").with(remotes, schema.toString(), SERIAL).start()) {
-                    Waiting.until(LIMIT, () -> reader.outSoFar().startsWith("ready"), reader::errSoFar);
-                    pair.active().host().cutFromMembers();
-                    ServerKind.python("write.py").with(remotes, schema.toString(), SERIAL, "1").limit(LIMIT).output();
-                    reader.await(LIMIT).expectSuccess();
-                }
-            }
+        String remotes = pair.members().stream().map(member -> "tcp:" + member.address().getHostString() + ":" + member.address().getPort())
+                .collect(Collectors.joining(","));
+        try (Program.Running reader = ServerKind.python("follow.py").with(remotes, schema.toString(), SERIAL).start()) {
+            Waiting.until(LIMIT, () -> reader.outSoFar().startsWith("ready"), reader::errSoFar);
+            pair.active().host().cutFromMembers();
+            ServerKind.python("write.py").with(remotes, schema.toString(), SERIAL, "1").limit(LIMIT).output();
+            reader.await(LIMIT).expectSuccess();
+        }
+    }
+
+    /** Clients such as ovn-controller read from any server that says that it is connected. */
+    @Test
+    void aBackupSaysThatItIsNotConnectedUntilItFollowsAgain() throws IOException {
+        Member backup = pair.backup();
+        Waiting.until(LIMIT, () -> isConnected(backup), backup::toString);
+        backup.host().cutFromMembers();
+        Waiting.until(LIMIT, () -> !isConnected(backup), backup::toString);
+        backup.host().reconnect();
+        Waiting.until(LIMIT, () -> isConnected(backup), backup::toString);
+    }
+
+    private static boolean isConnected(Member member) throws IOException {
+        try (Client client = member.connect()) {
+            return client.call("transact", "['_Server',{'op':'select','table':'Database','where':[['name','==','log']],'columns':['connected']}]", LIMIT)
+                    .toString().contains("true");
         }
     }
 }

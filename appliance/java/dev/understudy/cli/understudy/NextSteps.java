@@ -52,6 +52,13 @@ final class NextSteps {
                         + member.localAddress().substring(member.localAddress().indexOf(':') + 1) + secret.map(" "::concat).orElse("")));
     }
 
+    /** It is not the default: with it, tools want nothing of a backup unless they are told. */
+    void pairModel(Path description) {
+        lines.addAll(List.of("",
+                "If clients get the addresses of both servers, they need this on each to find the active one:",
+                "  echo --pair-model=clustered >> " + description));
+    }
+
     void print() {
         lines.forEach(System.out::println);
     }

@@ -178,6 +178,8 @@ final class SetupCommand {
         plan.make(account);
         if (model == DeploymentModel.CLUSTER) {
             steps.cluster(Instance.membership(database), clusterSecret());
+        } else if (model != DeploymentModel.ALONE) {
+            steps.pairModel(instances.description(name));
         }
         write(lines);
         steps.print();

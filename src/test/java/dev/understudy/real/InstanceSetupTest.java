@@ -98,6 +98,7 @@ class InstanceSetupTest {
         Path secret = Files.writeString(directory.resolve("group.secret"), "0123456789abcdef");
         Outcome server = setup("nb", "--listen=" + Ports.free(), "--server-name=a", group, "--group-secret=" + secret);
         assertEquals(0, server.status(), server::toString);
+        assertTrue(server.out().contains("echo --pair-model=clustered >> " + directory.resolve("nb.conf")), server::toString);
         assertTrue(options("nb").containsAll(List.of("--server-name=a", group, "--group-secret=" + secret, "--sync-from=group", "--failover=vote")));
         Outcome witness = understudy("setup", "w", "--witness", "--server-name=w", group, "--group-secret=" + secret).run();
         assertEquals(0, witness.status(), witness::toString);

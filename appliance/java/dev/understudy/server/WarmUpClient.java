@@ -18,14 +18,26 @@ import java.util.concurrent.TimeUnit;
 
 /** A client of a {@link WarmUpServer}. It asks what the programs of OVN ask when they connect, and writes as they do. Single quotes stand for double ones. */
 final class WarmUpClient implements ConnectionHandler, AutoCloseable {
+    /** Has each kind of column that the schemas of OVN have. */
+    static final String SCHEMA = """
+            {"name":"Theatre","version":"1.0.0","tables":{
+            "Play":{"isRoot":true,"maxRows":1,"columns":{"title":{"type":"string"},
+              "genre":{"type":{"key":{"type":"string","enum":["set",["comedy","tragedy"]]}}},
+              "roles":{"type":{"key":{"type":"uuid","refTable":"Role"},"min":0,"max":"unlimited"}}}},
+            "Role":{"columns":{"name":{"type":"string"},"lines":{"type":{"key":{"type":"integer","minInteger":0}}},
+              "actor":{"type":{"key":{"type":"uuid","refTable":"Actor","refType":"weak"},"min":0,"max":1}}}},
+            "Actor":{"isRoot":true,"indexes":[["name"]],"columns":{"name":{"type":"string"},"age":{"type":"integer"},
+              "languages":{"type":{"key":"string","min":0,"max":"unlimited"}},
+              "skills":{"type":{"key":"string","value":"string","min":0,"max":"unlimited"}},
+              "on_stage":{"type":"boolean","ephemeral":true}}}}}""";
+
     private static final int ANSWER_LIMIT_SECONDS = 60;
     /** How many actors each client hires. */
     private static final int ACTORS = 6;
     private static final String EVERYTHING = """
-            {'House':[{'columns':['name','seats','season']}],
-            'Play':[{'columns':['title','author','written','genre','roles'],'where':[true]}],
-            'Role':[{'columns':['name','lines','actor','understudies'],'where':[['name','==','Crowd'],['lines','==',7]]}],
-            'Actor':[{'columns':['name','languages','skills','height_m','on_stage']}]}""";
+            {'Play':[{'columns':['title','genre','roles'],'where':[true]}],
+            'Role':[{'columns':['name','lines','actor'],'where':[['name','==','Crowd'],['lines','==',7]]}],
+            'Actor':[{'columns':['name','age','languages','skills','on_stage']}]}""";
 
     /** Answers; at last the reason why no more come, as if it were an error. */
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
@@ -59,12 +71,11 @@ final class WarmUpClient implements ConnectionHandler, AutoCloseable {
     /** Sends each kind of operation, some transactions at once and some one by one. The client with the number 0 must be the first. */
     void write(int number) throws IOException, InterruptedException {
         if (number == 0) {
-            transact("{'op':'insert','table':'Play','uuid-name':'p','row':{'title':'Hamlet','genre':'tragedy'}},"
-                    + "{'op':'insert','table':'House','row':{'name':'The Lamp','season':['named-uuid','p']}}");
+            transact("{'op':'insert','table':'Play','row':{'title':'Hamlet','genre':'tragedy'}}");
         }
         for (int i = 0; i < ACTORS; i++) {
             send("transact", "'Theatre',{'op':'insert','table':'Actor','row':{'name':'Extra " + number + "." + i
-                    + "','languages':['set',['en','fr']],'skills':['map',[['dance',2],['song',1]]],'height_m':1.7,'on_stage':false}}");
+                    + "','languages':['set',['en','fr']],'skills':['map',[['dance','well'],['song','loud']]],'age':30,'on_stage':false}}");
         }
         await(ACTORS);
         String name = "'name':'Lead " + number + "'";
@@ -74,8 +85,8 @@ final class WarmUpClient implements ConnectionHandler, AutoCloseable {
                 + "{'op':'mutate','table':'Play','where':[],'mutations':[['roles','insert',['set',[['named-uuid','r']]]]]},"
                 + "{'op':'comment','comment':'warm-up'}");
         transact("{'op':'wait','timeout':0," + lead + ",'columns':['name'],'until':'==','rows':[{" + name + "}]},"
-                + "{'op':'update'," + lead + ",'row':{'on_stage':true,'languages':'de','skills':['map',[['fencing',3]]]}}");
-        transact("{'op':'mutate'," + lead + ",'mutations':[['skills','insert',['map',[['song',4]]]]]},{'op':'select'," + lead + "}");
+                + "{'op':'update'," + lead + ",'row':{'on_stage':true,'languages':'de','skills':['map',[['fencing','fast']]]}}");
+        transact("{'op':'mutate'," + lead + ",'mutations':[['skills','insert',['map',[['song','soft']]]]]},{'op':'select'," + lead + "}");
         transact("{'op':'delete'," + lead + "}");
     }
 

@@ -24,18 +24,17 @@ import dev.understudy.transact.Writer;
 import dev.understudy.value.UuidAtom;
 import dev.understudy.wire.IoLoops;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The server on which a {@link WarmUp} runs. It shares nothing with the real one but code and certificates: its threads are its own, its database is an
- * empty one of the sample schema, in memory, and it has neither files nor remotes.
+ * The server on which a {@link WarmUp} runs. It shares nothing with the real one but code and certificates: its threads are its own, its database is a
+ * sample in memory, and it has neither files nor remotes.
  */
 final class WarmUpServer implements AutoCloseable {
-    private static final String SCHEMA = "/dev/understudy/sample/theatre.ovsschema";
     /** How many clients stay to be told what later ones write. */
     private static final int WATCHING_CLIENTS = 4;
     /** More than one client writes. What is remembered for longer would stay in the heap until its next full collection. */
@@ -66,7 +65,8 @@ final class WarmUpServer implements AutoCloseable {
         }
     }
 
-    private WarmUpServer(DatabaseSchema schema) {
+    private WarmUpServer() {
+        DatabaseSchema schema = SchemaReader.read(WarmUpClient.SCHEMA.getBytes(StandardCharsets.UTF_8));
         Database database = new Database(schema, new RandomUuids(Tape.NONE));
         Journal journal = new Unkept(new LoggedDatabase(database, EphemeralColumns.NONE, new Position(UuidAtom.ZERO, 0, UuidAtom.ZERO)));
         served = new ServedDatabase(schema, new History(UuidAtom.ZERO, REMEMBERED_TRANSACTIONS, History.SIZE_LIMIT_BYTES), threads.encoders());
@@ -93,8 +93,7 @@ final class WarmUpServer implements AutoCloseable {
      * @return how many were served
      */
     static int serve(TlsContext tls, int clients, BooleanSupplier goesOn) throws IOException, InterruptedException {
-        try (InputStream schema = WarmUpServer.class.getResourceAsStream(SCHEMA);
-                WarmUpServer server = new WarmUpServer(SchemaReader.read(schema.readAllBytes()))) {
+        try (WarmUpServer server = new WarmUpServer()) {
             return server.serveOver(server.canUse(tls) ? tls : null, clients, goesOn);
         }
     }

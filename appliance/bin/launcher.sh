@@ -182,8 +182,8 @@ server="$server -XX:TrimNativeHeapInterval=5000"
 
 # A member of a cluster. Each write runs through so much code that compiling it with full inlining takes a processor for a minute.
 cluster="-XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"
-# A start applies about 2^14 entries of the log. The second compiler waits until that is done.
-cluster="$cluster -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2BackedgeNotifyFreqLog=17"
+# Its code runs once for each entry, not for each write, so it reports sooner. Else the second compiler would delay writes for minutes.
+cluster="$cluster -XX:Tier2InvokeNotifyFreqLog=12 -XX:Tier2BackedgeNotifyFreqLog=15"
 
 # A server's pauses, and the memory that its garbage passes through, shall not grow with the database. Of a heap that somebody has made small this would take
 # too much.

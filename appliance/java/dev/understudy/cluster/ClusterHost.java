@@ -300,6 +300,11 @@ final class ClusterHost implements LogListener, AutoCloseable {
     }
 
     @Override
+    public boolean isIdle() {
+        return waiting.availablePermits() == WAITING_LIMIT_BYTES;
+    }
+
+    @Override
     public void committed(long term, long index, byte[] text) {
         Entry entry = decode(index, text);
         int size = Math.min(text.length, WAITING_LIMIT_BYTES);

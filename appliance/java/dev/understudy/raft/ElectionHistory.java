@@ -1,6 +1,5 @@
 package dev.understudy.raft;
 
-import java.nio.file.Path;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetrics;
@@ -24,25 +23,23 @@ final class ElectionHistory {
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final MetricRegistryInfo counters;
-    private final Path voteFile;
-    private final long beganAtMs = System.currentTimeMillis();
+    private final VoteFile vote;
     private long startedAtMs = NEVER;
     private long wonAtMs = NEVER;
     private boolean isTransfer;
     /** How many elections had been for want of a leader when the last leader became known. */
     private long timeouts;
     /** When this member heard of a leader last, or was one, or began. */
-    private long heardAtMs = beganAtMs;
+    private long heardAtMs = System.currentTimeMillis();
     private RaftPeerId leader;
     private long ledTerm;
     /** For which term the log says that this member asked to be elected. */
     private long candidateTerm;
 
-    /** @param directory where the member keeps its log */
-    ElectionHistory(RaftGroupMemberId member, Path directory) {
+    ElectionHistory(RaftGroupMemberId member, VoteFile vote) {
         this.counters = new MetricRegistryInfo(member.toString(), RatisMetrics.RATIS_APPLICATION_NAME_METRICS,
                 LeaderElectionMetrics.RATIS_LEADER_ELECTION_METRICS, LeaderElectionMetrics.RATIS_LEADER_ELECTION_METRICS_DESC);
-        this.voteFile = directory.resolve(member.getGroupId().getUuid().toString()).resolve("current").resolve("raft-meta");
+        this.vote = vote;
     }
 
     /** Somebody leads now. */
@@ -84,8 +81,8 @@ final class ElectionHistory {
     }
 
     private void look(boolean votedForItself) {
-        long votedAtMs = votedForItself ? voteFile.toFile().lastModified() : NEVER;
-        if (votedAtMs > Math.max(startedAtMs, beganAtMs)) {
+        long votedAtMs = votedForItself ? vote.savedAtMs() : NEVER;
+        if (votedAtMs > startedAtMs) {
             startedAtMs = votedAtMs;
             isTransfer = countTimeouts() == timeouts;
         }

@@ -55,6 +55,11 @@ final class EntryChunks {
         return whole;
     }
 
+    /** Whether the next piece belongs to an entry that has others. */
+    boolean hasBegun() {
+        return begun != null;
+    }
+
     /** Drops an entry that will never be complete. */
     void drop() {
         begun = null;

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
@@ -34,19 +35,24 @@ final class LeaderAppender extends LogAppenderBase {
     private static final int SILENCE_LIMIT_MS = 1_000;
     /** For how long the news of a commit waits for the next entry, which would carry it for nothing. */
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    /** For how long entries gather for a member that the last commit did not need. If it is needed meanwhile, a write waits so long at most. */
+    /** For how long entries gather for a member that the last commit did not need. That doubles, up to the limit, as long as more of them come. */
     private static final long GATHER_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** So long a write waits at most when the member is needed meanwhile. */
+    private static final long GATHER_LIMIT_NS = TimeUnit.MILLISECONDS.toNanos(16);
     private static final int RETRY_MS = 100;
     private static final int MISMATCH_PAUSE_MS = 10;
     private static final int HEARTBEAT_LOOK_MS = 50;
     private static final Logger RAFT_LOG = LoggerFactory.getLogger("raft");
 
     private final RatisTransport transport;
-    private final Runnable commit;
+    private final RatisLeader leader;
+    private final MemberLog log;
     private final AtomicLong calls = new AtomicLong();
     private volatile Thread thread;
+    private volatile boolean isStopped;
     private volatile boolean isCalling;
     private volatile boolean isGathering;
+    private long gatherNs = GATHER_NS;
     private volatile long lingersUntilNs = System.nanoTime();
     /** What was committed when the member was last told. */
     private long told = RaftLog.INVALID_LOG_INDEX;
@@ -55,10 +61,11 @@ final class LeaderAppender extends LogAppenderBase {
     /** Whether its last answer said that its log does not join what was sent. */
     private boolean isMismatched;
 
-    LeaderAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower, RatisTransport transport) {
-        super(division, leader, follower);
-        this.transport = transport;
-        this.commit = RatisInternals.commit(division, leader);
+    LeaderAppender(RaftServer.Division division, LeaderState state, FollowerInfo follower, Member member) {
+        super(division, state, follower);
+        this.transport = member.transport();
+        this.leader = member.asLeader();
+        this.log = member.log();
     }
 
     @Override
@@ -79,15 +86,25 @@ final class LeaderAppender extends LogAppenderBase {
     /** Ratis' own signal is lost when it comes just before the wait. */
     @Override
     public void notifyLogAppender() {
-        if (!isGathering && (System.nanoTime() - lingersUntilNs >= 0 || hasAppendEntries())) {
+        if (isGathering ? transport.isHurried(getFollowerId()) : System.nanoTime() - lingersUntilNs >= 0 || hasAppendEntries()) {
             LockSupport.unpark(thread);
         }
     }
 
-    /** A leader that steps down would wait for this thread, and hold the lock meanwhile for which this thread may be waiting. */
+    @Override
+    public boolean isRunning() {
+        return !isStopped && super.isRunning();
+    }
+
+    /**
+     * Ratis would interrupt this thread, which closes any file that it is writing. And a leader that steps down would wait for it, and hold the lock meanwhile
+     * for which it may be waiting.
+     */
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
-        return CompletableFuture.completedFuture(super.stopAsync().getNow(LifeCycle.State.CLOSING));
+        isStopped = true;
+        LockSupport.unpark(thread);
+        return CompletableFuture.completedFuture(LifeCycle.State.CLOSING);
     }
 
     @Override
@@ -103,6 +120,11 @@ final class LeaderAppender extends LogAppenderBase {
                 }
                 answers = false;
                 Thread.sleep(RETRY_MS);
+            } catch (IllegalStateException e) {
+                // Ratis says so when its term is over.
+                if (isRunning()) {
+                    throw e;
+                }
             }
         }
     }
@@ -116,7 +138,7 @@ final class LeaderAppender extends LogAppenderBase {
             append(entries());
         } else if (lingerNs > 0) {
             LockSupport.parkNanos(lingerNs);
-        } else if (!answers || getRaftLog().getLastCommittedIndex() > told || getHeartbeatWaitTimeMs() <= 0) {
+        } else if (!answers || log.getLastCommittedIndex() > told || getHeartbeatWaitTimeMs() <= 0) {
             append(List.of());
         } else {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs()));
@@ -127,9 +149,9 @@ final class LeaderAppender extends LogAppenderBase {
     private List<LogEntryProto> entries() throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
         long bytes = 0;
-        long end = getRaftLog().getNextIndex();
+        long end = log.getNextIndex();
         for (long index = getFollower().getNextIndex(); index < end; index++) {
-            LogEntryProto entry = getRaftLog().get(index);
+            LogEntryProto entry = log.entry(index);
             if (entry == null) {
                 throw new IOException("entry " + index + " has just been removed");
             }
@@ -148,7 +170,7 @@ final class LeaderAppender extends LogAppenderBase {
         if (previous == null && !entries.isEmpty()) {
             throw new IOException("entry " + (next - 1) + " has just been removed");
         }
-        told = getRaftLog().getLastCommittedIndex();
+        told = log.getLastCommittedIndex();
         AppendEntriesReplyProto reply = call(() -> send(entries, previous));
         boolean wasMismatched = isMismatched;
         isMismatched = reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY;
@@ -164,33 +186,47 @@ final class LeaderAppender extends LogAppenderBase {
     }
 
     /** The member has the log on its disk, up to an entry. */
-    private void appended(LogEntryProto last) throws InterruptedException {
+    private void appended(LogEntryProto last) {
         boolean mayWait = last.hasStateMachineLogEntry() && !transport.isHurried(getFollowerId());
         if (mayWait) {
             lingersUntilNs = System.nanoTime() + LINGER_NS;
         }
-        isGathering = mayWait && getRaftLog().getLastCommittedIndex() >= last.getIndex();
+        isGathering = mayWait && log.getLastCommittedIndex() >= last.getIndex();
         getFollower().updateNextIndex(last.getIndex() + 1);
         matches(last.getIndex());
         if (isGathering) {
-            TimeUnit.NANOSECONDS.sleep(GATHER_NS);
-            isGathering = false;
+            gather();
+        } else {
+            gatherNs = GATHER_NS;
         }
+    }
+
+    private void gather() {
+        long untilNs = System.nanoTime() + gatherNs;
+        for (long leftNs = gatherNs; leftNs > 0 && isRunning() && !transport.isHurried(getFollowerId()); leftNs = untilNs - System.nanoTime()) {
+            LockSupport.parkNanos(leftNs);
+        }
+        isGathering = false;
+        gatherNs = hasAppendEntries() ? Math.min(2 * gatherNs, GATHER_LIMIT_NS) : GATHER_NS;
     }
 
     private void matches(long index) {
         if (getFollower().updateMatchIndex(index)) {
-            if (index > getRaftLog().getLastCommittedIndex()) {
-                commit.run();
+            if (index > log.getLastCommittedIndex()) {
+                leader.commit();
             }
-            getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+            if (getLeaderState().isFollowerBootstrapping(getFollower()) || leader.isHandingOver()) {
+                getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+            }
         }
     }
 
     private AppendEntriesReplyProto send(List<LogEntryProto> entries, TermIndex previous) throws IOException {
         // How far each of the others has committed would be half of the message, and nobody reads it.
-        AppendEntriesReplyProto reply = transport.appendEntries(getLeaderState()
-                .newAppendEntriesRequestProto(getFollower(), entries, previous, calls.incrementAndGet()).toBuilder().clearCommitInfos().build());
+        AppendEntriesRequestProto request = getLeaderState().newAppendEntriesRequestProto(getFollower(), entries, previous, calls.incrementAndGet())
+                .toBuilder().clearCommitInfos().build();
+        long last = entries.isEmpty() ? RaftLog.INVALID_LOG_INDEX : entries.getLast().getIndex();
+        AppendEntriesReplyProto reply = transport.appendEntries(getFollowerId(), request, () -> log.sync(last));
         return switch (reply.getResult()) {
             case SUCCESS, INCONSISTENCY -> reply;
             case NOT_LEADER, UNRECOGNIZED -> throw refusal(reply.getResult(), reply.getTerm());
@@ -222,6 +258,9 @@ final class LeaderAppender extends LogAppenderBase {
     }
 
     private <T> T call(CheckedSupplier<T, IOException> call) throws IOException {
+        if (isStopped) {
+            throw new IOException("it gets nothing from this server any more");
+        }
         getFollower().updateLastRpcSendTime(false);
         isCalling = true;
         try {

@@ -18,17 +18,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
-import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
-import org.apache.ratis.server.raftlog.segmented.LogSegment;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 
 /** Writes what a member has on its disk, committed or not, as a clustered file of Open vSwitch, for programs that look at such files. The member may run. */
 public final class LogExport {
@@ -92,18 +88,15 @@ public final class LogExport {
     }
 
     private void write(Path target) throws IOException {
-        Path snapshot = latest(files("sm"));
+        Path snapshot = latest(MemberFiles.list(directory.resolve("sm")));
         Matcher name = SNAPSHOT.matcher(snapshot.getFileName().toString());
         name.matches();
         long first = Long.parseLong(name.group(2)) + 1;
         try (ClusterLogWriter out = new ClusterLogWriter(target, member, servers(), snapshot, Long.parseLong(name.group(1)))) {
             writer = out;
-            List<LogSegmentPath> segments = files("current").stream().filter(path -> path.toFile().length() > 0).map(LogSegmentPath::matchLogSegment)
-                    .filter(segment -> segment != null).sorted(Comparator.comparing(LogSegmentPath::getStartEnd)).toList();
-            for (LogSegmentPath segment : segments) {
+            for (LogSegment segment : LogSegment.in(directory.resolve("current"))) {
                 // The end of the last one may be on its way to the disk.
-                LogSegment.readSegmentFile(segment.getPath().toFile(), segment.getStartEnd(), RatisSettings.APPEND_SIZE, CorruptionPolicy.WARN_AND_RETURN, null,
-                        entry -> add(entry, first));
+                LogFormat.readAll(Files.readAllBytes(segment.file()), segment.first(), found -> add(found.entry(), first));
             }
             writeTerm();
             if (member.origin() instanceof ClusterHeader.Beside beside && beside.left()) {
@@ -114,21 +107,10 @@ public final class LogExport {
 
     /** Without it the log of a server that has just been compacted would look as if it had never been in a cluster. */
     private void writeTerm() throws IOException {
-        Properties state = new Properties();
-        try (InputStream in = Files.newInputStream(directory.resolve("current").resolve("raft-meta"))) {
-            state.load(in);
-        }
-        String vote = state.getProperty("votedFor", "");
-        String term = state.getProperty("term", "");
+        RaftStorageMetadata vote = new VoteFile(directory).read();
         // Whoever saves what is left of a damaged member can do without.
-        if (term.matches("\\d{1,18}")) {
-            writer.writeTerm(Long.parseLong(term), vote.isEmpty() ? null : UuidAtom.parse(vote));
-        }
-    }
-
-    private List<Path> files(String part) throws IOException {
-        try (Stream<Path> files = Files.list(directory.resolve(part))) {
-            return files.toList();
+        if (vote != null) {
+            writer.writeTerm(vote.getTerm(), VoteFile.member(vote));
         }
     }
 

@@ -15,7 +15,7 @@ public interface LogListener {
      */
     boolean begin(Path file) throws IOException;
 
-    // ---- by one thread, in the order of the log ----
+    // ---- by one thread at a time, in the order of the log ----
 
     /**
      * The database is now that of a standalone file, whatever it was before.
@@ -23,6 +23,9 @@ public interface LogListener {
      * @param index the index of the last entry that the file stands for
      */
     void restored(Path file, long term, long index) throws IOException;
+
+    /** Whether a short entry would be taken without waiting. */
+    boolean isIdle();
 
     /** An entry is committed. */
     void committed(long term, long index, byte[] entry);

@@ -11,14 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -27,6 +26,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class Member implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("raft");
     private static final int SNAPSHOT_LIMIT_MS = 60_000;
+    private static final long UPDATER_PAUSE_NS = 1_000_000;
 
     private final MemberSettings settings;
     private final RaftGroupId group;
@@ -48,13 +49,15 @@ public final class Member implements AutoCloseable {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final ElectionHistory elections;
-    private final SyncedMark synced;
+    private final MemberLog log;
+    private final LogDelivery delivery;
     /** Stands for the whole directory: it is the one file there that is never replaced. */
     private final FileIdentity mark;
     private final RatisStateMachine machine;
     private final RatisTransport transport;
     private final MemberWatchdog vitals = new MemberWatchdog();
     private final RaftServer server;
+    private final RatisLeader asLeader;
     private final MemberMessages messages;
     /** Null until it has started. */
     private volatile RaftServer.Division division;
@@ -74,28 +77,37 @@ public final class Member implements AutoCloseable {
         this.settings = settings;
         this.group = settings.group();
         this.self = RaftPeerId.valueOf(settings.self().toString());
-        this.elections = new ElectionHistory(RaftGroupMemberId.valueOf(self, group), settings.directory());
+        VoteFile vote = new VoteFile(settings.groupDirectory());
+        this.elections = new ElectionHistory(RaftGroupMemberId.valueOf(self, group), vote);
         QuietGrpc.settle();
         // A member that cannot go on ends, and not the process.
         ExitUtils.disableSystemExit();
         PrivateDirectory.make(settings.directory());
-        this.synced = MemberFiles.open(settings.groupDirectory(), settings);
+        RaftProperties properties = RatisSettings.properties(settings);
+        LogOutline outline = new LogOutline();
+        LogFiles files = MemberFiles.open(settings.groupDirectory(), settings, outline);
+        this.log = new MemberLog(RaftGroupMemberId.valueOf(self, group), properties, outline, files, vote, listener::failed);
+        this.delivery = new LogDelivery(log, listener, told);
         this.mark = FileIdentity.of(settings.groupDirectory().resolve(SyncedMark.FILE));
-        this.machine = new RatisStateMachine(listener, told, elections, settings.isSsl(), synced);
-        this.transport = new RatisTransport(settings, new MemberResponder(this, listener));
+        this.machine = new RatisStateMachine(listener, delivery, elections, settings.isSsl());
+        this.transport = new RatisTransport(settings, this, new MemberResponder(this, listener));
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(settings.founds() ? RaftGroup.valueOf(group, peer(settings.self(), settings.address())) : RaftGroup.valueOf(group))
                 .setStateMachineRegistry(id -> machine)
                 .setOption(RaftStorage.StartupOption.RECOVER)
-                .setProperties(RatisSettings.properties(settings))
+                .setProperties(properties)
                 .setParameters(transport.parameters())
                 .build();
         this.messages = new MemberMessages(group, transport);
+        RaftServer.Division starting = server.getDivision(group);
+        this.asLeader = new RatisLeader(starting, log, delivery);
         try {
-            server.start();
-            RatisInternals.shortenPaths(server.getDivision(group));
-            division = server.getDivision(group);
+            log.onProposed(asLeader::proposed);
+            RatisInternals.useLog(starting, log);
+            RatisInternals.start(server, starting);
+            RatisInternals.shortenPaths(starting, delivery.signal());
+            division = starting;
         } catch (IOException | RuntimeException e) {
             close();
             throw new IOException(rootMessage(e), e);
@@ -131,6 +143,18 @@ public final class Member implements AutoCloseable {
         return transport;
     }
 
+    MemberLog log() {
+        return log;
+    }
+
+    LogDelivery delivery() {
+        return delivery;
+    }
+
+    RatisLeader asLeader() {
+        return asLeader;
+    }
+
     MemberSettings settings() {
         return settings;
     }
@@ -155,13 +179,10 @@ public final class Member implements AutoCloseable {
      * @return false when it was not taken: then it will never be in the log
      */
     public boolean propose(ByteString piece) {
-        RaftClientRequest request = RaftClientRequest.newBuilder().setClientId(client).setServerId(self).setGroupId(group)
-                .setCallId(calls.incrementAndGet()).setMessage(Message.valueOf(piece)).setType(RaftClientRequest.writeRequestType()).build();
         try {
-            CompletableFuture<RaftClientReply> reply = ((RaftClientAsynchronousProtocol) division()).submitClientRequestAsync(request);
-            return !reply.isDone() || !reply.isCompletedExceptionally() && reply.join().isSuccess();
-        } catch (IOException | RuntimeException e) {
-            LOG.debug("an entry was not taken: {}", e.getMessage());
+            return asLeader.propose(piece);
+        } catch (RuntimeException closing) {
+            LOG.debug("an entry was not taken: {}", closing.getMessage());
             return false;
         }
     }
@@ -186,11 +207,7 @@ public final class Member implements AutoCloseable {
 
     /** How many entries are committed, as far as known here, that the listener was not told yet. */
     public long lagEntries() {
-        try {
-            return Math.max(0, division().getRaftLog().getLastCommittedIndex() - division().getInfo().getLastAppliedIndex());
-        } catch (IOException e) {
-            return 0;
-        }
+        return Math.max(0, log.getLastCommittedIndex() - delivery.delivered());
     }
 
     /** Whether the newest set of members that this one knows of has it. */
@@ -212,7 +229,7 @@ public final class Member implements AutoCloseable {
     public boolean hasRemoved(UuidAtom server, long newestKnown) {
         try {
             // Asked first: what is committed by then stays as it is.
-            long committed = division().getRaftLog().getLastCommittedIndex();
+            long committed = log.getLastCommittedIndex();
             RaftConfiguration members = division().getRaftConf();
             return members.getLogEntryIndex() >= newestKnown && members.getLogEntryIndex() <= committed
                     && members.getPeer(RaftPeerId.valueOf(server.toString()), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) == null;
@@ -253,6 +270,12 @@ public final class Member implements AutoCloseable {
      */
     public void compact(long term, long index, SnapshotWriter writer) throws IOException {
         machine.write(TermIndex.valueOf(term, index), writer);
+        // Ratis takes no snapshot of entries that its updater has not passed.
+        DivisionInfo info = division().getInfo();
+        while (info.getLastAppliedIndex() < index && info.isAlive()) {
+            delivery.wakeUpdater();
+            LockSupport.parkNanos(UPDATER_PAUSE_NS);
+        }
         RaftClientReply reply = server.snapshotManagement(
                 SnapshotManagementRequest.newCreate(client, self, group, calls.incrementAndGet(), SNAPSHOT_LIMIT_MS, 1));
         if (!reply.isSuccess()) {
@@ -305,6 +328,7 @@ public final class Member implements AutoCloseable {
      * @throws IOException when it does not within that time, or this member does not lead
      */
     public void transfer(UuidAtom next, long limitMs) throws IOException {
+        hurry(next);
         RaftClientReply reply = server.transferLeadership(new TransferLeadershipRequest(client, self, group, calls.incrementAndGet(),
                 RaftPeerId.valueOf(next.toString()), limitMs));
         if (!reply.isSuccess()) {
@@ -328,8 +352,8 @@ public final class Member implements AutoCloseable {
      */
     public boolean elect() throws IOException {
         RaftPeerId leader = division().getInfo().getLeaderId();
-        TermIndex last = division().getRaftLog().getLastEntryTermIndex();
-        return server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder().setLeaderLastEntry(last.toProto())
+        TermIndex last = log.getLastEntryTermIndex();
+        return last != null && server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder().setLeaderLastEntry(last.toProto())
                 .setServerRequest(RaftRpcRequestProto.newBuilder().setRequestorId((leader == null ? self : leader).toByteString())
                         .setReplyId(self.toByteString()).setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group))).build())
                 .getServerReply().getSuccess();
@@ -339,7 +363,7 @@ public final class Member implements AutoCloseable {
     public String trouble() {
         try {
             elections.look(division().getInfo());
-            String trouble = vitals.trouble(server, division());
+            String trouble = vitals.trouble(server, division(), delivery);
             String obstacle = trouble == null ? null : MemberFiles.obstacle(settings.directory());
             return obstacle == null ? trouble : trouble + ": " + obstacle;
         } catch (IOException | IllegalStateException closing) {
@@ -361,11 +385,12 @@ public final class Member implements AutoCloseable {
     @Override
     public void close() {
         RatisClosing.run(() -> {
-            try (synced; transport) {
+            try (log; transport) {
                 server.close();
             } catch (IOException | RuntimeException e) {
                 LOG.debug("while closing the log: {}", e.getMessage());
             }
         }, division);
+        delivery.close();
     }
 }

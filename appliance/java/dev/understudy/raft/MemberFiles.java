@@ -3,7 +3,6 @@ package dev.understudy.raft;
 import dev.understudy.disk.IoErrors;
 import dev.understudy.value.UuidAtom;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -13,17 +12,18 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.regex.Matcher;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.FileUtils;
@@ -61,17 +61,18 @@ final class MemberFiles {
      * Looks at everything, and mends what may be mended.
      *
      * @param directory that of the member's cluster; may be missing when the member is new
-     * @return the mark that is to be kept from now on
+     * @param outline is given the entries of the log
      * @throws IOException when something is missing or damaged; it names the file, and says how the member is replaced
      */
-    static SyncedMark open(Path directory, MemberSettings settings) throws IOException {
+    static LogFiles open(Path directory, MemberSettings settings, LogOutline outline) throws IOException {
         Files.createDirectories(directory);
-        return SyncedMark.begin(directory, new MemberFiles(directory, settings, true).check());
+        List<LogSegment> segments = new MemberFiles(directory, settings, true).check(outline);
+        return new LogFiles(directory.resolve("current"), segments, SyncedMark.open(directory));
     }
 
     /** Finds what would keep a member from beginning, and changes nothing. */
     static void verify(Path directory, MemberSettings settings) throws IOException {
-        new MemberFiles(directory, settings, false).check();
+        new MemberFiles(directory, settings, false).check(new LogOutline());
     }
 
     static IOException damage(Path file, String what) {
@@ -117,31 +118,27 @@ final class MemberFiles {
         }
     }
 
-    /** Returns the index of the last entry. */
-    private long check() throws IOException {
+    private List<LogSegment> check(LogOutline outline) throws IOException {
         if (mends) {
             sweep();
         }
         long synced = SyncedMark.read(directory);
         List<Path> unusable = new ArrayList<>();
         TermIndex snapshot = newestSnapshot(directory.resolve(SNAPSHOTS), unusable);
-        Map<Long, RaftConfigurationProto> logged = new HashMap<>();
-        TermIndex last;
+        List<LogSegment> segments;
         try {
-            last = LogSegments.check(directory.resolve("current"), snapshot, synced, mends, entry -> {
-                if (entry.hasConfigurationEntry()) {
-                    logged.put(entry.getIndex(), entry.getConfigurationEntry());
-                }
-            });
+            segments = new LogCheck(outline, synced, mends).read(directory.resolve("current"), snapshot);
         } catch (IOException e) {
             throw unusable.isEmpty() ? e : damage(unusable.getFirst(), "is damaged, and the log has not all that is in it");
         }
         for (Path file : unusable) {
             drop(file, "is damaged, or was not finished");
         }
-        checkVote(directory.resolve("current").resolve("raft-meta"), last.getTerm());
-        checkMembers(directory.resolve("current").resolve("raft-meta.conf"), logged);
-        return last.getIndex();
+        TermIndex last = outline.termIndex(outline.next() - 1);
+        checkVote(new VoteFile(directory), Math.max(snapshot.getTerm(), last == null ? 0 : last.getTerm()));
+        checkMembers(directory.resolve("current").resolve("raft-meta.conf"),
+                outline.configurations().stream().collect(Collectors.toMap(LogEntryProto::getIndex, LogEntryProto::getConfigurationEntry)));
+        return segments;
     }
 
     /** Does without a file, since the log has what is in it. */
@@ -179,7 +176,7 @@ final class MemberFiles {
         }
     }
 
-    private static List<Path> list(Path directory) throws IOException {
+    static List<Path> list(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
@@ -240,28 +237,20 @@ final class MemberFiles {
         return chosen == null ? NOTHING : chosen;
     }
 
-    /**
-     * The term that the member has come to, and for whom it has voted in it. If nobody knows that any more, it votes in none of the terms in which it may have
-     * voted.
-     */
-    private void checkVote(Path file, long lastTerm) throws IOException {
-        if (!Files.exists(file)) {
+    /** If nobody knows any more for whom the member has voted, it votes in none of the terms in which it may have. */
+    private void checkVote(VoteFile file, long lastTerm) throws IOException {
+        if (!Files.exists(file.path())) {
             if (settings.wasMember() || lastTerm > 0) {
-                throw damage(file, "is missing");
+                throw damage(file.path(), "is missing");
             }
-        } else if (mends && !isVote(Files.readString(file, StandardCharsets.ISO_8859_1), lastTerm)) {
-            long term = lastTerm + TERMS_LEAP;
-            replace(file, "term=" + term + "\nvotedFor=" + settings.self() + "\n");
-            LOG.warn("{}: is damaged, or older than the log: this server goes on with term {}, as it cannot have voted in that", file, term);
+            return;
         }
-    }
-
-    private static boolean isVote(String text, long lastTerm) throws IOException {
-        Properties state = new Properties();
-        state.load(new StringReader(text));
-        String term = state.getProperty("term", "");
-        String vote = state.getProperty("votedFor", "?");
-        return text.endsWith("\n") && term.matches("\\d{1,18}") && Long.parseLong(term) >= lastTerm && (vote.isEmpty() || UuidAtom.parse(vote) != null);
+        RaftStorageMetadata vote = file.read();
+        if (mends && (vote == null || vote.getTerm() < lastTerm)) {
+            long term = lastTerm + TERMS_LEAP;
+            replace(file.path(), VoteFile.text(RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(settings.self().toString()))));
+            LOG.warn("{}: is damaged, or older than the log: this server goes on with term {}, as it cannot have voted in that", file.path(), term);
+        }
     }
 
     /**
@@ -290,10 +279,5 @@ final class MemberFiles {
         } catch (InvalidProtocolBufferException e) {
             return false;
         }
-    }
-
-    /** Ratis saves a vote by a rename, and leaves it to the kernel when that is on the disk: after a power cut the member could vote again in the same term. */
-    static void syncVote(MemberSettings settings) throws IOException {
-        sync(settings.groupDirectory().resolve("current"));
     }
 }

@@ -21,9 +21,9 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
-import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.ProtoUtils;
 
 /** What a member answers the others. Nothing is promised that is not on the disk. */
@@ -31,8 +31,6 @@ final class MemberResponder implements Responder {
     private final Member member;
     private final LogListener listener;
     private final LeaderWatch watch;
-    /** The entries that came last. */
-    private CompletableFuture<?> appending = CompletableFuture.completedFuture(null);
 
     MemberResponder(Member member, LogListener listener) {
         this.member = member;
@@ -74,17 +72,13 @@ final class MemberResponder implements Responder {
             return ratis.appendEntriesAsync(request);
         }
         synchronized (this) {
-            awaitAppending();
-            CompletableFuture<AppendEntriesReplyProto> reply = ratis.appendEntriesAsync(request);
-            appending = reply;
+            CompletableFuture<AppendEntriesReplyProto> reply;
+            try {
+                reply = ratis.appendEntriesAsync(request);
+            } finally {
+                member.log().syncReceived();
+            }
             return reply.thenApply(appended -> confirmed(division, request, appended));
-        }
-    }
-
-    /** Entries that come a second time Ratis would confirm at once, though they may still be on their way to the disk. */
-    private void awaitAppending() throws IOException {
-        if (!appending.isDone()) {
-            IOUtils.getFromFuture(appending, () -> Call.APPEND, RatisDefaults.ms(Call.APPEND.silenceLimitMs()));
         }
     }
 
@@ -99,17 +93,13 @@ final class MemberResponder implements Responder {
 
     private synchronized InstallSnapshotReplyProto install(RaftServerProtocol ratis, InstallSnapshotRequestProto request) throws IOException {
         requireSelf(request.getServerRequest());
-        awaitAppending();
+        member.log().offered(TermIndex.valueOf(request.getSnapshotChunk().getTermIndex()));
         return ratis.installSnapshot(request);
     }
 
     private RequestVoteReplyProto vote(RaftServerProtocol ratis, RequestVoteRequestProto request) throws IOException {
         requireSelf(request.getServerRequest());
-        RequestVoteReplyProto reply = ratis.requestVote(request);
-        if (!request.getPreVote()) {
-            MemberFiles.syncVote(member.settings());
-        }
-        return reply;
+        return ratis.requestVote(request);
     }
 
     private CompletableFuture<byte[]> message(RaftServer.Division division, RaftClientRequestProto request) throws IOException {
@@ -126,6 +116,21 @@ final class MemberResponder implements Responder {
     private static RaftRpcReplyProto.Builder success(RaftRpcRequestProto request) {
         return RaftRpcReplyProto.newBuilder().setRequestorId(request.getRequestorId()).setReplyId(request.getReplyId())
                 .setRaftGroupId(request.getRaftGroupId()).setCallId(request.getCallId()).setSuccess(true);
+    }
+
+    /** The leader gets its answer before this member applies what it has heard to be committed. */
+    @Override
+    public void around(Call call, Runnable answering) {
+        if (call != Call.APPEND) {
+            answering.run();
+            return;
+        }
+        member.delivery().promise();
+        try {
+            answering.run();
+        } finally {
+            member.delivery().deliver();
+        }
     }
 
     @Override

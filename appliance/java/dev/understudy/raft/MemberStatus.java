@@ -11,7 +11,6 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -65,14 +64,13 @@ public record MemberStatus(String role, long term, UuidAtom leader, UuidAtom vot
         RaftServer.Division division = member.division();
         DivisionInfo info = division.getInfo();
         RaftLog log = division.getRaftLog();
-        RaftPeerId votedFor = division.getRaftStorage().getMetadataFile().getMetadata().getVotedFor();
-        UuidAtom vote = votedFor == null || votedFor.toString().isEmpty() ? null : Member.id(votedFor);
+        UuidAtom vote = VoteFile.member(log.loadMetadata());
         long last = log.getNextIndex() - 1;
         // The log before the last snapshot is removed a file at a time.
         SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
         long first = Math.max(log.getStartIndex(), snapshot == null ? 0 : snapshot.getIndex() + 1);
         return new MemberStatus(info.getCurrentRole().toString().toLowerCase(java.util.Locale.ROOT), info.getCurrentTerm(), Member.id(info.getLeaderId()),
-                vote, log.getStartIndex() < 0 ? last + 1 : first, last, log.getLastCommittedIndex(), info.getLastAppliedIndex(),
+                vote, log.getStartIndex() < 0 ? last + 1 : first, last, log.getLastCommittedIndex(), member.delivery().delivered(),
                 member.elections().last(member.settings().self().equals(vote)), peers(member, division, info));
     }
 

@@ -18,14 +18,14 @@ final class MemberWatchdog {
     private int confirmations;
 
     /** What is wrong for good with a member that nobody has ended; or null. */
-    String trouble(RaftServer server, RaftServer.Division division) {
-        String found = find(server, division);
+    String trouble(RaftServer server, RaftServer.Division division, LogDelivery delivery) {
+        String found = find(server, division, delivery);
         confirmations = Objects.equals(found, trouble) ? confirmations + 1 : 1;
         trouble = found;
         return confirmations >= CONFIRMATIONS ? found : null;
     }
 
-    private static String find(RaftServer server, RaftServer.Division division) {
+    private static String find(RaftServer server, RaftServer.Division division, LogDelivery delivery) {
         DivisionInfo info = division.getInfo();
         LifeCycle.State state = info.getLifeCycleState();
         if (state.isClosingOrClosed() || server.getLifeCycleState().isClosingOrClosed()) {
@@ -33,8 +33,9 @@ final class MemberWatchdog {
         } else if (state == LifeCycle.State.RUNNING && !isAtWork(division, info)) {
             return info.isLeader() ? "it leads no more, and has not noticed" : "it neither asks for votes nor waits for a leader";
         }
-        long next = info.getLastAppliedIndex() + 1;
-        boolean isMissing = next <= division.getRaftLog().getLastCommittedIndex() && division.getRaftLog().getTermIndex(next) == null;
+        long passed = info.getLastAppliedIndex();
+        long next = delivery.delivered() + 1;
+        boolean isMissing = next <= passed || next <= division.getRaftLog().getLastCommittedIndex() && division.getRaftLog().getTermIndex(next) == null;
         return isMissing && division.getStateMachine().getLifeCycleState().isRunning() ? "its log lacks entry " + next : null;
     }
 

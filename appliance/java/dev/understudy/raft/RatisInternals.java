@@ -3,18 +3,21 @@ package dev.understudy.raft;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import javax.management.ObjectName;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.metrics.LeaderElectionMetrics;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.ForwardingExecutorService;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.JmxRegister;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.function.CheckedConsumer;
 
@@ -25,13 +28,42 @@ import org.apache.ratis.util.function.CheckedConsumer;
 final class RatisInternals {
     private RatisInternals() {}
 
-    /** Saves a hand-over between threads for each entry, and a wait that now and then lasts 100 ms. */
-    static void shortenPaths(RaftServer.Division division) {
+    /** Has a member that has not started yet use a log of ours. Ratis opens it when the state machine has found its snapshot. */
+    static void useLog(RaftServer.Division division, MemberLog log) {
+        Object state = call(division, "getState");
+        put(state, "log", JavaUtils.memoize(() -> JavaUtils.callAsUnchecked(() -> {
+            SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
+            Method setMembers = method("ServerState", "setRaftConf", LogEntryProto.class);
+            log.open(snapshot == null ? RaftLog.INVALID_LOG_INDEX : snapshot.getIndex(), entry -> invoke(setMembers, state, entry));
+            return log;
+        })));
+    }
+
+    /** Starts a server without its bean for JMX. Nobody asks that, and the JDK's server of beans takes a tenth of a second to start. */
+    static void start(RaftServer server, RaftServer.Division division) throws IOException {
+        Object bean = get(division, "jmxAdapter");
+        Field name = JavaUtils.callAsUnchecked(() -> field(JmxRegister.class, "registeredName"));
+        JavaUtils.runAsUnchecked(() -> name.set(bean, ObjectName.WILDCARD));
+        try {
+            server.start();
+        } finally {
+            JavaUtils.runAsUnchecked(() -> name.set(bean, null));
+        }
+    }
+
+    /** Saves hand-overs between threads for each entry, and a wait that now and then lasts 100 ms. */
+    static void shortenPaths(RaftServer.Division division, AwaitForSignal commits) {
         put(division, "serverExecutor", new FollowersExecutor(division.getInfo(), (ExecutorService) get(division, "serverExecutor")));
         Object updater = updater(division);
         AwaitForSignal before = (AwaitForSignal) get(updater, "awaitForSignal");
-        put(updater, "awaitForSignal", new KeptSignal());
+        put(updater, "awaitForSignal", commits);
         before.signal();
+    }
+
+    /** The updater has come to the first entry of a term. If this member has written that, it is ready now; Ratis sees that only of entries with members. */
+    static void termBegan(RaftServer.Division division, long term, long index) {
+        ((Optional<?>) call(role(division), "getLeaderState"))
+                .ifPresent(leader -> call(leader, "checkReady", LogEntryProto.newBuilder().setTerm(term).setIndex(index).build()));
     }
 
     /** Ends the thread that applies entries, after the one that it is at. */
@@ -43,17 +75,8 @@ final class RatisInternals {
         return call(call(division, "getState"), "getStateMachineUpdater");
     }
 
-    /** Has a leader find out what is committed, on the thread that runs it. Changes of members are left to the leader's own thread: they may end this one. */
-    static Runnable commit(RaftServer.Division division, LeaderState leader) {
-        Method isRunning = method(leader, "isRunning", 0);
-        Method updateCommit = method(leader, "updateCommit", 0);
-        return () -> JavaUtils.runAsUnchecked(() -> {
-            synchronized (division) {
-                if ((boolean) isRunning.invoke(leader) && division.getRaftConf().getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex()) {
-                    updateCommit.invoke(leader);
-                }
-            }
-        });
+    static Object role(RaftServer.Division division) {
+        return call(division, "getRole");
     }
 
     /** Ratis reads the times by which a member tells that there is no leader only when the member begins. */
@@ -81,7 +104,7 @@ final class RatisInternals {
      */
     private static void waitAnew(RaftServer.Division division) {
         synchronized (division) {
-            Object role = call(division, "getRole");
+            Object role = role(division);
             if (division.getInfo().isLeader()) {
                 call(call(role, "getLeaderStateNonNull"), "notifySenders");
             } else if (division.getInfo().isFollower()) {
@@ -119,22 +142,37 @@ final class RatisInternals {
         return division.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp() <= 0;
     }
 
-    private static Field field(Object holder, String name) throws NoSuchFieldException {
-        Field field = holder.getClass().getDeclaredField(name);
+    private static Field field(Class<?> type, String name) throws NoSuchFieldException {
+        Field field = type.getDeclaredField(name);
         field.setAccessible(true);
         return field;
     }
 
     private static Object get(Object holder, String name) {
-        return JavaUtils.callAsUnchecked(() -> field(holder, name).get(holder));
+        return JavaUtils.callAsUnchecked(() -> field(holder.getClass(), name).get(holder));
     }
 
     private static void put(Object holder, String name, Object value) {
-        JavaUtils.runAsUnchecked(() -> field(holder, name).set(holder, value));
+        JavaUtils.runAsUnchecked(() -> field(holder.getClass(), name).set(holder, value));
     }
 
     private static Object call(Object holder, String name, Object... arguments) {
-        return JavaUtils.callAsUnchecked(() -> method(holder, name, arguments.length).invoke(holder, arguments));
+        return invoke(method(holder, name, arguments.length), holder, arguments);
+    }
+
+    private static Object invoke(Method method, Object holder, Object... arguments) {
+        try {
+            return method.invoke(holder, arguments);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** A method of a class that is Ratis' own. */
+    static Method method(String type, String name, Class<?>... parameters) {
+        Method method = JavaUtils.callAsUnchecked(() -> Class.forName("org.apache.ratis.server.impl." + type).getDeclaredMethod(name, parameters));
+        method.setAccessible(true);
+        return method;
     }
 
     private static Method method(Object holder, String name, int parameters) {
@@ -169,25 +207,6 @@ final class RatisInternals {
             } else {
                 task.run();
             }
-        }
-    }
-
-    /** Ratis' own is lost when it comes just before the wait. */
-    private static final class KeptSignal extends AwaitForSignal {
-        private final Semaphore signals = new Semaphore(0);
-
-        KeptSignal() {
-            super("commits");
-        }
-
-        @Override
-        public boolean await(long time, TimeUnit unit) throws InterruptedException {
-            return signals.drainPermits() > 0 || signals.tryAcquire(time, unit);
-        }
-
-        @Override
-        public void signal() {
-            signals.release();
         }
     }
 }

@@ -13,18 +13,10 @@ final class RatisSettings {
     private static final int JOIN_LACK_LIMIT_ENTRIES = 10;
     /** A member that is alone need not wait for others before it elects itself. */
     private static final int ALONE_MS = 10;
-    /** No request is ever made twice under one number, so what was answered need not be remembered. */
-    private static final int ANSWERS_KEPT_MS = 1_000;
-
-    /** A start reads each file of the log whole, also where a snapshot has replaced most of it. */
-    private static final SizeInBytes SEGMENT_SIZE = SizeInBytes.valueOf("4MB");
-    private static final SizeInBytes PREALLOCATED_SIZE = SizeInBytes.valueOf("256KB");
     /** How much of the log goes into one message; more than the longest entry. */
     static final SizeInBytes APPEND_SIZE = SizeInBytes.valueOf("1280KB");
-    private static final SizeInBytes BUFFER_SIZE = SizeInBytes.valueOf("3MB");
     /** Each of these must arrive within the limit of {@link Call#SNAPSHOT}, however slow the network is. */
     private static final SizeInBytes SNAPSHOT_CHUNK_SIZE = SizeInBytes.valueOf("256KB");
-    private static final SizeInBytes CACHED_SIZE = SizeInBytes.valueOf("32MB");
 
     private RatisSettings() {}
 
@@ -48,20 +40,12 @@ final class RatisSettings {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, RatisDefaults.ms(alone ? ALONE_MS : min));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, RatisDefaults.ms(alone ? 2 * ALONE_MS : max));
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, RatisDefaults.ms(max));
-        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, RatisDefaults.ms(ANSWERS_KEPT_MS));
     }
 
     private static void setLog(RaftProperties properties) {
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SEGMENT_SIZE);
-        RaftServerConfigKeys.Log.setPreallocatedSize(properties, PREALLOCATED_SIZE);
-        RaftServerConfigKeys.Log.setWriteBufferSize(properties, BUFFER_SIZE);
-        RaftServerConfigKeys.Log.setForceSyncNum(properties, LogSegments.UNSYNCED_LIMIT_ENTRIES);
-        // Else it would be asked for SyncedMark before the log is synced.
-        RaftServerConfigKeys.Log.StateMachineData.setSync(properties, false);
-        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, CACHED_SIZE);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, APPEND_SIZE);
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SNAPSHOT_CHUNK_SIZE);
-        // Replies takes one message with entries at a time, without a further thread.
+        // MemberResponder takes one message with entries at a time, without a further thread.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
     }

@@ -10,15 +10,11 @@ import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
-import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -34,38 +30,30 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Passes on to a {@link LogListener} what Ratis tells of a member, and lends Ratis the snapshots. */
 final class RatisStateMachine extends BaseStateMachine {
     /** The log of a new cluster begins behind an entry that stands for the database with which it begins, as that of Open vSwitch does. */
     static final TermIndex BEGINNING = TermIndex.valueOf(1, 1);
 
-    private static final Logger LOG = LoggerFactory.getLogger("raft");
-    private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
-
     private final LogListener listener;
-    /** The last entry that the listener was told of before. */
-    private final long told;
+    private final LogDelivery delivery;
     private final ElectionHistory elections;
     private final boolean isEncrypted;
-    private final SyncedMark synced;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
-    private final EntryChunks chunks = new EntryChunks();
     /** A snapshot that is complete and that Ratis does not know of; or null. */
     private volatile SingleFileSnapshotInfo next;
     /** Where the member keeps all it has. */
     private volatile Path directory;
-    private long term;
+    private volatile RaftServer.Division division;
+    private long passedTerm;
     private boolean isReady;
 
-    RatisStateMachine(LogListener listener, long told, ElectionHistory elections, boolean isEncrypted, SyncedMark synced) {
+    RatisStateMachine(LogListener listener, LogDelivery delivery, ElectionHistory elections, boolean isEncrypted) {
         this.listener = listener;
-        this.told = told;
+        this.delivery = delivery;
         this.elections = elections;
         this.isEncrypted = isEncrypted;
-        this.synced = synced;
     }
 
     @Override
@@ -73,6 +61,7 @@ final class RatisStateMachine extends BaseStateMachine {
         // Ratis pauses a machine only when it runs.
         getLifeCycle().startAndTransition(() -> {
             super.initialize(server, groupId, raftStorage);
+            division = server.getDivision(groupId);
             directory = raftStorage.getStorageDir().getRoot().toPath();
             storage.init(raftStorage);
             if (storage.getLatestSnapshot() == null) {
@@ -118,7 +107,6 @@ final class RatisStateMachine extends BaseStateMachine {
             for (Path path : received.toList()) {
                 MemberFiles.sync(path);
             }
-            synced.replace();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -129,9 +117,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         next = null;
-        chunks.drop();
         try {
-            MemberFiles.sync(directory);
             restore(storage.loadLatestSnapshot());
         } catch (IOException | RuntimeException e) {
             // Ratis ends the member, and says so only in its own words.
@@ -151,47 +137,8 @@ final class RatisStateMachine extends BaseStateMachine {
         if (snapshot.hasMd5()) {
             MD5FileUtil.verifySavedMD5(snapshot.getFile().getPath().toFile(), snapshot.getFile().getFileDigest());
         }
-        TermIndex last = snapshot.getTermIndex();
-        if (last.getIndex() > told) {
-            listener.restored(snapshot.getFile().getPath(), last.getTerm(), last.getIndex());
-        }
-        setLastAppliedTermIndex(last);
-    }
-
-    /** What Ratis waits for after something that it does to the log, and before anybody hears of that. */
-    private interface Afterwards {
-        void run() throws IOException;
-    }
-
-    private static CompletableFuture<Void> afterwards(Afterwards action) {
-        return new CompletableFuture<>() {
-            @Override
-            public Void get() throws ExecutionException {
-                try {
-                    action.run();
-                    return null;
-                } catch (IOException e) {
-                    throw new ExecutionException(e);
-                }
-            }
-        };
-    }
-
-    /** The log is about to be synced up to an entry. */
-    @Override
-    public CompletableFuture<Void> flush(long index) {
-        return afterwards(() -> synced.raise(index));
-    }
-
-    /** The log is about to be cut off before an entry. */
-    @Override
-    public CompletableFuture<Void> truncate(long index) {
-        try {
-            synced.cut(index - 1);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return afterwards(synced::hasCut);
+        delivery.restore(snapshot.getFile().getPath(), snapshot.getTermIndex());
+        setLastAppliedTermIndex(snapshot.getTermIndex());
     }
 
     @Override
@@ -199,32 +146,16 @@ final class RatisStateMachine extends BaseStateMachine {
         return storage;
     }
 
+    /** Comes for each entry that is committed, since Ratis sees none with data. */
     @Override
-    public CompletableFuture<Message> applyTransaction(TransactionContext context) {
-        LogEntryProto entry = context.getLogEntry();
-        byte[] whole = chunks.add(entry.getStateMachineLogEntry().getLogData());
-        if (whole != null && entry.getIndex() > told) {
-            listener.committed(entry.getTerm(), entry.getIndex(), whole);
+    public void notifyTermIndexUpdated(long term, long index) {
+        if (term > passedTerm) {
+            passedTerm = term;
+            RatisInternals.termBegan(division, term, index);
         }
-        updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        return DONE;
-    }
-
-    /** An entry without data is committed: each term begins with one. */
-    @Override
-    public void notifyTermIndexUpdated(long entryTerm, long index) {
-        super.notifyTermIndexUpdated(entryTerm, index);
-        if (entryTerm > term) {
-            term = entryTerm;
-            chunks.drop();
-            if (index > told) {
-                listener.termBegan(entryTerm, index);
-            }
-        }
-        if (isReady) {
-            isReady = false;
-            listener.leads(entryTerm);
-        }
+        delivery.pass(index, isReady);
+        isReady = false;
+        super.notifyTermIndexUpdated(term, index);
     }
 
     /** Comes just before the term is told to have begun. */
@@ -240,11 +171,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-        try {
-            elections.leaderChanged(leader, getServer().join().getDivision(member.getGroupId()));
-        } catch (IOException closing) {
-            LOG.debug("nobody to tell who leads: {}", closing.getMessage());
-        }
+        elections.leaderChanged(leader, division);
         listener.leaderChanged();
     }
 
@@ -265,11 +192,6 @@ final class RatisStateMachine extends BaseStateMachine {
         if (!all) {
             listener.removed();
         }
-    }
-
-    @Override
-    public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
-        listener.failed(Member.rootMessage(cause));
     }
 
     /** Writes a snapshot that stands for the log up to an entry. Ratis hears of it when it asks the next time. */

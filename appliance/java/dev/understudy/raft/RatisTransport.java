@@ -44,6 +44,7 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
     private static final long HURRY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final MemberSettings settings;
+    private final Member member;
     private final Port port;
     private final Map<RaftPeerId, String> targets = new ConcurrentHashMap<>();
     private final Map<String, Caller> callers = new ConcurrentHashMap<>();
@@ -63,8 +64,9 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
         }
     }
 
-    RatisTransport(MemberSettings settings, Responder responder) {
+    RatisTransport(MemberSettings settings, Member member, Responder responder) {
         this.settings = settings;
+        this.member = member;
         this.port = new Port(new Address(settings.address()), settings.runDirectory(), settings.credentials(), responder);
     }
 
@@ -87,7 +89,7 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
 
     @Override
     public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-        return new LeaderAppender(division, leader, follower, this);
+        return new LeaderAppender(division, leader, follower, member);
     }
 
     @Override
@@ -141,10 +143,16 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
+        return appendEntries(RaftPeerId.valueOf(request.getServerRequest().getReplyId()), request, () -> { });
+    }
+
+    /** @param meanwhile run while the request is on its way */
+    AppendEntriesReplyProto appendEntries(RaftPeerId to, AppendEntriesRequestProto request, Runnable meanwhile) throws IOException {
         if (request.getEntriesCount() > 0) {
             FailureTest.CRASH_BEFORE_SENDING_APPEND_REQUEST.strike();
         }
-        return AppendEntriesReplyProto.parseFrom(call(Call.APPEND, request.getServerRequest(), request.toByteArray()));
+        FailureTest.speaks(Call.APPEND);
+        return AppendEntriesReplyProto.parseFrom(caller(to).call(Call.APPEND, request.toByteArray(), meanwhile));
     }
 
     @Override
@@ -157,9 +165,6 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         CompletableFuture<byte[]> answer = CompletableFuture.supplyAsync(() -> JavaUtils.callAsUnchecked(
                 () -> call(Call.VOTE, request.getServerRequest(), request.toByteArray()), CompletionException::new), threads);
-        if (!request.getPreVote()) {
-            MemberFiles.syncVote(settings);
-        }
         return RequestVoteReplyProto.parseFrom(IOUtils.getFromFuture(answer, () -> Call.VOTE));
     }
 

@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
 /**
  * Up to which entry a member has synced its log, in a file beside that: of a log that ends early nobody could tell otherwise that there was more. It is set
  * when the log is on the disk and before anybody hears of that, and left to the kernel: so a write costs no second sync. After a power cut it may say too
- * little, and never too much. Any thread.
+ * little, and never too much.
  */
 final class SyncedMark implements Closeable {
     static final String FILE = "synced";
@@ -25,8 +25,6 @@ final class SyncedMark implements Closeable {
 
     private final FileChannel channel;
     private long index;
-    /** How many cuts of the log are on their way to the disk: what comes before them counts no more. */
-    private int cuts;
 
     private SyncedMark(FileChannel channel, long index) {
         this.channel = channel;
@@ -50,10 +48,13 @@ final class SyncedMark implements Closeable {
         throw MemberFiles.damage(file, "is damaged");
     }
 
-    /** Begins to keep the mark, from where the log is now. */
-    static SyncedMark begin(Path directory, long index) throws IOException {
+    /** Goes on with the mark in a member's directory, or begins one. */
+    static SyncedMark open(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
-        MemberFiles.replace(file, text(index));
+        long index = read(directory);
+        if (index == UNKNOWN) {
+            MemberFiles.replace(file, text(index));
+        }
         return new SyncedMark(FileChannel.open(file, StandardOpenOption.WRITE), index);
     }
 
@@ -69,31 +70,15 @@ final class SyncedMark implements Closeable {
     }
 
     /** The log is synced up to an entry. */
-    synchronized void raise(long synced) throws IOException {
-        if (cuts == 0 && synced > index) {
+    void raise(long synced) throws IOException {
+        if (synced > index) {
             index = synced;
             write();
         }
     }
 
     /** The log is about to be cut off behind an entry. */
-    synchronized void cut(long last) throws IOException {
-        cuts++;
-        lower(last);
-    }
-
-    /** It has been. */
-    synchronized void hasCut() {
-        cuts--;
-    }
-
-    /** The log is about to be replaced by a snapshot, whatever was to be done to it. */
-    synchronized void replace() throws IOException {
-        cuts = 0;
-        lower(0);
-    }
-
-    private void lower(long last) throws IOException {
+    void lower(long last) throws IOException {
         if (last < index) {
             index = last;
             write();
@@ -102,8 +87,11 @@ final class SyncedMark implements Closeable {
     }
 
     @Override
-    public synchronized void close() throws IOException {
-        channel.force(false);
-        channel.close();
+    public void close() throws IOException {
+        try (channel) {
+            if (channel.isOpen()) {
+                channel.force(false);
+            }
+        }
     }
 }

@@ -1,6 +1,6 @@
 /**
- * A database that several servers have in common, each with a copy, of which a majority decides (docs/raft.md): the log that they share, kept by Apache
- * Ratis over gRPC, and what members say to each other beside it.
+ * A database that several servers have in common, each with a copy, of which a majority decides (docs/raft.md): the log that they share, on which Apache
+ * Ratis has them agree, and what members say to each other beside it.
  *
  * <p>{@link dev.understudy.raft.Member} is this server's part in one cluster: it proposes entries while it leads, and tells a {@link
  * dev.understudy.raft.LogListener} of every entry that is committed, in order, whoever proposed it. What an entry means is {@link dev.understudy.raft.Entry}:

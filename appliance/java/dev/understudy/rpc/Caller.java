@@ -46,13 +46,19 @@ public final class Caller implements Closeable {
      * @throws IOException when there is none; the request may have arrived
      */
     public byte[] call(Call call, byte[] request) throws IOException {
-        Link.Frame answer = overIdleLink(call, request);
+        return call(call, request, () -> { });
+    }
+
+    /** @param meanwhile run before the answer is waited for, perhaps more than once */
+    public byte[] call(Call call, byte[] request, Runnable meanwhile) throws IOException {
+        Link.Frame answer = overIdleLink(call, request, meanwhile);
         if (answer == null) {
             Link link = System.nanoTime() - grpcUntilNs < 0 ? null : connect();
             if (link == null) {
+                meanwhile.run();
                 return overGrpc(call, request);
             }
-            answer = exchange(link, call, request);
+            answer = exchange(link, call, request, meanwhile);
         }
         if (answer.kind() != Link.ANSWER) {
             throw new IOException(new String(answer.body(), StandardCharsets.UTF_8));
@@ -61,10 +67,10 @@ public final class Caller implements Closeable {
     }
 
     /** Null when there is none, or its other end has gone meanwhile. */
-    private Link.Frame overIdleLink(Call call, byte[] request) throws IOException {
+    private Link.Frame overIdleLink(Call call, byte[] request, Runnable meanwhile) throws IOException {
         Link link = idle.pollLast();
         try {
-            return link == null || !link.isOpen() ? null : exchange(link, call, request);
+            return link == null || !link.isOpen() ? null : exchange(link, call, request, meanwhile);
         } catch (IOException e) {
             if (Thread.currentThread().isInterrupted()) {
                 throw e;
@@ -77,12 +83,13 @@ public final class Caller implements Closeable {
         }
     }
 
-    private Link.Frame exchange(Link link, Call call, byte[] request) throws IOException {
+    private Link.Frame exchange(Link link, Call call, byte[] request, Runnable meanwhile) throws IOException {
         Link.Frame answer;
         try {
             use(link);
             link.limitSilence(call.silenceLimitMs());
             link.write(call.code(), request);
+            meanwhile.run();
             answer = link.read();
         } catch (IOException e) {
             throw giveUp(link, e);

@@ -182,16 +182,8 @@ public final class Port implements Closeable {
             while (!isClosed) {
                 Link.Frame request = link.read();
                 Call call = Call.of(request.kind());
-                CompletableFuture<Link.Frame> answer = answer(responder, call, request.body()).handle(Port::frame);
-                if (call == Call.APPEND) {
-                    // A few bytes, for which a write waits: whoever has synced the log sends them.
-                    answer.thenAccept(frame -> send(link, frame));
-                } else {
-                    send(link, answer.get(Link.IDLE_LIMIT_MS, TimeUnit.MILLISECONDS));
-                }
+                responder.around(call, () -> send(link, answer(responder, call, request.body()).handle(Port::frame)));
             }
-        } catch (InterruptedException | ExecutionException | TimeoutException e) {
-            throw new IOException("there is no answer", e);
         } finally {
             responder.disconnected();
         }
@@ -211,10 +203,11 @@ public final class Port implements Closeable {
                 : new Link.Frame(Link.REFUSAL, String.valueOf(failure.getMessage()).getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void send(Link link, Link.Frame frame) {
+    private static void send(Link link, CompletableFuture<Link.Frame> answer) {
         try {
+            Link.Frame frame = answer.get(Link.IDLE_LIMIT_MS, TimeUnit.MILLISECONDS);
             link.write(frame.kind(), frame.body());
-        } catch (IOException gone) {
+        } catch (IOException | InterruptedException | ExecutionException | TimeoutException gone) {
             link.close();
         }
     }

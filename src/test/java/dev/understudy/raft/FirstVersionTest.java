@@ -23,7 +23,6 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.SupportedRpcType;
@@ -93,10 +92,8 @@ class FirstVersionTest {
         GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
         GrpcConfigKeys.Server.setPort(properties, port);
         RaftPeerId id = RaftPeerId.valueOf(settings.self().toString());
-        RatisStateMachine machine = new RatisStateMachine(listener, 0, new ElectionHistory(RaftGroupMemberId.valueOf(id, settings.group()),
-                settings.directory()), false, SyncedMark.begin(Files.createDirectory(settings.directory()), 0));
-        RaftServer server = RaftServer.newBuilder().setServerId(id).setGroup(RaftGroup.valueOf(settings.group())).setStateMachine(machine)
-                .setProperties(properties).setParameters(parameters).build();
+        RaftServer server = RaftServer.newBuilder().setServerId(id).setGroup(RaftGroup.valueOf(settings.group()))
+                .setStateMachine(new FirstVersionMachine(listener)).setProperties(properties).setParameters(parameters).build();
         server.start();
         return server;
     }

@@ -144,13 +144,13 @@ class MemberFilesTest {
         write(members, told, 6, 8);
         members[0].transfer(id(1), LIMIT.toMillis());
         write(members, told, 9, 10);
-        copy(now, yesterday);
         members[1].transfer(id(0), LIMIT.toMillis());
         write(members, told, 11, 15);
         // What is in this one is in the log no more.
         compact(members, told);
         members[0].transfer(id(1), LIMIT.toMillis());
         write(members, told, 16, 20);
+        copy(now, yesterday);
         members[1].transfer(id(0), LIMIT.toMillis());
         write(members, told, 21, 30);
         for (Member member : members) {
@@ -172,12 +172,14 @@ class MemberFilesTest {
         }
         byte[] whole = Files.readAllBytes(place);
         Path other = state == State.FROM_YESTERDAY ? yesterday.resolve("m0").resolve(file) : now.resolve("m2").resolve(file);
+        // What fills a file behind its contents does not count.
+        int middle = new String(whole, StandardCharsets.ISO_8859_1).replaceFirst("[\\n\\x00]++\\z", "").length() / 2;
         switch (state) {
             case MISSING -> Files.delete(place);
             case EMPTY -> Files.write(place, new byte[0]);
-            case CUT -> Files.write(place, Arrays.copyOf(whole, whole.length / 2));
+            case CUT -> Files.write(place, Arrays.copyOf(whole, middle));
             case CHANGED -> {
-                whole[whole.length / 2] ^= 1;
+                whole[middle] ^= 1;
                 Files.write(place, whole);
             }
             case FROM_YESTERDAY, FROM_ANOTHER -> {

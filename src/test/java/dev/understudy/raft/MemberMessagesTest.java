@@ -27,7 +27,7 @@ class MemberMessagesTest {
             String target = "127.0.0.1:" + silent.getLocalPort();
             MemberSettings settings = new MemberSettings(UuidAtom.ZERO, UuidAtom.of(1, 1), "tcp:" + target, Path.of("."), Path.of("."), false, false, 1_000,
                     null);
-            try (RatisTransport transport = new RatisTransport(settings, null)) {
+            try (RatisTransport transport = new RatisTransport(settings, null, null)) {
                 MemberMessages messages = new MemberMessages(RaftGroupId.randomId(), transport);
                 messages.setThreshold(new BacklogThreshold(BacklogThreshold.MIN_MESSAGES, 0));
                 List<CompletableFuture<byte[]>> answers = new ArrayList<>();

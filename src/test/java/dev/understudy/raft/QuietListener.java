@@ -12,6 +12,11 @@ abstract class QuietListener implements LogListener {
     }
 
     @Override
+    public boolean isIdle() {
+        return true;
+    }
+
+    @Override
     public void termBegan(long term, long index) {}
 
     @Override

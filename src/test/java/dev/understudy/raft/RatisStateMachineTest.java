@@ -38,7 +38,8 @@ class RatisStateMachineTest {
     });
 
     /** Is asked for nothing but its name. */
-    private final RaftServer server = made(RaftServer.class, (proxy, method, arguments) -> RaftPeerId.valueOf("one"));
+    private final RaftServer server = made(RaftServer.class, (proxy, method, arguments) ->
+            method.getName().equals("getId") ? RaftPeerId.valueOf("one") : null);
 
     private static <T> T made(Class<T> kind, InvocationHandler handler) {
         return kind.cast(Proxy.newProxyInstance(kind.getClassLoader(), new Class<?>[] {kind}, handler));
@@ -50,7 +51,7 @@ class RatisStateMachineTest {
         try (RaftStorage storage = RaftStorage.newBuilder().setDirectory(directory.toFile()).setOption(RaftStorage.StartupOption.RECOVER)
                 .setStorageFreeSpaceMin(SizeInBytes.ONE_MB).build()) {
             storage.initialize();
-            RatisStateMachine machine = new RatisStateMachine(listener, 0, null, false, SyncedMark.begin(directory, 0));
+            RatisStateMachine machine = new RatisStateMachine(listener, new LogDelivery(null, listener, 0), null, false);
             machine.initialize(server, RaftGroupId.randomId(), storage);
             assertEquals(List.of(), told);
             Path received = storage.getStorageDir().getStateMachineDir().toPath().resolve("snapshot.1_7");

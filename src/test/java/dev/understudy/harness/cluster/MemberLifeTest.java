@@ -44,6 +44,7 @@ class MemberLifeTest {
     @AfterEach
     void unmount() {
         disks.forEach(disk -> Program.of("umount", "-l", disk.toString()).output());
+        disks.clear();
     }
 
     /** Gives the members with the first numbers small disks of their own. */
@@ -90,20 +91,41 @@ class MemberLifeTest {
         }
     }
 
+    private static List<Integer> followers(int leader) {
+        return List.of((leader + 1) % 3, (leader + 2) % 3);
+    }
+
     @Test
-    void whoCannotSaveAVoteVotesAgainOnceThereIsSpace() throws IOException {
+    void anElectionNeedsNoFreeSpace() throws IOException {
         mount(3);
         try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
             int leader = cluster.leader();
             cluster.write(leader, 1, 1);
-            List<Integer> others = List.of((leader + 1) % 3, (leader + 2) % 3);
-            others.forEach(other -> fill(disks.get(other)));
+            followers(leader).forEach(other -> fill(disks.get(other)));
             cluster.server(leader).kill();
-            Waiting.until(Cluster.LIMIT, () -> others.stream().anyMatch(other -> status(cluster, other).contains("\nStatus: failed\n")),
-                    () -> status(cluster, others.getFirst()) + status(cluster, others.getLast()));
+            int next = cluster.leader();
+            cluster.write(next, 1, 2);
+            assertEquals(Set.of(new Ledger.Entry(1, 1), new Ledger.Entry(1, 2)), cluster.entries(next));
+        }
+    }
+
+    /** As on a file system that needs space to overwrite a file. */
+    @Test
+    void whoCannotSaveAVoteVotesAgainOnceItCan() throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            int leader = cluster.leader();
+            cluster.write(leader, 1, 1);
+            List<Integer> others = followers(leader);
+            List<Path> votes = new ArrayList<>();
             for (int other : others) {
-                Files.delete(ballast(disks.get(other)));
+                votes.add(cluster.openSegment(other).resolveSibling("raft-meta"));
+                Program.of("mount", "--bind", "-o", "ro", votes.getLast().toString(), votes.getLast().toString()).output();
+                disks.add(votes.getLast());
             }
+            cluster.server(leader).kill();
+            Waiting.until(Cluster.LIMIT, () -> others.stream().anyMatch(other -> cluster.server(other).logText().contains("raft-meta: Read-only file system")),
+                    () -> status(cluster, others.getFirst()) + status(cluster, others.getLast()));
+            unmount();
             int next = cluster.leader();
             cluster.write(next, 1, 2);
             assertEquals(Set.of(new Ledger.Entry(1, 1), new Ledger.Entry(1, 2)), cluster.entries(next));
@@ -115,6 +137,8 @@ class MemberLifeTest {
         mount(1);
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
             cluster.write(0, 1, 1);
+            // The next entry then needs a new file.
+            cluster.control(0, "ovsdb-server/compact", "Ledger");
             cluster.server(0).stop();
             fill(disks.getFirst());
             cluster.server(0).start();

@@ -1,0 +1,171 @@
+package dev.understudy.raft;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.AwaitForSignal;
+
+/**
+ * Tells a {@link LogListener} what is committed, once and in order. Ratis has a thread for that, the updater. But a few short entries are told by the thread
+ * that has learnt of their commit, so that a write waits for no other thread. The updater passes them later.
+ */
+final class LogDelivery {
+    /** So much is told at most by a thread that has other work. */
+    private static final int HERE_LIMIT_ENTRIES = 4;
+    private static final int HERE_LIMIT_BYTES = 8 << 10;
+
+    private final MemberLog log;
+    private final LogListener listener;
+    /** The last entry that the listener was told of before this member's start. */
+    private final long told;
+    private final Semaphore signals = new Semaphore(0);
+    /** How many threads are between {@link #promise} and {@link #deliver}. */
+    private final AtomicInteger promises = new AtomicInteger();
+    /** Guards what follows. */
+    private final ReentrantLock lock = new ReentrantLock();
+    private final EntryChunks chunks = new EntryChunks();
+    private volatile long delivered;
+    private long term;
+    /** Why nothing more is told; or null. */
+    private RuntimeException end;
+
+    LogDelivery(MemberLog log, LogListener listener, long told) {
+        this.log = log;
+        this.listener = listener;
+        this.told = told;
+    }
+
+    /** The index of the last entry that was told. */
+    long delivered() {
+        return delivered;
+    }
+
+    /** What the updater waits for, in the place of Ratis' own signal. That is lost when it comes just before the wait. */
+    AwaitForSignal signal() {
+        return new AwaitForSignal("commits") {
+            @Override
+            public boolean await(long time, TimeUnit unit) throws InterruptedException {
+                return signals.drainPermits() > 0 || signals.tryAcquire(time, unit);
+            }
+
+            @Override
+            public void signal() {
+                if (promises.get() == 0) {
+                    wakeUpdater();
+                }
+            }
+        };
+    }
+
+    void wakeUpdater() {
+        signals.release();
+    }
+
+    /** The calling thread may be about to commit entries, and will call {@link #deliver} afterwards. */
+    void promise() {
+        promises.incrementAndGet();
+    }
+
+    /** Tells what is committed, or has the updater do it. No lock of Ratis may be held. */
+    void deliver() {
+        promises.decrementAndGet();
+        long committed = log.getLastCommittedIndex();
+        if (committed > delivered && committed - delivered <= HERE_LIMIT_ENTRIES && lock.tryLock()) {
+            try {
+                deliverShortOnes(committed);
+            } catch (RuntimeException e) {
+                end = e;
+            } finally {
+                lock.unlock();
+            }
+        }
+        if (committed > delivered) {
+            wakeUpdater();
+        }
+    }
+
+    private void deliverShortOnes(long committed) {
+        while (delivered < committed && end == null && listener.isIdle()) {
+            LogEntryProto entry = log.recent(delivered + 1);
+            if (entry == null || !entry.hasStateMachineLogEntry() || entry.getSerializedSize() > HERE_LIMIT_BYTES || chunks.hasBegun()) {
+                return;
+            }
+            tell(entry);
+        }
+    }
+
+    private void tell(LogEntryProto entry) {
+        if (entry.hasStateMachineLogEntry()) {
+            byte[] whole = chunks.add(entry.getStateMachineLogEntry().getLogData());
+            if (whole != null && entry.getIndex() > told) {
+                listener.committed(entry.getTerm(), entry.getIndex(), whole);
+            }
+        } else if (entry.getTerm() > term) {
+            // Each term begins with an entry without data.
+            term = entry.getTerm();
+            chunks.drop();
+            if (entry.getIndex() > told) {
+                listener.termBegan(term, entry.getIndex());
+            }
+        }
+        delivered = entry.getIndex();
+    }
+
+    /**
+     * The updater has come to an entry.
+     *
+     * @param leads whether this member leads from there on
+     */
+    void pass(long index, boolean leads) {
+        lock.lock();
+        try {
+            if (end != null) {
+                throw end;
+            }
+            // None when a snapshot has just replaced it, which is told next.
+            LogEntryProto entry = index == delivered + 1 ? log.entry(index) : null;
+            if (entry != null) {
+                tell(entry);
+            }
+            if (leads) {
+                listener.leads(term);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** A snapshot stands for the log up to an entry. */
+    void restore(Path file, TermIndex last) throws IOException {
+        lock.lock();
+        try {
+            if (last.getIndex() > delivered) {
+                chunks.drop();
+                if (last.getIndex() > told) {
+                    listener.restored(file, last.getTerm(), last.getIndex());
+                }
+                delivered = last.getIndex();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns when the listener is told nothing any more. */
+    void close() {
+        lock.lock();
+        try {
+            end = new IllegalStateException("the member has ended");
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,229 @@
+package dev.understudy.raft;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+
+/**
+ * Writes and reads the files of a member's log. What a method changes is on the disk when it returns, and wherever the power is cut, {@link LogCheck} accepts
+ * what is left. One thread at a time changes them, and none after a failure; any thread may read meanwhile.
+ */
+final class LogFiles implements Closeable {
+    /** How many entries are written at most before they are synced. */
+    static final int UNSYNCED_LIMIT_ENTRIES = 32;
+
+    /** A start reads each file whole, also where a snapshot has replaced most of it. */
+    private static final int SEGMENT_LIMIT_BYTES = 4 << 20;
+    /** So many zeros are written ahead of the entries: a sync takes longer when the file has grown. */
+    private static final int AHEAD_BYTES = 256 << 10;
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(AHEAD_BYTES).asReadOnlyBuffer();
+
+    private final Path directory;
+    private final SyncedMark synced;
+    /** Changed with this object's lock held, which readers take. */
+    private final List<LogSegment> segments;
+    /** Of the last segment, when that is open; else null. */
+    private FileChannel writer;
+    private long writerBytes;
+    /** The segment that was read last. A channel would be closed by the interrupt with which Ratis ends a reader. */
+    private LogSegment read;
+    private RandomAccessFile reader;
+
+    /** @param directory where the files are */
+    LogFiles(Path directory, List<LogSegment> segments, SyncedMark synced) {
+        this.directory = directory;
+        this.segments = new ArrayList<>(segments);
+        this.synced = synced;
+    }
+
+    /** Makes ready to write, behind what there is or behind a snapshot. */
+    void open(long snapshot) throws IOException {
+        if (!segments.isEmpty() && segments.getLast().next() <= snapshot + 1) {
+            clear();
+        } else if (!segments.isEmpty() && segments.getLast().isOpen()) {
+            openLast();
+        }
+        MemberFiles.sync(directory);
+        synced.raise(segments.isEmpty() ? snapshot : segments.getLast().next() - 1);
+    }
+
+    /** Syncs it, too: a process that was killed may have left entries that are not on the disk yet. */
+    private void openLast() throws IOException {
+        writer = FileChannel.open(segments.getLast().file(), StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+        write(LogFormat.header(), 0);
+        writer.force(false);
+        writerBytes = writer.size();
+    }
+
+    /** Adds entries, {@link #UNSYNCED_LIMIT_ENTRIES} at most. */
+    void append(List<LogEntryProto> entries) throws IOException {
+        for (LogEntryProto entry : entries) {
+            ByteBuffer text = LogFormat.write(entry);
+            if (writer != null && segments.getLast().end() + text.remaining() > SEGMENT_LIMIT_BYTES) {
+                closeLast();
+            }
+            if (writer == null) {
+                begin(entry.getIndex());
+            }
+            LogSegment last = segments.getLast();
+            int end = last.end() + text.remaining();
+            write(text, last.end());
+            if (end > writerBytes) {
+                write(ZEROS.duplicate(), end);
+                writerBytes = (long) end + AHEAD_BYTES;
+            }
+            synchronized (this) {
+                last.add(end);
+            }
+        }
+        writer.force(false);
+        synced.raise(entries.getLast().getIndex());
+    }
+
+    private void write(ByteBuffer text, long offset) throws IOException {
+        while (text.hasRemaining()) {
+            writer.write(text, offset + text.position());
+        }
+    }
+
+    private void begin(long index) throws IOException {
+        synchronized (this) {
+            segments.add(LogSegment.beginningWith(directory, index));
+        }
+        openLast();
+        MemberFiles.sync(directory);
+    }
+
+    private void closeLast() throws IOException {
+        writer.truncate(segments.getLast().end());
+        writer.force(false);
+        closeWriter();
+        renameLast(false);
+    }
+
+    private void renameLast(boolean isOpen) throws IOException {
+        synchronized (this) {
+            segments.getLast().rename(isOpen);
+        }
+        MemberFiles.sync(directory);
+    }
+
+    /** Removes the entries from an index on, which the files have. */
+    void cut(long index) throws IOException {
+        synced.lower(index - 1);
+        while (segments.getLast().first() > index) {
+            removeLast();
+        }
+        if (writer == null) {
+            renameLast(true);
+            openLast();
+        }
+        synchronized (this) {
+            segments.getLast().cut(index);
+        }
+        writerBytes = segments.getLast().end();
+        writer.truncate(writerBytes);
+        writer.force(false);
+    }
+
+    /** The index behind the first file, if a snapshot up to an entry stands for all of that and it is closed; else 0. */
+    synchronized long endOfReplaced(long snapshot) {
+        return !segments.isEmpty() && segments.getFirst().isClosed() && segments.getFirst().next() <= snapshot + 1 ? segments.getFirst().next() : 0;
+    }
+
+    /** Removes the first file. Leaves it to the kernel when that is on the disk. */
+    void removeFirst() throws IOException {
+        remove(segments.getFirst());
+    }
+
+    /** Closes the open file if a snapshot stands for some of it. The next snapshot then replaces it, however little is written. */
+    void closeIfReplaced(long snapshot) throws IOException {
+        if (writer != null && segments.getLast().first() <= snapshot) {
+            closeLast();
+        }
+    }
+
+    /** Makes it durable that a snapshot which was received has got its name, in the directory above. */
+    void syncSnapshot() throws IOException {
+        MemberFiles.sync(directory.getParent());
+    }
+
+    /** Removes all files. A snapshot that is on the disk takes their place. */
+    void clear() throws IOException {
+        synced.lower(0);
+        while (!segments.isEmpty()) {
+            removeLast();
+        }
+    }
+
+    /** The directory is synced for each file, so that the log never has a gap. */
+    private void removeLast() throws IOException {
+        closeWriter();
+        remove(segments.getLast());
+        MemberFiles.sync(directory);
+    }
+
+    private void remove(LogSegment segment) throws IOException {
+        synchronized (this) {
+            segments.remove(segment);
+            closeReader();
+        }
+        Files.delete(segment.file());
+    }
+
+    /** Null when the files do not have it. */
+    synchronized LogEntryProto read(long index) throws IOException {
+        if (!has(read, index)) {
+            closeReader();
+            LogSegment segment = segments.stream().filter(one -> has(one, index)).findAny().orElse(null);
+            if (segment == null) {
+                return null;
+            }
+            reader = new RandomAccessFile(segment.file().toFile(), "r");
+            read = segment;
+        }
+        byte[] text = new byte[read.offset(index + 1) - read.offset(index)];
+        reader.seek(read.offset(index));
+        LogFormat.Found found = reader.read(text) == text.length ? LogFormat.read(text, 0) : null;
+        if (found == null || found.entry().getIndex() != index) {
+            throw MemberFiles.damage(read.file(), "damaged at offset " + read.offset(index));
+        }
+        return found.entry();
+    }
+
+    private static boolean has(LogSegment segment, long index) {
+        return segment != null && segment.first() <= index && index < segment.next();
+    }
+
+    private void closeWriter() throws IOException {
+        FileChannel last = writer;
+        writer = null;
+        if (last != null) {
+            last.close();
+        }
+    }
+
+    private void closeReader() throws IOException {
+        if (read != null) {
+            read = null;
+            reader.close();
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        try (synced) {
+            closeReader();
+            segments.clear();
+            closeWriter();
+        }
+    }
+}

@@ -2,6 +2,7 @@ package dev.understudy.server;
 
 import dev.understudy.configuration.AdministrationException;
 import dev.understudy.failover.ClientService;
+import dev.understudy.raft.ElectionWarmUp;
 import dev.understudy.tls.TlsContext;
 import dev.understudy.transact.Databases;
 import dev.understudy.transact.ServedDatabase;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Has the JVM compile what a server will need when it takes over. A backup has had no client, and then gets all of them at once. So it serves clients of its
- * own while it waits, on a {@link WarmUpServer}. Any thread may call.
+ * own while it waits, on a {@link WarmUpServer}. A member of a cluster has an {@link ElectionWarmUp} first. Any thread may call.
  */
 final class WarmUp implements AutoCloseable {
     /** How many clients make a server warm. docs/decisions/warm-up.md has the figures. */
@@ -29,6 +30,8 @@ final class WarmUp implements AutoCloseable {
     private static final int REST_FACTOR = 9;
     /** The rest before the first turn, and instead of a turn for which it is not the time. */
     static final long LONG_REST_MS = 30_000;
+    /** The rest before elections are warmed up: a start is over by then. */
+    private static final long ELECTIONS_REST_MS = 10_000;
     /** A server that commits more than this has no time to spare. */
     private static final long BUSY_COMMITS_PER_SECOND = 500;
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
@@ -38,6 +41,8 @@ final class WarmUp implements AutoCloseable {
     private final int warmClients;
     private final long longRestMs;
     private final Thread background = Thread.ofPlatform().daemon().name("warm-up").unstarted(this::runWhileWaiting);
+    private final ElectionWarmUp sampleCluster = new ElectionWarmUp();
+    private final FutureTask<Void> elections = new FutureTask<>(sampleCluster);
     private volatile int servedClients;
 
     /** @param tls what the server uses at the moment, or null */
@@ -55,6 +60,8 @@ final class WarmUp implements AutoCloseable {
 
     private void runWhileWaiting() {
         try {
+            Thread.sleep(Math.min(ELECTIONS_REST_MS, longRestMs));
+            warmUpElections();
             for (long restMs = longRestMs; servedClients < warmClients; ) {
                 long commits = databases.commitCount();
                 Thread.sleep(restMs);
@@ -78,12 +85,26 @@ final class WarmUp implements AutoCloseable {
     /** As {@link Administration#warmUp}. */
     void finish() {
         try {
+            warmUpElections();
             while (servedClients < warmClients) {
                 turn(() -> true);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AdministrationException("cannot warm up: interrupted", e);
+        }
+    }
+
+    /** Does it once. It need not work: a machine may have no directory for temporary files. */
+    private void warmUpElections() throws InterruptedException {
+        if (databases.all().stream().anyMatch(database -> database.model().clusterId() != null)) {
+            WarmUpThreads.start(elections);
+            try {
+                elections.get();
+                LOG.debug("warmed up for elections");
+            } catch (ExecutionException e) {
+                LOG.info("cannot warm up for elections: {}", e.getCause().toString());
+            }
         }
     }
 
@@ -107,5 +128,6 @@ final class WarmUp implements AutoCloseable {
     @Override
     public void close() {
         background.interrupt();
+        sampleCluster.end();
     }
 }

@@ -12,7 +12,7 @@ public final class WarmUpThreads {
     }
 
     /** Whether the thread that calls is one. */
-    static boolean isHere() {
-        return Thread.currentThread().getThreadGroup() == GROUP;
+    public static boolean isHere() {
+        return GROUP.parentOf(Thread.currentThread().getThreadGroup());
     }
 }

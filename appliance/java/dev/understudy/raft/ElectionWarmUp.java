@@ -1,0 +1,130 @@
+package dev.understudy.raft;
+
+import dev.understudy.value.UuidAtom;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.util.FileUtils;
+
+/**
+ * Has the lead change hands in a cluster of two that nobody else knows of. Code takes several times as long when it runs for the first time, and writers wait
+ * for that of an election. The two members have a private directory, in which their sockets are too, and which is removed afterwards.
+ */
+public final class ElectionWarmUp implements Callable<Void> {
+    private static final int TERMS = 40;
+    /** Long enough for no election to begin by itself on a busy machine. */
+    private static final int ELECTION_TIMER_MS = 60_000;
+    private static final int STEP_LIMIT_MS = 30_000;
+    /** How long the end of the process waits for the directory to be removed. */
+    private static final int END_LIMIT_MS = 2_000;
+
+    private volatile CompletableFuture<Void> removed = CompletableFuture.completedFuture(null);
+    private volatile boolean isEnded;
+
+    /** Returns when it is over. */
+    @Override
+    public Void call() throws IOException, InterruptedException {
+        removed = new CompletableFuture<>();
+        try {
+            if (!isEnded) {
+                elect();
+            }
+            return null;
+        } finally {
+            removed.complete(null);
+        }
+    }
+
+    /** Has it end early, or not begin. */
+    public void end() {
+        isEnded = true;
+        removed.completeOnTimeout(null, END_LIMIT_MS, TimeUnit.MILLISECONDS).join();
+    }
+
+    private void elect() throws IOException, InterruptedException {
+        Path directory = Files.createTempDirectory("understudy-warm-up");
+        Semaphore steps = new Semaphore(0);
+        try (Member founder = start(directory, 1, steps); Member joiner = start(directory, 2, steps)) {
+            await(steps, 1);
+            founder.add(joiner.settings().self(), joiner.settings().address(), true);
+            for (int term = 0; term < TERMS && !isEnded; term++) {
+                Member next = founder.leads() ? joiner : founder;
+                (next == joiner ? founder : joiner).transfer(next.settings().self(), STEP_LIMIT_MS);
+                await(steps, 1);
+                next.propose(Member.pieces(new Entry.ElectionTimer(next.term(), ELECTION_TIMER_MS)).getFirst());
+                await(steps, 2);
+            }
+        } finally {
+            FileUtils.deleteFully(directory);
+        }
+    }
+
+    private static Member start(Path directory, int number, Semaphore steps) throws IOException {
+        boolean founds = number == 1;
+        return new Member(new MemberSettings(UuidAtom.of(1, 0), UuidAtom.of(0, number), "unix:" + number + ".socket", directory,
+                directory.resolve(Integer.toString(number)), false, founds, ELECTION_TIMER_MS, null), new Listener(founds, steps), 0);
+    }
+
+    private static void await(Semaphore steps, int count) throws IOException, InterruptedException {
+        if (!steps.tryAcquire(count, STEP_LIMIT_MS, TimeUnit.MILLISECONDS)) {
+            throw new IOException("its sample cluster does not go on");
+        }
+    }
+
+    /** Counts a step when its member leads, and for each entry. */
+    private record Listener(boolean founds, Semaphore steps) implements LogListener {
+        @Override
+        public boolean begin(Path file) throws IOException {
+            if (founds) {
+                Files.writeString(file, "\n");
+            }
+            return founds;
+        }
+
+        @Override
+        public boolean isIdle() {
+            return true;
+        }
+
+        @Override
+        public void committed(long term, long index, byte[] entry) {
+            steps.release();
+        }
+
+        @Override
+        public void leads(long term) {
+            steps.release();
+        }
+
+        @Override
+        public CompletableFuture<byte[]> asked(byte[] message) {
+            return CompletableFuture.completedFuture(message);
+        }
+
+        @Override
+        public void restored(Path file, long term, long index) {}
+
+        @Override
+        public void termBegan(long term, long index) {}
+
+        @Override
+        public void leadsNoMore() {}
+
+        @Override
+        public void leaderChanged() {}
+
+        @Override
+        public void membersChanged(SortedMap<UuidAtom, String> members) {}
+
+        @Override
+        public void removed() {}
+
+        @Override
+        public void failed(String reason) {}
+    }
+}

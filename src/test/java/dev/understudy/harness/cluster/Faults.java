@@ -34,6 +34,8 @@ public final class Faults implements AutoCloseable {
     private static final int WRITERS = 3;
     private static final int IN_FLIGHT = 4;
     private static final int REST_MS = 2;
+    /** Each look is a new connection, and takes processor time from a server that starts. */
+    private static final int LOOK_MS = 50;
     private static final int LAST_MS = 1_500;
     private static final int AFTERWARDS_WRITES = 50;
     private static final Duration AWAY_LIMIT = Duration.ofSeconds(10);
@@ -100,7 +102,10 @@ public final class Faults implements AutoCloseable {
     }
 
     private static void awaitConnected(Member member) {
-        Waiting.until(LIMIT, () -> has(member, "connected"), () -> "no cluster for " + member);
+        Waiting.until(LIMIT, () -> {
+            Waiting.pause(LOOK_MS);
+            return has(member, "connected");
+        }, () -> "no cluster for " + member);
     }
 
     private Member leader() {

@@ -35,6 +35,8 @@ final class ClusterCompaction {
     private static final long LOG_MIN_ENTRIES = 5_000;
     /** One entry is allowed for so much of the last snapshot: snapshots then write no more than the page that the sync of each entry writes anyway. */
     private static final long PAGE_BYTES = 4 << 10;
+    /** How many times longer than otherwise the log may be while another member needs it. */
+    private static final long NEEDED_FACTOR = 8;
     /** How much of the log stays in any case. */
     private static final long KEPT_LIMIT_BYTES = 4L << 20;
     private static final int KEPT_LIMIT_ENTRIES = History.TRANSACTIONS_LIMIT;
@@ -119,9 +121,15 @@ final class ClusterCompaction {
             replaceableEntries++;
         }
         // While a start goes through the log, each snapshot would be out of date at once.
-        if (running == null && isDue(logBytes, replaceableEntries, snapshotBytes) && host.availability().isAvailable()) {
+        if (running == null && isDue() && host.availability().isAvailable()) {
             compact(false);
         }
+    }
+
+    private boolean isDue() {
+        Member member = host.member();
+        long factor = member != null && member.isLogNeeded() ? NEEDED_FACTOR : 1;
+        return isDue(logBytes / factor, Math.ceilDiv(replaceableEntries, factor), snapshotBytes);
     }
 
     static boolean isDue(long logBytes, long replaceableEntries, long snapshotBytes) {

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -40,6 +41,7 @@ final class LeaderAppender extends LogAppenderBase {
     /** So long a write waits at most when the member is needed meanwhile. */
     private static final long GATHER_LIMIT_NS = TimeUnit.MILLISECONDS.toNanos(16);
     private static final int RETRY_MS = 100;
+    private static final int COMPACTION_LOOK_MS = 20;
     private static final int MISMATCH_PAUSE_MS = 10;
     private static final int HEARTBEAT_LOOK_MS = 50;
     private static final Logger RAFT_LOG = LoggerFactory.getLogger("raft");
@@ -47,10 +49,11 @@ final class LeaderAppender extends LogAppenderBase {
     private final RatisTransport transport;
     private final RatisLeader leader;
     private final MemberLog log;
+    private final CatchUps catchUps;
     private final AtomicLong calls = new AtomicLong();
     private volatile Thread thread;
     private volatile boolean isStopped;
-    private volatile boolean isCalling;
+    private volatile boolean needsBeats;
     private volatile boolean isGathering;
     private long gatherNs = GATHER_NS;
     private volatile long lingersUntilNs = System.nanoTime();
@@ -66,6 +69,7 @@ final class LeaderAppender extends LogAppenderBase {
         this.transport = member.transport();
         this.leader = member.asLeader();
         this.log = member.log();
+        this.catchUps = member.catchUps();
     }
 
     @Override
@@ -111,6 +115,14 @@ final class LeaderAppender extends LogAppenderBase {
     public void run() throws InterruptedException {
         thread = Thread.currentThread();
         transport.threads().execute(this::beat);
+        try {
+            serve();
+        } finally {
+            catchUps.setBehind(this, false);
+        }
+    }
+
+    private void serve() throws InterruptedException {
         while (isRunning()) {
             try {
                 step();
@@ -119,6 +131,7 @@ final class LeaderAppender extends LogAppenderBase {
                     RAFT_LOG.debug("{} does not take the log: {}", getFollowerId(), e.toString());
                 }
                 answers = false;
+                catchUps.setBehind(this, false);
                 Thread.sleep(RETRY_MS);
             } catch (IllegalStateException e) {
                 // Ratis says so when its term is over.
@@ -130,10 +143,11 @@ final class LeaderAppender extends LogAppenderBase {
     }
 
     private void step() throws IOException, InterruptedException {
-        SnapshotInfo snapshot = answers ? shouldInstallSnapshot() : null;
         long lingerNs = lingersUntilNs - System.nanoTime();
-        if (snapshot != null) {
-            install(snapshot);
+        if (answers && shouldInstallSnapshot() != null) {
+            catchUps.setBehind(this, true);
+            awaitCompaction();
+            install(getServer().getStateMachine().getLatestSnapshot());
         } else if (answers && hasAppendEntries()) {
             append(entries());
         } else if (lingerNs > 0) {
@@ -141,8 +155,19 @@ final class LeaderAppender extends LogAppenderBase {
         } else if (!answers || log.getLastCommittedIndex() > told || getHeartbeatWaitTimeMs() <= 0) {
             append(List.of());
         } else {
+            catchUps.setBehind(this, false);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs()));
         }
+    }
+
+    /** Only the one that is under way: an operator's may follow each other without end. */
+    private void awaitCompaction() throws InterruptedException {
+        Future<?> compaction = catchUps.compaction();
+        needsBeats = true;
+        while (!compaction.isDone() && isRunning()) {
+            Thread.sleep(COMPACTION_LOOK_MS);
+        }
+        needsBeats = false;
     }
 
     /** As many of those that the member lacks as go into one message. */
@@ -161,6 +186,7 @@ final class LeaderAppender extends LogAppenderBase {
             }
             entries.add(entry);
         }
+        catchUps.setBehind(this, bytes > RatisSettings.APPEND_SIZE.getSize());
         return entries;
     }
 
@@ -262,22 +288,22 @@ final class LeaderAppender extends LogAppenderBase {
             throw new IOException("it gets nothing from this server any more");
         }
         getFollower().updateLastRpcSendTime(false);
-        isCalling = true;
+        needsBeats = true;
         try {
             T reply = call.get();
             getFollower().updateLastRpcResponseTime();
             answers = true;
             return reply;
         } finally {
-            isCalling = false;
+            needsBeats = false;
         }
     }
 
-    /** Has both sides hear of each other while a message takes long, on a slow network or a slow disk. */
+    /** Has both sides hear of each other while the appender waits: for a slow network, a slow disk or a compaction. */
     private void beat() {
         while (isRunning()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_LOOK_MS));
-            if (isCalling && getHeartbeatWaitTimeMs() <= 0) {
+            if (needsBeats && getHeartbeatWaitTimeMs() <= 0) {
                 try {
                     getFollower().updateLastRpcSendTime(true);
                     send(List.of(), null);

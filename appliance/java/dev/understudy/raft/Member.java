@@ -56,6 +56,7 @@ public final class Member implements AutoCloseable {
     private final RatisStateMachine machine;
     private final RatisTransport transport;
     private final MemberWatchdog vitals = new MemberWatchdog();
+    private final CatchUps catchUps = new CatchUps();
     private final RaftServer server;
     private final RatisLeader asLeader;
     private final MemberMessages messages;
@@ -153,6 +154,10 @@ public final class Member implements AutoCloseable {
 
     RatisLeader asLeader() {
         return asLeader;
+    }
+
+    CatchUps catchUps() {
+        return catchUps;
     }
 
     MemberSettings settings() {
@@ -263,13 +268,27 @@ public final class Member implements AutoCloseable {
         messages.setThreshold(threshold);
     }
 
+    /** Whether this member leads, and another one is being sent what a compaction would remove. */
+    public boolean isLogNeeded() {
+        return catchUps.isAnyBehind();
+    }
+
     /**
      * Replaces the log up to an entry by a file with the database. Takes a time that grows with it.
      *
      * @param writer writes the file, durably
      */
     public void compact(long term, long index, SnapshotWriter writer) throws IOException {
-        machine.write(TermIndex.valueOf(term, index), writer);
+        CompletableFuture<Void> compaction = catchUps.beginCompaction();
+        try {
+            machine.write(TermIndex.valueOf(term, index), writer);
+            useSnapshot(index);
+        } finally {
+            compaction.complete(null);
+        }
+    }
+
+    private void useSnapshot(long index) throws IOException {
         // Ratis takes no snapshot of entries that its updater has not passed.
         DivisionInfo info = division().getInfo();
         while (info.getLastAppliedIndex() < index && info.isAlive()) {

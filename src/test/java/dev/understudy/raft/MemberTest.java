@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -77,13 +78,14 @@ class MemberTest {
         @Override
         public void committed(long entryTerm, long index, byte[] entry) {
             applying.complete(null);
-            Waiting.until("the close waits", () -> Thread.getAllStackTraces().values().stream().anyMatch(FailingListener::waitsForEntries));
+            Waiting.until("the close waits", () -> isAnyThreadIn("stopAndJoin", "join"));
             throw new IllegalStateException("does not fit");
         }
+    }
 
-        private static boolean waitsForEntries(StackTraceElement[] stack) {
-            return Arrays.stream(stack).map(StackTraceElement::getMethodName).toList().containsAll(List.of("stopAndJoin", "join"));
-        }
+    private static boolean isAnyThreadIn(String... methods) {
+        return Thread.getAllStackTraces().values().stream()
+                .anyMatch(stack -> Arrays.stream(stack).map(StackTraceElement::getMethodName).toList().containsAll(List.of(methods)));
     }
 
     private Member start(int number, LoadingListener listener) throws IOException {
@@ -102,6 +104,26 @@ class MemberTest {
             Waiting.until("it knows that it is a member", joiner::isListed);
             // The two ends of the snapshot, and the three entries of the log that name members.
             assertTrue(second.toldMembers.get() <= 5, "told " + second.toldMembers + " times");
+        }
+    }
+
+    @Test
+    void aNewMemberIsNotSentASnapshotThatIsBeingReplaced() throws Exception {
+        LoadingListener first = new LoadingListener(true);
+        LoadingListener second = new LoadingListener(false);
+        try (Member founder = start(1, first); Member joiner = start(2, second)) {
+            long term = first.term.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            FutureTask<Void> adding = new FutureTask<>(() -> {
+                founder.add(joiner.settings().self(), joiner.settings().address(), true);
+                return null;
+            });
+            founder.compact(term, founder.log().getLastCommittedIndex(), file -> {
+                Thread.startVirtualThread(adding);
+                Waiting.until("the leader waits, or has sent", () -> second.restoredBytes.isDone() || isAnyThreadIn("awaitCompaction"));
+                Files.write(file, new byte[DATABASE_BYTES + 1]);
+            });
+            adding.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            assertEquals(DATABASE_BYTES + 1, second.restoredBytes.get(LIMIT_SECONDS, TimeUnit.SECONDS));
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.understudy.harness.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.Client;
 import dev.understudy.harness.pair.Host;
@@ -10,11 +11,17 @@ import dev.understudy.harness.pair.Shell;
 import dev.understudy.harness.pair.Waiting;
 import dev.understudy.harness.pair.Wiring;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +34,8 @@ class SlowNetworkTest {
     /** A megabyte takes a second: longer than the election timer. */
     private static final String RATE = "8mbit";
     private static final int ROWS = 16;
+    /** More than two snapshots. */
+    private static final int LOG_DUE_ROWS = 3 * ROWS;
 
     @TempDir
     Path directory;
@@ -59,19 +68,67 @@ class SlowNetworkTest {
         Shell.run(command);
     }
 
+    private static void speedUp(Host host) throws IOException {
+        List<String> command = new ArrayList<>(host.prefix());
+        command.addAll(List.of("tc", "qdisc", "del", "dev", "members", "root"));
+        Shell.run(command);
+    }
+
+    /** Writes rows of a megabyte each. */
+    private static void write(Member member, int writer, int rows) throws IOException {
+        for (int i = 0; i < rows; i++) {
+            transact(member, "['Ledger',{'op':'insert','table':'Entry','row':{'writer':" + writer + ",'serial':" + i + ",'text':'" + "x".repeat(1_000_000)
+                    + "'}}]");
+        }
+    }
+
+    private static void fillAndSlowDown(Member member) throws IOException {
+        write(member, 1, ROWS);
+        Shell.run("/usr/bin/ovs-appctl", "-t", member.control().toString(), "ovsdb-server/compact", "Ledger");
+        slowDown(member.host());
+    }
+
+    /** The names of a server's snapshots, with one that it is being sent. */
+    private static SortedSet<String> snapshots(Member member) throws IOException {
+        try (Stream<Path> files = Files.walk(member.host().disk())) {
+            return files.map(file -> file.getFileName().toString()).filter(name -> name.matches("snapshot\\.\\d+_\\d+"))
+                    .collect(Collectors.toCollection(TreeSet::new));
+        } catch (UncheckedIOException removedMeanwhile) {
+            return snapshots(member);
+        }
+    }
+
+    private static void awaitRows(Member member, int count) throws IOException {
+        String question = "['_Server',{'op':'select','table':'Database','where':[['name','==','Ledger'],['connected','==',true]],'columns':['name']}]";
+        Waiting.until(LIMIT, () -> transact(member, question).contains("Ledger"), () -> "no member: " + member);
+        String rows = transact(member, "['Ledger',{'op':'select','table':'Entry','where':[],'columns':['writer','serial']}]");
+        assertEquals(count, Pattern.compile("serial").matcher(rows).results().count(), rows);
+    }
+
     @Test
     void aServerJoinsOverASlowNetwork() throws IOException {
         try (Wiring wiring = new Wiring(directory); Member first = member(wiring, "s0", "create-cluster")) {
-            for (int i = 0; i < ROWS; i++) {
-                transact(first, "['Ledger',{'op':'insert','table':'Entry','row':{'writer':1,'serial':" + i + ",'text':'" + "x".repeat(1_000_000) + "'}}]");
-            }
-            Shell.run("/usr/bin/ovs-appctl", "-t", first.control().toString(), "ovsdb-server/compact", "Ledger");
-            slowDown(first.host());
+            fillAndSlowDown(first);
             try (Member second = member(wiring, "s1", "join-cluster", address(first.host()))) {
-                String question = "['_Server',{'op':'select','table':'Database','where':[['name','==','Ledger'],['connected','==',true]],'columns':['name']}]";
-                Waiting.until(LIMIT, () -> transact(second, question).contains("Ledger"), () -> "no member: " + second);
-                String rows = transact(second, "['Ledger',{'op':'select','table':'Entry','where':[],'columns':['serial']}]");
-                assertEquals(ROWS, Pattern.compile("serial").matcher(rows).results().count(), rows);
+                awaitRows(second, ROWS);
+            }
+        }
+    }
+
+    @Test
+    void theLeaderKeepsTheLogThatFollowsTheSnapshotWhichItIsSending() throws IOException {
+        try (Wiring wiring = new Wiring(directory); Member first = member(wiring, "s0", "create-cluster")) {
+            fillAndSlowDown(first);
+            try (Member second = member(wiring, "s1", "join-cluster", address(first.host()))) {
+                Waiting.until(LIMIT, () -> !snapshots(second).isEmpty(), () -> "is sent nothing: " + second);
+                SortedSet<String> sent = snapshots(second);
+                SortedSet<String> before = snapshots(first);
+                write(first, 2, LOG_DUE_ROWS);
+                speedUp(first.host());
+                awaitRows(second, ROWS + LOG_DUE_ROWS);
+                assertTrue(snapshots(second).containsAll(sent), () -> "was sent another snapshot after " + sent);
+                write(first, 3, 1);
+                Waiting.until(LIMIT, () -> !before.containsAll(snapshots(first)), () -> "keeps its log for good: " + first);
             }
         }
     }

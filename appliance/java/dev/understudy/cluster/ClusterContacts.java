@@ -31,6 +31,8 @@ final class ClusterContacts implements AutoCloseable {
     private static final int GREETING_PERIOD_MS = 1_000;
     /** Less than a member waits for the leader, which may be waiting for this. */
     private static final int ANSWER_LIMIT_MS = 3_000;
+    /** A server that has joined or come back is busy for some time after its first answer. */
+    private static final int STEADY_MS = 5_000;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final ClusterHost host;
@@ -46,6 +48,8 @@ final class ClusterContacts implements AutoCloseable {
         private volatile boolean isGreeted;
         private volatile boolean isConnected = true;
         private volatile long answeredAtMs = -1;
+        /** Since when it has answered each greeting. */
+        private volatile long answersSinceMs = Long.MAX_VALUE;
     }
 
     ClusterContacts(ClusterHost host, ScheduledExecutorService timer) {
@@ -96,8 +100,10 @@ final class ClusterContacts implements AutoCloseable {
         member.ask(other, text).whenComplete((answer, trouble) -> {
             if (trouble == null) {
                 contact.answeredAtMs = host.nowMs();
+                contact.answersSinceMs = Math.min(contact.answersSinceMs, contact.answeredAtMs);
                 learn(other, answer);
             } else if (contact.isConnected) {
+                contact.answersSinceMs = Long.MAX_VALUE;
                 disconnections.incrementAndGet();
             }
             contact.isConnected = trouble == null;
@@ -126,6 +132,11 @@ final class ClusterContacts implements AutoCloseable {
             return ClusterMessage.NO;
         }
         return host.leads() ? Long.toString(host.membership().electionTimerMs()).getBytes(StandardCharsets.US_ASCII) : ClusterMessage.YES;
+    }
+
+    /** Whether all other members have answered for some seconds. */
+    boolean isSteady() {
+        return contacts.values().stream().allMatch(contact -> contact.answersSinceMs <= host.nowMs() - STEADY_MS);
     }
 
     /** How often a member has ceased to answer. */

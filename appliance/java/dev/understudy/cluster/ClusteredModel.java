@@ -52,6 +52,11 @@ final class ClusteredModel implements ServiceModel {
     }
 
     @Override
+    public boolean isSteady() {
+        return isAvailable() && host.contacts().isSteady();
+    }
+
+    @Override
     public boolean isLeader() {
         return host.leads();
     }

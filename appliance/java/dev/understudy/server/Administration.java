@@ -139,6 +139,9 @@ public interface Administration extends AutoCloseable {
     /** Has the server warm up in the background whenever it is a backup, or a member of a cluster that does not lead. Called once at most. */
     void warmUpWhileWaiting();
 
+    /** Returns when no member of a cluster is away or coming back, or after half a minute. */
+    void awaitSteady() throws InterruptedException;
+
     /**
      * Has the JVM compile now what many new clients need, and returns when that is done.
      *

@@ -346,6 +346,11 @@ public final class Server implements Administration, Sessions.Converter, Databas
     }
 
     @Override
+    public void awaitSteady() throws InterruptedException {
+        databases.awaitSteady();
+    }
+
+    @Override
     public void warmUpWhileWaiting() {
         warmUp.start();
     }

@@ -61,6 +61,7 @@ final class WarmUp implements AutoCloseable {
     private void runWhileWaiting() {
         try {
             Thread.sleep(Math.min(ELECTIONS_REST_MS, longRestMs));
+            databases.awaitSteady();
             warmUpElections();
             for (long restMs = longRestMs; servedClients < warmClients; ) {
                 long commits = databases.commitCount();

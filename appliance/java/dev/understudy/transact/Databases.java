@@ -15,6 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /** The databases of the server by name. Any thread may look; changes are made one at a time. */
 public final class Databases {
+    private static final int STEADY_LIMIT_MS = 30_000;
+    private static final int STEADY_LOOK_MS = 500;
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
 
     /** What is served at one moment, so that both views of it agree. */
@@ -90,6 +92,13 @@ public final class Databases {
     /** How many transactions changed something. */
     public long commitCount() {
         return all().stream().mapToLong(database -> database.history().head().sequence()).sum();
+    }
+
+    /** For work that can wait, and would slow down a member that is coming back. Returns when none is, or after some time. */
+    public void awaitSteady() throws InterruptedException {
+        for (int waitedMs = 0; waitedMs < STEADY_LIMIT_MS && !all().stream().allMatch(database -> database.model().isSteady()); waitedMs += STEADY_LOOK_MS) {
+            Thread.sleep(STEADY_LOOK_MS);
+        }
     }
 
     /** As {@link dev.understudy.server.Administration#compact}. */

@@ -35,6 +35,11 @@ public interface ServiceModel {
         return true;
     }
 
+    /** False while this server, or another one of the database's cluster, is away or coming back. */
+    default boolean isSteady() {
+        return true;
+    }
+
     /** Whether writes are decided here. */
     boolean isLeader();
 

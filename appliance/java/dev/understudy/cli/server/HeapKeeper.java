@@ -1,6 +1,7 @@
 package dev.understudy.cli.server;
 
 import dev.understudy.monitor.Monitors;
+import dev.understudy.server.Administration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,17 +31,18 @@ final class HeapKeeper {
     private int looksLeft;
 
     /** Looks after the heap of this process until it ends, on a daemon thread of its own. */
-    static void start() {
+    static void start(Administration server) {
         Thread.ofPlatform().daemon().name("heap").start(() -> {
             try {
-                new HeapKeeper().keep(Runtime.getRuntime());
+                new HeapKeeper().keep(Runtime.getRuntime(), server);
             } catch (InterruptedException e) {
                 LOG.debug("the heap is no longer looked after");
             }
         });
     }
 
-    private void keep(Runtime runtime) throws InterruptedException {
+    private void keep(Runtime runtime, Administration server) throws InterruptedException {
+        boolean isFirst = true;
         long freedDirectBytes = 0;
         while (true) {
             Thread.sleep(LOOK_INTERVAL_MS);
@@ -48,6 +50,11 @@ final class HeapKeeper {
             long droppedDirectBytes = Monitors.droppedDirectBytes();
             // A server that is only read from would collect nothing by itself, however much of this there is.
             if (isDue(before + droppedDirectBytes - freedDirectBytes)) {
+                if (isFirst) {
+                    // It finds little but the databases that were loaded, so it can wait.
+                    server.awaitSteady();
+                    isFirst = false;
+                }
                 freedDirectBytes = droppedDirectBytes;
                 System.gc();
                 long after = runtime.totalMemory();

@@ -116,7 +116,7 @@ final class ServerProgram {
         if (ready != null) {
             ready.run();
         }
-        HeapKeeper.start();
+        HeapKeeper.start(server);
         MemoryReport.start(server);
         if (settings.warmsUp()) {
             server.warmUpWhileWaiting();

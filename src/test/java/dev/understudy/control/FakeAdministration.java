@@ -116,6 +116,9 @@ public final class FakeAdministration implements Administration {
     }
 
     @Override
+    public void awaitSteady() {}
+
+    @Override
     public synchronized void warmUp() {
         calls.add("warm up");
     }

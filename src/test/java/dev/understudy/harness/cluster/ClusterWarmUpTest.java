@@ -40,6 +40,25 @@ class ClusterWarmUpTest {
     }
 
     @Test
+    void theyWaitForAMemberThatIsAway() throws IOException {
+        Path other = Files.createDirectory(directory.resolve("other"));
+        try (Cluster cluster = Cluster.begin(directory, LedgerSchema.in(directory), "tcp", List.of(VERBOSE))) {
+            cluster.join();
+            int away = cluster.join();
+            cluster.server(away).kill();
+            cluster.server(0).stop();
+            Files.delete(cluster.server(0).log());
+            cluster.server(0).start();
+            try (Cluster later = Cluster.begin(other, LedgerSchema.in(other), "tcp", List.of(VERBOSE))) {
+                awaitWarm(later, 0);
+            }
+            assertFalse(cluster.server(0).logText().contains(DONE));
+            cluster.server(away).start();
+            awaitWarm(cluster, 0);
+        }
+    }
+
+    @Test
     void anOptionSwitchesThemOff() throws IOException {
         Path other = Files.createDirectory(directory.resolve("other"));
         try (Cluster cold = Cluster.begin(directory, LedgerSchema.in(directory), "tcp", List.of(VERBOSE, "--no-warm-up"));

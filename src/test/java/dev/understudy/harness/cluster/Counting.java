@@ -20,6 +20,8 @@ final class Counting implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final long END_LIMIT_MS = 15_000;
     private static final long REST_MS = 2;
+    /** Trying more often would take a tenth of the machine from servers that start. */
+    private static final long RETRY_MS = 20;
 
     private final List<InetSocketAddress> servers;
     private final String request;
@@ -67,7 +69,7 @@ final class Counting implements AutoCloseable {
                 }
             } catch (IOException e) {
                 // What was asked may have been done or not.
-                Waiting.pause(REST_MS);
+                Waiting.pause(RETRY_MS);
             }
         }
     }

@@ -146,7 +146,7 @@ start() {
         set -- -XX:AOTCache="$build/$cache" -Xlog:aot=off "$@"
     elif [ -d "$build/runtime" ]; then
         # As a package there are archives that its installation has made: one for tools, one for servers, one for members of a group.
-        case $cache in server.aot) archive=server ;; member.aot | witness.aot) archive=member ;; *) archive=tool ;; esac
+        case $cache in server.aot) archive=server ;; member.aot | cluster.aot | witness.aot) archive=member ;; *) archive=tool ;; esac
         [ -r "$build/$archive.jsa" ] || archive=server
         set -- -XX:SharedArchiveFile="$build/$archive.jsa" -Xlog:cds=off -Xlog:aot=off -XX:+UseCompactObjectHeaders "$@"
     fi
@@ -184,6 +184,8 @@ server="$server -XX:TrimNativeHeapInterval=5000"
 cluster="-XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"
 # Its code runs once for each entry, not for each write, so it reports sooner. Else the second compiler would delay writes for minutes.
 cluster="$cluster -XX:Tier2InvokeNotifyFreqLog=12 -XX:Tier2BackedgeNotifyFreqLog=15"
+# As for SHA-1: a snapshot has a checksum of this kind.
+cluster="$cluster -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.MD5::implCompress,0.01"
 
 # A server's pauses, and the memory that its garbage passes through, shall not grow with the database. Of a heap that somebody has made small this would take
 # too much.
@@ -204,9 +206,10 @@ launch() {
         server)
             read_daemon_options "$@"
             silent=$detaching
-            # A member of a group, or of a cluster, loads three times as many classes: a cache with all of them would slow down every other server.
-            [ "$in_group$in_cluster" = nono ] && cache=server.aot || cache=member.aot
-            [ "$in_cluster" = no ] || server="$server $cluster"
+            # All that is in a cache is loaded at the start. A member of a cluster needs more classes than other servers, and one of a group more again.
+            cache=server.aot
+            [ "$in_cluster" = no ] || cache=cluster.aot server="$server $cluster"
+            [ "$in_group" = no ] || cache=member.aot
             limit_young_generation
             start "$cache" dev.understudy.cli.server.ServerMain "$server" "$@"
             ;;

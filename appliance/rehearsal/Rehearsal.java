@@ -58,11 +58,12 @@ public final class Rehearsal {
             rehearsal.tool();
             rehearsal.server();
             rehearsal.group();
+            rehearsal.cluster();
             if (yield == Stage.Yield.CLASS_LISTS) {
                 Path lists = Path.of(arguments[1]);
                 ClassList.merge(stage.resolve(""), List.of("tool", "client", "appctl"), lists.resolve("tool.classes"));
                 ClassList.merge(stage.resolve(""), List.of("server"), lists.resolve("server.classes"));
-                ClassList.merge(stage.resolve(""), List.of("member", "witness"), lists.resolve("member.classes"));
+                ClassList.merge(stage.resolve(""), List.of("member", "cluster", "witness"), lists.resolve("member.classes"));
             }
         }
     }
@@ -105,34 +106,42 @@ public final class Rehearsal {
         }
     }
 
-    /**
-     * A server and a witness of a group that decides by vote, who have caches of their own: much is loaded for this that others do without. The servers
-     * are also those of a cluster.
-     */
+    /** A server and a witness of a group that decides by vote, who have caches of their own: much is loaded for this that others do without. */
     private void group() throws Exception {
         Group group = new Group(stage, "witness", "member", "other");
         try (Daemon witness = new Daemon(stage, "witness", stage.newCache("witness"));
                 Daemon member = new Daemon(stage, "member", stage.newCache("member")); Daemon other = new Daemon(stage, "other", null)) {
             witness.start("understudy-witness", group.options("witness"));
-            Path schema = Files.writeString(stage.resolve("ensemble.ovsschema"), Files.readString(stage.schema()).replaceFirst("Theatre", "Ensemble"));
-            String founder = "tcp:127.0.0.1:" + Group.freePorts();
             for (Daemon server : List.of(member, other)) {
                 List<String> arguments = new ArrayList<>(group.options(server.name()));
-                String clustered = stage.resolve(server.name() + "-cluster.db").toString();
-                if (server == member) {
-                    stage.run(null, "ovsdb-tool", "create-cluster", clustered, schema.toString(), founder);
-                } else {
-                    stage.run(null, "ovsdb-tool", "join-cluster", clustered, "Ensemble", "tcp:127.0.0.1:" + Group.freePorts(), founder);
-                }
-                arguments.addAll(List.of(writeDatabase(server.name() + ".db").toString(), clustered, "--remote=punix:" + server.socket(),
+                arguments.addAll(List.of(writeDatabase(server.name() + ".db").toString(), "--remote=punix:" + server.socket(),
                         "--remote=ptcp:" + Group.freePorts() + ":127.0.0.1", "--failover=vote", "--sync-from=group"));
                 server.start("ovsdb-server", arguments);
             }
-            cluster(member, other);
             changePlaces(member, other);
             member.exit();
             other.exit();
             witness.exit();
+        }
+    }
+
+    /** A cluster of two servers. */
+    private void cluster() throws Exception {
+        try (Daemon founder = new Daemon(stage, "cluster", stage.newCache("cluster")); Daemon joiner = new Daemon(stage, "joiner", null)) {
+            Path schema = Files.writeString(stage.resolve("ensemble.ovsschema"), Files.readString(stage.schema()).replaceFirst("Theatre", "Ensemble"));
+            String address = "tcp:127.0.0.1:" + Group.freePorts();
+            for (Daemon server : List.of(founder, joiner)) {
+                String file = stage.resolve(server.name() + ".db").toString();
+                if (server == founder) {
+                    stage.run(null, "ovsdb-tool", "create-cluster", file, schema.toString(), address);
+                } else {
+                    stage.run(null, "ovsdb-tool", "join-cluster", file, "Ensemble", "tcp:127.0.0.1:" + Group.freePorts(), address);
+                }
+                server.start("ovsdb-server", List.of(file, "--remote=punix:" + server.socket(), "--remote=ptcp:" + Group.freePorts() + ":127.0.0.1"));
+            }
+            writeThrough(founder, joiner);
+            founder.exit();
+            joiner.exit();
         }
     }
 
@@ -153,7 +162,7 @@ public final class Rehearsal {
     }
 
     /** Writes through both members of a cluster of two, while they hand the lead to each other. */
-    private static void cluster(Daemon one, Daemon other) throws Exception {
+    private static void writeThrough(Daemon one, Daemon other) throws Exception {
         awaitEnsemble(one);
         awaitEnsemble(other);
         try (Client first = Client.overUnixSocket(one.socket()); Client second = Client.overUnixSocket(other.socket())) {

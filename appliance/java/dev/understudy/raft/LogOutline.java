@@ -16,19 +16,6 @@ final class LogOutline {
     private long start;
     private long next;
 
-    /** Ratis' own go through a cache of weak references, which costs more than it saves. It compares them with any other kind. */
-    private record Place(long getTerm, long getIndex) implements TermIndex {
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof TermIndex that && getTerm == that.getTerm() && getIndex == that.getIndex();
-        }
-
-        @Override
-        public int hashCode() {
-            return Long.hashCode(getTerm) ^ Long.hashCode(getIndex);
-        }
-    }
-
     /** The index of the first entry, or of the next one when there is none. */
     long start() {
         return start;
@@ -51,7 +38,7 @@ final class LogOutline {
 
     /** Null when the log does not have that entry. */
     TermIndex termIndex(long index) {
-        return index < start || index >= next ? null : new Place(terms.floorEntry(index).getValue(), index);
+        return index < start || index >= next ? null : new LogPlace(terms.floorEntry(index).getValue(), index);
     }
 
     /** Null when that entry does not name the members. */

@@ -15,8 +15,8 @@ final class RatisSettings {
     private static final int ALONE_MS = 10;
     /** How much of the log goes into one message; more than the longest entry. */
     static final SizeInBytes APPEND_SIZE = SizeInBytes.valueOf("1280KB");
-    /** Each of these must arrive within the limit of {@link Call#SNAPSHOT}, however slow the network is. */
-    private static final SizeInBytes SNAPSHOT_CHUNK_SIZE = SizeInBytes.valueOf("256KB");
+    /** Ratis spends as much on each part as on writing 256 kB of it. */
+    private static final SizeInBytes SNAPSHOT_CHUNK_SIZE = SizeInBytes.valueOf("1MB");
 
     private RatisSettings() {}
 

@@ -155,7 +155,7 @@ final class RatisStateMachine extends BaseStateMachine {
         }
         delivery.pass(index, isReady);
         isReady = false;
-        super.notifyTermIndexUpdated(term, index);
+        updateLastAppliedTermIndex(new LogPlace(term, index));
     }
 
     /** Comes just before the term is told to have begun. */

@@ -150,15 +150,16 @@ class LauncherTest {
     }
 
     @Test
-    void aMemberOfAGroupHasACacheOfItsOwn() throws Exception {
+    void membersOfGroupsAndOfClustersHaveCachesOfTheirOwn() throws Exception {
         Map<String, String> environment = Map.of("UNDERSTUDY_JAVA", javaSaying("25", "for argument; do echo \"<$argument>\"; done").toString());
-        for (String cache : List.of("server", "member")) {
+        for (String cache : List.of("server", "member", "cluster")) {
             Files.setLastModifiedTime(Files.createFile(target().resolve(cache + ".aot")), FileTime.fromMillis(1_000));
         }
         Files.setLastModifiedTime(target().resolve("understudy.jar"), FileTime.fromMillis(500));
         assertTrue(run(environment, "ovsdb-server", "--group-secret=x").output().contains("/server.aot>"));
         String clustered = Files.writeString(target().resolve("clustered.db"), "OVSDB CLUSTER 3 x\n{}\n").toString();
-        for (List<String> arguments : List.of(List.of("--group=a=h:1"), List.of("a.db", "--group", "a=h:1"), List.of("--detach", clustered))) {
+        assertTrue(run(environment, "ovsdb-server", "--detach", clustered).output().contains("/cluster.aot>"));
+        for (List<String> arguments : List.of(List.of("--group=a=h:1"), List.of("a.db", "--group", "a=h:1"), List.of("--group=a=h:1", clustered))) {
             assertTrue(run(environment, "ovsdb-server", arguments.toArray(String[]::new)).output().contains("/member.aot>"));
         }
         assertTrue(run(environment, "ovsdb-server", "--", "--group=a=h:1").output().contains("/server.aot>"));

@@ -61,16 +61,11 @@ class SlowNetworkTest {
         }
     }
 
-    /** Has a host send no faster than at a rate to others. */
-    private static void slowDown(Host host) throws IOException {
+    /** Changes how fast a host sends to the others. */
+    private static void changeQueue(Host host, String verb, String... how) throws IOException {
         List<String> command = new ArrayList<>(host.prefix());
-        command.addAll(List.of("tc", "qdisc", "add", "dev", "members", "root", "tbf", "rate", RATE, "burst", "32kb", "latency", "2s"));
-        Shell.run(command);
-    }
-
-    private static void speedUp(Host host) throws IOException {
-        List<String> command = new ArrayList<>(host.prefix());
-        command.addAll(List.of("tc", "qdisc", "del", "dev", "members", "root"));
+        command.addAll(List.of("tc", "qdisc", verb, "dev", "members", "root"));
+        command.addAll(List.of(how));
         Shell.run(command);
     }
 
@@ -85,7 +80,7 @@ class SlowNetworkTest {
     private static void fillAndSlowDown(Member member) throws IOException {
         write(member, 1, ROWS);
         Shell.run("/usr/bin/ovs-appctl", "-t", member.control().toString(), "ovsdb-server/compact", "Ledger");
-        slowDown(member.host());
+        changeQueue(member.host(), "add", "tbf", "rate", RATE, "burst", "32kb", "latency", "2s");
     }
 
     /** The names of a server's snapshots, with one that it is being sent. */
@@ -124,7 +119,7 @@ class SlowNetworkTest {
                 SortedSet<String> sent = snapshots(second);
                 SortedSet<String> before = snapshots(first);
                 write(first, 2, LOG_DUE_ROWS);
-                speedUp(first.host());
+                changeQueue(first.host(), "del");
                 awaitRows(second, ROWS + LOG_DUE_ROWS);
                 assertTrue(snapshots(second).containsAll(sent), () -> "was sent another snapshot after " + sent);
                 write(first, 3, 1);

@@ -117,9 +117,9 @@ final class ClusterAvailability implements AutoCloseable {
         LOG.info("{}: this server is a member of its cluster again", host.name());
     }
 
-    /** Looks soon, on the timer's thread. */
+    /** Looks soon, on the timer's thread. If clients are being served, their writes go first. */
     void lookSoon() {
-        schedule(this::look, 0);
+        schedule(this::look, connected ? ASK_PERIOD_MS : 0);
     }
 
     /** Finds out whether there is a leader, and, before the first client is let in, what that has. */

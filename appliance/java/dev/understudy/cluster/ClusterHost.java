@@ -339,7 +339,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
 
     @Override
     public void termBegan(long term, long index) {
-        onWriter(() -> {
+        model.execution().executeInOrderHere(false, () -> {
             copy.termBegan(term, index);
             conversion.termBegan();
             membership.termBegan();
@@ -349,7 +349,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
 
     @Override
     public void leads(long term) {
-        onWriter(() -> {
+        model.execution().executeInOrderHere(false, () -> {
             copy.leads(term);
             onWriter(() -> availability.leadershipChanged(copy.leading() != 0));
         });

@@ -130,6 +130,8 @@ final class ClusterLocks {
             table.setDecidedElsewhere(true);
             others.values().forEach(Other::leave);
             others.clear();
+            // The rest can wait for the next look, unlike the writes behind this one.
+            return;
         }
         if (leads) {
             others.values().removeIf(other -> {

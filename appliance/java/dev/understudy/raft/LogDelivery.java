@@ -7,6 +7,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.AwaitForSignal;
@@ -24,6 +25,7 @@ final class LogDelivery {
     private final LogListener listener;
     /** The last entry that the listener was told of before this member's start. */
     private final long told;
+    private final Predicate<LogEntryProto> leadsFrom;
     private final Semaphore signals = new Semaphore(0);
     /** How many threads are between {@link #promise} and {@link #deliver}. */
     private final AtomicInteger promises = new AtomicInteger();
@@ -35,10 +37,12 @@ final class LogDelivery {
     /** Why nothing more is told; or null. */
     private RuntimeException end;
 
-    LogDelivery(MemberLog log, LogListener listener, long told) {
+    /** @param leadsFrom given the first entry of a term; says whether this member leads from there on */
+    LogDelivery(MemberLog log, LogListener listener, long told, Predicate<LogEntryProto> leadsFrom) {
         this.log = log;
         this.listener = listener;
         this.told = told;
+        this.leadsFrom = leadsFrom;
     }
 
     /** The index of the last entry that was told. */
@@ -93,7 +97,7 @@ final class LogDelivery {
     private void deliverShortOnes(long committed) {
         while (delivered < committed && end == null && listener.isIdle()) {
             LogEntryProto entry = log.recent(delivered + 1);
-            if (entry == null || !entry.hasStateMachineLogEntry() || entry.getSerializedSize() > HERE_LIMIT_BYTES || chunks.hasBegun()) {
+            if (entry == null || log.changesMembers(entry) || entry.getSerializedSize() > HERE_LIMIT_BYTES || chunks.hasBegun()) {
                 return;
             }
             tell(entry);
@@ -113,16 +117,15 @@ final class LogDelivery {
             if (entry.getIndex() > told) {
                 listener.termBegan(term, entry.getIndex());
             }
+            if (leadsFrom.test(entry)) {
+                listener.leads(term);
+            }
         }
         delivered = entry.getIndex();
     }
 
-    /**
-     * The updater has come to an entry.
-     *
-     * @param leads whether this member leads from there on
-     */
-    void pass(long index, boolean leads) {
+    /** The updater has come to an entry. */
+    void pass(long index) {
         lock.lock();
         try {
             if (end != null) {
@@ -132,9 +135,6 @@ final class LogDelivery {
             LogEntryProto entry = index == delivered + 1 ? log.entry(index) : null;
             if (entry != null) {
                 tell(entry);
-            }
-            if (leads) {
-                listener.leads(term);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -13,4 +13,10 @@ record LogPlace(long getTerm, long getIndex) implements TermIndex {
     public int hashCode() {
         return Long.hashCode(getTerm) ^ Long.hashCode(getIndex);
     }
+
+    /** Ratis asks during an election, and the method that a record has takes milliseconds to link. */
+    @Override
+    public String toString() {
+        return "(t:" + getTerm + ", i:" + getIndex + ")";
+    }
 }

@@ -42,6 +42,8 @@ public final class Member implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("raft");
     private static final int SNAPSHOT_LIMIT_MS = 60_000;
     private static final long UPDATER_PAUSE_NS = 1_000_000;
+    /** Before the lead changes hands the members get what was gathered for them, while writes still go on. */
+    private static final long CATCH_UP_NS = 5_000_000;
 
     private final MemberSettings settings;
     private final RaftGroupId group;
@@ -88,7 +90,7 @@ public final class Member implements AutoCloseable {
         LogOutline outline = new LogOutline();
         LogFiles files = MemberFiles.open(settings.groupDirectory(), settings, outline);
         this.log = new MemberLog(RaftGroupMemberId.valueOf(self, group), properties, outline, files, vote, listener::failed);
-        this.delivery = new LogDelivery(log, listener, told);
+        this.delivery = new LogDelivery(log, listener, told, first -> asLeader().leadsFrom(first));
         this.mark = FileIdentity.of(settings.groupDirectory().resolve(SyncedMark.FILE));
         this.machine = new RatisStateMachine(listener, delivery, elections, settings.isSsl());
         this.transport = new RatisTransport(settings, this, new MemberResponder(this, listener));
@@ -347,7 +349,8 @@ public final class Member implements AutoCloseable {
      * @throws IOException when it does not within that time, or this member does not lead
      */
     public void transfer(UuidAtom next, long limitMs) throws IOException {
-        hurry(next);
+        division().getRaftConf().getAllPeers().forEach(peer -> transport.hurry(peer.getId()));
+        LockSupport.parkNanos(CATCH_UP_NS);
         RaftClientReply reply = server.transferLeadership(new TransferLeadershipRequest(client, self, group, calls.incrementAndGet(),
                 RaftPeerId.valueOf(next.toString()), limitMs));
         if (!reply.isSuccess()) {

@@ -109,13 +109,18 @@ final class MemberLog extends RaftLogBase {
     @Override
     public synchronized LogEntryProto get(long index) {
         LogEntryProto configuration = outline.configuration(index);
-        if (configuration != null && !configuration.getConfigurationEntry().equals(saved)) {
+        if (configuration != null && changesMembers(configuration)) {
             saved = configuration.getConfigurationEntry();
             return configuration;
         }
         TermIndex place = outline.termIndex(index);
         return place == null ? null
                 : LogEntryProto.newBuilder().setTerm(place.getTerm()).setIndex(index).setMetadataEntry(MetadataProto.getDefaultInstance()).build();
+    }
+
+    /** Whether an entry names other members than Ratis has in its file. */
+    synchronized boolean changesMembers(LogEntryProto entry) {
+        return entry.hasConfigurationEntry() && !entry.getConfigurationEntry().equals(saved);
     }
 
     @Override

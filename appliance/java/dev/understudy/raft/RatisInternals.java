@@ -60,12 +60,6 @@ final class RatisInternals {
         before.signal();
     }
 
-    /** The updater has come to the first entry of a term. If this member has written that, it is ready now; Ratis sees that only of entries with members. */
-    static void termBegan(RaftServer.Division division, long term, long index) {
-        ((Optional<?>) call(role(division), "getLeaderState"))
-                .ifPresent(leader -> call(leader, "checkReady", LogEntryProto.newBuilder().setTerm(term).setIndex(index).build()));
-    }
-
     /** Ends the thread that applies entries, after the one that it is at. */
     static void stopApplying(RaftServer.Division division) {
         call(updater(division), "stop");

@@ -3,6 +3,7 @@ package dev.understudy.raft;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -11,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.JavaUtils;
@@ -26,6 +28,7 @@ final class RatisLeader {
     private static final MethodHandle NOTIFY_SENDERS = handle("LeaderStateImpl", "notifySenders");
     private static final MethodHandle COMMIT = handle("LeaderStateImpl", "updateCommit");
     private static final MethodHandle COMMIT_LATER = handle("LeaderStateImpl", "submitUpdateCommitEvent");
+    private static final Method CHECK_READY = RatisInternals.method("LeaderStateImpl", "checkReady", LogEntryProto.class);
     private static final int IDLE_LIMIT_SECONDS = 10;
 
     private final RaftServer.Division division;
@@ -69,6 +72,15 @@ final class RatisLeader {
         return (boolean) call(IS_HANDING_OVER, division);
     }
 
+    /** The first entry of a term is committed; returns whether this member leads from there on. Ratis itself would see only one that changes the members. */
+    boolean leadsFrom(LogEntryProto first) {
+        Object leader = leader();
+        if (leader != null) {
+            JavaUtils.callAsUnchecked(() -> CHECK_READY.invoke(leader, first));
+        }
+        return leader != null && (boolean) call(IS_READY, leader) && division.getInfo().getCurrentTerm() == first.getTerm();
+    }
+
     /** As {@link Member#propose}. */
     boolean propose(ByteString data) {
         Object leader;
@@ -103,11 +115,15 @@ final class RatisLeader {
             synchronized (division) {
                 Object leader = leader();
                 if (leader != null) {
-                    call(division.getRaftConf().getLogEntryIndex() <= log.getLastCommittedIndex() ? COMMIT : COMMIT_LATER, leader);
+                    call(mayEndAppenders(division.getRaftConf()) ? COMMIT_LATER : COMMIT, leader);
                 }
             }
         } finally {
             delivery.deliver();
         }
+    }
+
+    private boolean mayEndAppenders(RaftConfiguration members) {
+        return members.getLogEntryIndex() > log.getLastCommittedIndex() && (!members.getPreviousPeers().isEmpty() || members.getPeer(division.getId()) == null);
     }
 }

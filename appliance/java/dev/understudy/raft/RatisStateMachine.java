@@ -46,8 +46,6 @@ final class RatisStateMachine extends BaseStateMachine {
     /** Where the member keeps all it has. */
     private volatile Path directory;
     private volatile RaftServer.Division division;
-    private long passedTerm;
-    private boolean isReady;
 
     RatisStateMachine(LogListener listener, LogDelivery delivery, ElectionHistory elections, boolean isEncrypted) {
         this.listener = listener;
@@ -149,19 +147,8 @@ final class RatisStateMachine extends BaseStateMachine {
     /** Comes for each entry that is committed, since Ratis sees none with data. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        if (term > passedTerm) {
-            passedTerm = term;
-            RatisInternals.termBegan(division, term, index);
-        }
-        delivery.pass(index, isReady);
-        isReady = false;
+        delivery.pass(index);
         updateLastAppliedTermIndex(new LogPlace(term, index));
-    }
-
-    /** Comes just before the term is told to have begun. */
-    @Override
-    public void notifyLeaderReady() {
-        isReady = true;
     }
 
     @Override

@@ -142,6 +142,9 @@ public interface Administration extends AutoCloseable {
     /** Returns when no member of a cluster is away or coming back, or after half a minute. */
     void awaitSteady() throws InterruptedException;
 
+    /** How many transactions were committed so far. */
+    long commitCount();
+
     /**
      * Has the JVM compile now what many new clients need, and returns when that is done.
      *

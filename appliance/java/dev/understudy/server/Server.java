@@ -351,6 +351,11 @@ public final class Server implements Administration, Sessions.Converter, Databas
     }
 
     @Override
+    public long commitCount() {
+        return databases.commitCount();
+    }
+
+    @Override
     public void warmUpWhileWaiting() {
         warmUp.start();
     }

@@ -19,7 +19,8 @@ final class HeapKeeper {
     static final long GROWTH_FACTOR = 2;
     /** How much the heap may always grow after a full collection, in bytes. */
     static final long SLACK_BYTES = 128L << 20;
-
+    /** How much more it may grow before the first one while clients write, in bytes. That is the size with which it starts, so no later limit is lower. */
+    static final long BUSY_SLACK_BYTES = 64L << 20;
     /** How many looks after what may have been a peak the heap is collected again. */
     static final int PEAK_LOOKS = 12;
 
@@ -29,6 +30,7 @@ final class HeapKeeper {
     private long liveBytes = SLACK_BYTES / GROWTH_FACTOR;
     /** How many more looks are left until the heap is collected whatever its size; 0 when it need not be. */
     private int looksLeft;
+    private boolean isFirst = true;
 
     /** Looks after the heap of this process until it ends, on a daemon thread of its own. */
     static void start(Administration server) {
@@ -42,18 +44,17 @@ final class HeapKeeper {
     }
 
     private void keep(Runtime runtime, Administration server) throws InterruptedException {
-        boolean isFirst = true;
         long freedDirectBytes = 0;
         while (true) {
+            long commits = server.commitCount();
             Thread.sleep(LOOK_INTERVAL_MS);
             long before = runtime.totalMemory();
             long droppedDirectBytes = Monitors.droppedDirectBytes();
             // A server that is only read from would collect nothing by itself, however much of this there is.
-            if (isDue(before + droppedDirectBytes - freedDirectBytes)) {
+            if (isDue(before + droppedDirectBytes - freedDirectBytes, server.commitCount() != commits)) {
                 if (isFirst) {
                     // It finds little but the databases that were loaded, so it can wait.
                     server.awaitSteady();
-                    isFirst = false;
                 }
                 freedDirectBytes = droppedDirectBytes;
                 System.gc();
@@ -64,9 +65,13 @@ final class HeapKeeper {
         }
     }
 
-    /** Looks at a heap of this size; returns whether a full collection is due. */
-    boolean isDue(long heapBytes) {
-        return heapBytes > limitBytes || looksLeft > 0 && --looksLeft == 0;
+    /**
+     * Looks at a heap of this size; returns whether a full collection is due.
+     *
+     * @param isBusy whether anything was committed since the last look
+     */
+    boolean isDue(long heapBytes, boolean isBusy) {
+        return heapBytes > limitBytes + (isFirst && isBusy ? BUSY_SLACK_BYTES : 0) || looksLeft > 0 && --looksLeft == 0;
     }
 
     /**
@@ -77,6 +82,7 @@ final class HeapKeeper {
      */
     void collected(long foundBytes, long heapBytes) {
         looksLeft = foundBytes > GROWTH_FACTOR * liveBytes ? PEAK_LOOKS : 0;
+        isFirst = false;
         liveBytes = foundBytes;
         limitBytes = SLACK_BYTES + Math.max(GROWTH_FACTOR * foundBytes, heapBytes);
     }

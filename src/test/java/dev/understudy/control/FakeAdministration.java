@@ -119,6 +119,11 @@ public final class FakeAdministration implements Administration {
     public void awaitSteady() {}
 
     @Override
+    public long commitCount() {
+        return 0;
+    }
+
+    @Override
     public synchronized void warmUp() {
         calls.add("warm up");
     }

@@ -51,7 +51,7 @@ class RatisStateMachineTest {
         try (RaftStorage storage = RaftStorage.newBuilder().setDirectory(directory.toFile()).setOption(RaftStorage.StartupOption.RECOVER)
                 .setStorageFreeSpaceMin(SizeInBytes.ONE_MB).build()) {
             storage.initialize();
-            RatisStateMachine machine = new RatisStateMachine(listener, new LogDelivery(null, listener, 0), null, false);
+            RatisStateMachine machine = new RatisStateMachine(listener, new LogDelivery(null, listener, 0, first -> false), null, false);
             machine.initialize(server, RaftGroupId.randomId(), storage);
             assertEquals(List.of(), told);
             Path received = storage.getStorageDir().getStateMachineDir().toPath().resolve("snapshot.1_7");

@@ -203,8 +203,9 @@ public final class ClusterBench {
             long start = System.nanoTime();
             event.happensTo(leader);
             int before = writers.acknowledged();
-            Waiting.until(LIMIT, () -> writers.acknowledged() > before + 50, () -> "nothing written any more through " + follower);
+            // First, so that this program takes no processor from the servers meanwhile.
             Waiting.pause(SETTLE_MS);
+            Waiting.until(LIMIT, () -> writers.acknowledged() > before + 50, () -> "nothing written any more through " + follower);
             say(figure, writers.longestPauseSince(start) / 1e6, "ms");
         }
     }

@@ -161,12 +161,16 @@ final class ClusterAvailability implements AutoCloseable {
         }
         byte[] question = new JsonWriter().beginObject().name(ClusterMessage.POSITION.word()).nullValue().endObject().toByteArray();
         member.ask(leader, question).whenComplete((answer, trouble) -> {
-            isAsking.set(false);
             if (trouble == null && answer.length > 0 && answer[0] != ClusterMessage.NO[0]) {
+                isAsking.set(false);
                 long position = Long.parseLong(new String(answer, StandardCharsets.US_ASCII));
                 host.onWriter(() -> host.copy().whenAt(position, this::becomeAvailable));
-            } else if (!isAvailable()) {
-                schedule(this::look, ASK_PERIOD_MS);
+            } else {
+                // Until then the regular looks ask nothing: each would begin a further series of questions.
+                schedule(() -> {
+                    isAsking.set(false);
+                    look();
+                }, ASK_PERIOD_MS);
             }
         });
     }

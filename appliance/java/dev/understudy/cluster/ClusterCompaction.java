@@ -128,13 +128,13 @@ final class ClusterCompaction {
 
     private boolean isDue() {
         Member member = host.member();
-        long factor = member != null && member.isLogNeeded() ? NEEDED_FACTOR : 1;
-        return isDue(logBytes / factor, Math.ceilDiv(replaceableEntries, factor), snapshotBytes);
+        return isDue(logBytes, replaceableEntries, snapshotBytes, member != null && member.isLogNeeded());
     }
 
-    static boolean isDue(long logBytes, long replaceableEntries, long snapshotBytes) {
-        return replaceableEntries > 0 && logBytes > Math.max(LOG_MIN_BYTES, LOG_FACTOR * snapshotBytes)
-                || replaceableEntries > Math.max(LOG_MIN_ENTRIES, snapshotBytes / PAGE_BYTES);
+    static boolean isDue(long logBytes, long replaceableEntries, long snapshotBytes, boolean isLogNeeded) {
+        long factor = isLogNeeded ? NEEDED_FACTOR : 1;
+        return replaceableEntries > 0 && logBytes > factor * Math.max(LOG_MIN_BYTES, LOG_FACTOR * snapshotBytes)
+                || replaceableEntries > factor * Math.max(LOG_MIN_ENTRIES, snapshotBytes / PAGE_BYTES);
     }
 
     /** A snapshot of so many bytes was read. Any thread. */

@@ -4,7 +4,6 @@ import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -77,18 +76,21 @@ public final class ElectionWarmUp implements Callable<Void> {
     }
 
     /** Counts a step when its member leads, and for each entry. */
-    private record Listener(boolean founds, Semaphore steps) implements LogListener {
+    private static final class Listener extends QuietListener {
+        private final boolean founds;
+        private final Semaphore steps;
+
+        Listener(boolean founds, Semaphore steps) {
+            this.founds = founds;
+            this.steps = steps;
+        }
+
         @Override
         public boolean begin(Path file) throws IOException {
             if (founds) {
                 Files.writeString(file, "\n");
             }
             return founds;
-        }
-
-        @Override
-        public boolean isIdle() {
-            return true;
         }
 
         @Override
@@ -102,27 +104,7 @@ public final class ElectionWarmUp implements Callable<Void> {
         }
 
         @Override
-        public CompletableFuture<byte[]> asked(byte[] message) {
-            return CompletableFuture.completedFuture(message);
-        }
-
-        @Override
         public void restored(Path file, long term, long index) {}
-
-        @Override
-        public void termBegan(long term, long index) {}
-
-        @Override
-        public void leadsNoMore() {}
-
-        @Override
-        public void leaderChanged() {}
-
-        @Override
-        public void membersChanged(SortedMap<UuidAtom, String> members) {}
-
-        @Override
-        public void removed() {}
 
         @Override
         public void failed(String reason) {}

@@ -111,17 +111,25 @@ final class LogDelivery {
                 listener.committed(entry.getTerm(), entry.getIndex(), whole);
             }
         } else if (entry.getTerm() > term) {
-            // Each term begins with an entry without data.
-            term = entry.getTerm();
-            chunks.drop();
-            if (entry.getIndex() > told) {
-                listener.termBegan(term, entry.getIndex());
-            }
-            if (leadsFrom.test(entry)) {
-                listener.leads(term);
-            }
+            beginTerm(entry);
         }
         delivered = entry.getIndex();
+    }
+
+    /** Each term begins with an entry without data. */
+    private void beginTerm(LogEntryProto first) {
+        term = first.getTerm();
+        chunks.drop();
+        if (first.getIndex() > told) {
+            listener.termBegan(term, first.getIndex());
+        }
+        if (leadsFrom.test(first)) {
+            listener.leads(term);
+            // Another thread may have told the end of that before its beginning.
+            if (!leadsFrom.test(first)) {
+                listener.leadsNoMore();
+            }
+        }
     }
 
     /** The updater has come to an entry. */
@@ -153,6 +161,8 @@ final class LogDelivery {
                     listener.restored(file, last.getTerm(), last.getIndex());
                 }
                 delivered = last.getIndex();
+                // Else a later change of members would be taken for the beginning of the snapshot's term.
+                term = last.equals(RatisStateMachine.BEGINNING) ? term : last.getTerm();
             }
         } finally {
             lock.unlock();

@@ -123,6 +123,7 @@ final class RatisLeader {
         }
     }
 
+    /** Whether the commit of these members is still to come, and may take a member away. */
     private boolean mayEndAppenders(RaftConfiguration members) {
         return members.getLogEntryIndex() > log.getLastCommittedIndex() && (!members.getPreviousPeers().isEmpty() || members.getPeer(division.getId()) == null);
     }

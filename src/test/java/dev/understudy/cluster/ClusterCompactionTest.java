@@ -11,6 +11,12 @@ class ClusterCompactionTest {
     @CsvSource({"15, 100, 1, false", "17, 100, 1, true", "150, 100, 100, false", "201, 100, 100, true", "2, 6000, 1, true", "2, 6000, 100, false",
         "9, 30000, 100, true", "17, 0, 1, false"})
     void byItsBytesOrByItsEntries(long logMib, long entries, long snapshotMib, boolean isDue) {
-        assertEquals(isDue, ClusterCompaction.isDue(logMib << 20, entries, snapshotMib << 20));
+        assertEquals(isDue, ClusterCompaction.isDue(logMib << 20, entries, snapshotMib << 20, false));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127, 100, false", "129, 100, true", "2, 40000, false", "2, 40001, true"})
+    void laterWhileAMemberNeedsTheLogButNotNever(long logMib, long entries, boolean isDue) {
+        assertEquals(isDue, ClusterCompaction.isDue(logMib << 20, entries, 1 << 20, true));
     }
 }

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -55,10 +56,16 @@ class MemberLogTest {
 
     @BeforeEach
     void begin() throws IOException {
-        QuietGrpc.settle();
-        current = Files.createDirectory(directory.resolve("current"));
-        Files.writeString(current.resolve("raft-meta"), "#\n#as Ratis writes it\nterm=0\nvotedFor=\n");
+        current = prepare(directory);
         open();
+    }
+
+    /** Makes a new member's files; returns where its log will be. */
+    static Path prepare(Path directory) throws IOException {
+        QuietGrpc.settle();
+        Path current = Files.createDirectory(directory.resolve("current"));
+        Files.writeString(current.resolve("raft-meta"), "#\n#as Ratis writes it\nterm=0\nvotedFor=\n");
+        return current;
     }
 
     @AfterEach
@@ -67,13 +74,19 @@ class MemberLogTest {
     }
 
     private void open() throws IOException {
+        log = open(current, snapshot, failures::add);
+    }
+
+    static MemberLog open(Path current, TermIndex snapshot, Consumer<String> onFailure) throws IOException {
+        Path directory = current.getParent();
         LogOutline outline = new LogOutline();
         List<LogSegment> segments = new LogCheck(outline, SyncedMark.read(directory), true).read(current, snapshot);
         RaftProperties properties = RatisDefaults.properties();
-        log = new MemberLog(RaftGroupMemberId.valueOf(RaftPeerId.valueOf("one"), RaftGroupId.randomId()), properties, outline,
-                new LogFiles(current, segments, SyncedMark.open(directory)), new VoteFile(directory), failures::add);
+        MemberLog log = new MemberLog(RaftGroupMemberId.valueOf(RaftPeerId.valueOf("one"), RaftGroupId.randomId()), properties, outline,
+                new LogFiles(current, segments, SyncedMark.open(directory)), new VoteFile(directory), onFailure);
         log.onProposed(entry -> { });
         log.open(snapshot.getIndex(), entry -> { });
+        return log;
     }
 
     /** What was not synced is gone. */

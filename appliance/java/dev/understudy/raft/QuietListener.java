@@ -4,7 +4,7 @@ import dev.understudy.value.UuidAtom;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Listens to a log for a test that cares only for its contents: it echoes messages, and passes over who leads and who is a member. */
+/** Listens to a log for somebody who cares only for its contents: it echoes messages, and passes over who leads and who is a member. */
 abstract class QuietListener implements LogListener {
     @Override
     public CompletableFuture<byte[]> asked(byte[] message) {

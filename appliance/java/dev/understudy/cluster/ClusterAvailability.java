@@ -27,6 +27,8 @@ final class ClusterAvailability implements AutoCloseable {
     /** How often a server that has just started asks a leader how far it has come. */
     private static final int ASK_PERIOD_MS = 20;
     private static final int LOOK_PERIOD_MS = 100;
+    /** How long the writes that waited for a new leader have the processors before this looks. */
+    private static final int WRITES_FIRST_MS = 20;
     /** For how long there may be no leader before clients are told so. */
     private static final int LEADERLESS_LIMIT_MS = 3_000;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
@@ -119,7 +121,7 @@ final class ClusterAvailability implements AutoCloseable {
 
     /** Looks soon, on the timer's thread. If clients are being served, their writes go first. */
     void lookSoon() {
-        schedule(this::look, connected ? ASK_PERIOD_MS : 0);
+        schedule(this::look, connected ? WRITES_FIRST_MS : 0);
     }
 
     /** Finds out whether there is a leader, and, before the first client is let in, what that has. */

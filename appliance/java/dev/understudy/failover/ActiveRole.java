@@ -165,8 +165,7 @@ final class ActiveRole implements Role {
             proposedMs = nowMs;
             self.add(new Effect.Propose(proposed));
         }
-        boolean isHandingOver = proposed != null && !proposed.epoch().equals(register.epoch());
-        if (successor != null && !isHandingOver && nowMs - drainingSinceMs >= self.timing.switchoverLimitMs()) {
+        if (successor != null && !isHandingOver() && nowMs - drainingSinceMs >= self.timing.switchoverLimitMs()) {
             self.warn("switchover to " + successor + " called off: it did not catch up in time");
             successor = null;
         }
@@ -308,6 +307,11 @@ final class ActiveRole implements Role {
         return successor != null || isResigning;
     }
 
+    /** Whether the register was asked to make the successor active. That cannot be called off. */
+    private boolean isHandingOver() {
+        return proposed != null && !proposed.epoch().equals(register.epoch());
+    }
+
     /** Stops being active once all that shall stay in sync have everything, or when that takes too long. */
     private Role resign(long nowMs) {
         long end = self.log.last().index();
@@ -346,7 +350,7 @@ final class ActiveRole implements Role {
 
     private ClientService serviceNow(long nowMs) {
         Epoch epoch = register.epoch();
-        if (isLeaving()) {
+        if (isLeaving() && (isConfirmed(nowMs) || !isHandingOver())) {
             return new ClientService.Draining(epoch);
         }
         if (!isConfirmed(nowMs)) {

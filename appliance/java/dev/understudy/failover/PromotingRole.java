@@ -52,11 +52,14 @@ final class PromotingRole implements Role {
     static final long ASKING_LIMIT_MS = InitialRole.ASKING_LIMIT_MS;
 
     private static final ClientService BACKUP = new ClientService.Backup("being promoted");
+    private static final ClientService STALE_BACKUP = new ClientService.Backup("being promoted", true);
 
     private final ParticipantState self;
     private final Set<ServerId> connected;
     private final String reason;
     private final long beganMs;
+    /** Whether this server took writes before, whose writers go on waiting. */
+    private final boolean wasWritten;
     private Phase phase;
     private long askedMs;
     /** Whether this server becomes active although it may lack something: a person says so, perhaps while it waits for the register. */
@@ -75,6 +78,7 @@ final class PromotingRole implements Role {
         this.connected = connected;
         this.reason = reason;
         this.isDrained = isDrained;
+        this.wasWritten = !isDrained;
         this.beganMs = nowMs;
     }
 
@@ -155,15 +159,26 @@ final class PromotingRole implements Role {
                 }
                 connected.forEach(this::ask); // Anybody may know of a later epoch.
             }
-            case Phase.Reading reading -> self.add(new Effect.ReadRegister());
+            case Phase.Reading reading -> {
+                self.add(new Effect.ReadRegister());
+                if (!wasWritten && isCutOff(nowMs)) {
+                    self.serve(STALE_BACKUP);
+                }
+            }
             case Phase.Proposed(Register value, boolean isGuess) -> {
                 self.add(new Effect.Propose(value));
                 // Writers who come now would be refused by every server. They wait, and are served in a moment, unless the register does not answer.
-                self.serve(nowMs - beganMs < self.timing.switchoverLimitMs() ? new ClientService.Draining(value.epoch()) : BACKUP);
+                boolean isLate = nowMs - beganMs >= self.timing.switchoverLimitMs();
+                self.serve(isCutOff(nowMs) ? STALE_BACKUP : isLate ? BACKUP : new ClientService.Draining(value.epoch()));
             }
             case Phase.Draining draining -> { }
             case Phase.Forking(Register register, Position parent) -> self.add(new Effect.AppendFork(register.epoch(), parent, reason));
         }
+    }
+
+    /** When the register has not answered for a lease, others have found an active server if there can be one. */
+    private boolean isCutOff(long nowMs) {
+        return self.timing.leaseMs() > 0 && nowMs - beganMs >= self.timing.leaseMs();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.understudy.peering;
 
-import dev.understudy.failover.ClientService;
 import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
 
@@ -9,15 +8,14 @@ sealed interface OperatorRequest {
     /**
      * What became of it, or null while that is open.
      *
-     * @param service how clients are served now
      * @param said what the participant said last since it was asked; empty when nothing
      */
-    RequestOutcome outcome(RoleStatus roleStatus, ClientService service, String said);
+    RequestOutcome outcome(RoleStatus roleStatus, String said);
 
     /** That this server become active. */
     record Promotion() implements OperatorRequest {
         @Override
-        public RequestOutcome outcome(RoleStatus roleStatus, ClientService service, String said) {
+        public RequestOutcome outcome(RoleStatus roleStatus, String said) {
             return switch (roleStatus.role()) {
                 case ACTIVE -> new RequestOutcome(true, "active in epoch " + roleStatus.epoch());
                 case PROMOTING -> null;
@@ -29,7 +27,7 @@ sealed interface OperatorRequest {
     /** That it stop being active. */
     record Demotion() implements OperatorRequest {
         @Override
-        public RequestOutcome outcome(RoleStatus roleStatus, ClientService service, String said) {
+        public RequestOutcome outcome(RoleStatus roleStatus, String said) {
             return roleStatus.isActive() || roleStatus.role() == RoleStatus.Role.PROMOTING ? null : new RequestOutcome(true, "not active");
         }
     }
@@ -37,7 +35,7 @@ sealed interface OperatorRequest {
     /** That it follow again. */
     record Return() implements OperatorRequest {
         @Override
-        public RequestOutcome outcome(RoleStatus roleStatus, ClientService service, String said) {
+        public RequestOutcome outcome(RoleStatus roleStatus, String said) {
             if (roleStatus.isActive()) {
                 return new RequestOutcome(false, "active: there is nothing to rejoin");
             } else if (roleStatus.isBroken()) {
@@ -50,9 +48,9 @@ sealed interface OperatorRequest {
     /** That it hand over to another. */
     record Switchover(ServerId target) implements OperatorRequest {
         @Override
-        public RequestOutcome outcome(RoleStatus roleStatus, ClientService service, String said) {
+        public RequestOutcome outcome(RoleStatus roleStatus, String said) {
             if (roleStatus.isActive()) {
-                return service instanceof ClientService.Draining ? null : new RequestOutcome(false, said.isEmpty() ? "no switchover" : said);
+                return roleStatus.condition() == RoleStatus.Condition.WAITING ? null : new RequestOutcome(false, said.isEmpty() ? "no switchover" : said);
             }
             boolean handedOver = target.equals(roleStatus.epoch().active());
             if (handedOver && !roleStatus.isFollowing()) {

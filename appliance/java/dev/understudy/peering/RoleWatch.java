@@ -112,7 +112,7 @@ final class RoleWatch {
         }
         for (Iterator<Question> all = questions.iterator(); all.hasNext(); ) {
             Question question = all.next();
-            RequestOutcome outcome = question.asked().outcome(now, service, said);
+            RequestOutcome outcome = question.asked().outcome(now, said);
             if (outcome != null) {
                 question.answer().complete(outcome);
             }

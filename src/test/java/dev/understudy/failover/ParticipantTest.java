@@ -381,6 +381,38 @@ class ParticipantTest extends ParticipantStage {
     }
 
     @Test
+    void whoIsCutOffWhileHandingOverSendsItsClientsAwayAndStillHandsOver() {
+        timing = Timeouts.DEFAULT.withLease(3_000);
+        lead(new CommitPolicy.Sync(1));
+        join(B);
+        take(new Event.SwitchOver(B));
+        Register next = only(Effect.Propose.class, take(new Event.Drained(log.last()))).next();
+        nowMs += timing.leaseMs();
+        take(new Event.Tick());
+        assertTrue(service instanceof ClientService.Refusing refusing && refusing.mayBeDeposed(), service.toString());
+        assertEquals(RoleStatus.Condition.WAITING, server.roleStatus(nowMs).condition(), "the switchover is still open");
+        take(new Event.Answered(server.register(), nowMs));
+        assertEquals(new ClientService.Draining(new Epoch(2, A)), service, "no write may come, since the proposal may be accepted");
+        assertEquals(next, said(Message.HandOver.class, take(new Event.Answered(next, nowMs))).register());
+    }
+
+    @Test
+    void whoIsCutOffWhileBeingPromotedSendsItsClientsAway() {
+        timing = Timeouts.DEFAULT.withLease(3_000);
+        for (Event asked : List.of(new Event.Succeed("test"), new Event.Promote(true, "test"))) {
+            facts = new PersistentFacts(new Epoch(1, B), register(3, 1, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
+            start(new CommitPolicy.Sync(1));
+            take(asked);
+            nowMs += timing.leaseMs() - timing.retryMs();
+            take(new Event.Tick());
+            assertEquals(new ClientService.Backup("being promoted", false), service, asked.toString());
+            nowMs += timing.retryMs();
+            take(new Event.Tick());
+            assertEquals(new ClientService.Backup("being promoted", true), service, asked.toString());
+        }
+    }
+
+    @Test
     void aSwitchoverWaitsForABackupThatBeginsAnewOverAnotherConnection() {
         lead(new CommitPolicy.Sync(1));
         join(B);

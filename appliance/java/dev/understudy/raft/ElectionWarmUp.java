@@ -2,13 +2,20 @@ package dev.understudy.raft;
 
 import dev.understudy.value.UuidAtom;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.FileUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Has the lead change hands in a cluster of two that nobody else knows of. Code takes several times as long when it runs for the first time, and writers wait
@@ -21,6 +28,10 @@ public final class ElectionWarmUp implements Callable<Void> {
     private static final int STEP_LIMIT_MS = 30_000;
     /** How long the end of the process waits for the directory to be removed. */
     private static final int END_LIMIT_MS = 2_000;
+    private static final String PREFIX = "understudy-warm-up";
+    /** A directory that has not changed for so long is that of a server which was killed. */
+    private static final long ABANDONED_MS = TimeUnit.MINUTES.toMillis(10);
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private volatile CompletableFuture<Void> removed = CompletableFuture.completedFuture(null);
     private volatile boolean isEnded;
@@ -46,7 +57,7 @@ public final class ElectionWarmUp implements Callable<Void> {
     }
 
     private void elect() throws IOException, InterruptedException {
-        Path directory = Files.createTempDirectory("understudy-warm-up");
+        Path directory = Files.createTempDirectory(PREFIX);
         Semaphore steps = new Semaphore(0);
         try (Member founder = start(directory, 1, steps); Member joiner = start(directory, 2, steps)) {
             await(steps, 1);
@@ -59,7 +70,23 @@ public final class ElectionWarmUp implements Callable<Void> {
                 await(steps, 2);
             }
         } finally {
+            removeAbandoned(directory);
             FileUtils.deleteFully(directory);
+        }
+    }
+
+    /** Removes those of the same user beside a directory. Other servers may be doing the same. */
+    static void removeAbandoned(Path own) {
+        try (DirectoryStream<Path> others = Files.newDirectoryStream(own.getParent(), PREFIX + "[0-9]*")) {
+            UserPrincipal user = Files.getOwner(own);
+            for (Path other : others) {
+                PosixFileAttributes facts = Files.readAttributes(other, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+                if (facts.isDirectory() && facts.owner().equals(user) && System.currentTimeMillis() - facts.lastModifiedTime().toMillis() > ABANDONED_MS) {
+                    FileUtils.deleteFully(other);
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.debug("what earlier servers have left stays: {}", e.toString());
         }
     }
 

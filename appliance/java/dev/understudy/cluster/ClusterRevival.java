@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * lead. When that may pass, as when its disk was full, it begins anew after a time. Any thread may call.
  */
 final class ClusterRevival implements AutoCloseable {
-    private static final int WATCH_PERIOD_MS = 100;
+    private static final int WATCH_PERIOD_MS = 200;
     private static final int PAUSE_MS = 5_000;
     /** Whether there is space again costs little to find out. */
     private static final int FULL_PAUSE_MS = 1_000;

@@ -12,10 +12,12 @@ import org.apache.ratis.util.LifeCycle;
  */
 final class MemberWatchdog {
     /** How many times in a row the same must be wrong: roles change, and an entry may just have come. */
-    private static final int CONFIRMATIONS = 10;
+    private static final int CONFIRMATIONS = 5;
 
     private String trouble;
     private int confirmations;
+    /** The thread of the role that was found last; or null. Going through all threads takes longer than all else here. */
+    private Thread worker;
 
     /** What is wrong for good with a member that nobody has ended; or null. */
     String trouble(RaftServer server, RaftServer.Division division, LogDelivery delivery) {
@@ -25,7 +27,7 @@ final class MemberWatchdog {
         return confirmations >= CONFIRMATIONS ? found : null;
     }
 
-    private static String find(RaftServer server, RaftServer.Division division, LogDelivery delivery) {
+    private String find(RaftServer server, RaftServer.Division division, LogDelivery delivery) {
         DivisionInfo info = division.getInfo();
         LifeCycle.State state = info.getLifeCycleState();
         if (state.isClosingOrClosed() || server.getLifeCycleState().isClosingOrClosed()) {
@@ -40,10 +42,14 @@ final class MemberWatchdog {
     }
 
     /** Whether the thread is there that each role has. */
-    private static boolean isAtWork(RaftServer.Division division, DivisionInfo info) {
+    private boolean isAtWork(RaftServer.Division division, DivisionInfo info) {
         String needed = info.isLeader() ? "LeaderStateImpl" : info.isCandidate() ? "LeaderElection" : "FollowerState";
+        if (worker != null && worker.isAlive() && worker.getName().contains(needed)) {
+            return true;
+        }
         Thread[] threads = new Thread[division.getThreadGroup().activeCount() + 1];
         int count = division.getThreadGroup().enumerate(threads);
-        return count == threads.length || Arrays.stream(threads, 0, count).anyMatch(thread -> thread.getName().contains(needed));
+        worker = Arrays.stream(threads, 0, count).filter(thread -> thread.getName().contains(needed)).findAny().orElse(null);
+        return worker != null || count == threads.length;
     }
 }

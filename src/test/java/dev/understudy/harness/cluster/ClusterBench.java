@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * Measures clusters of three servers on one machine, ours and Open vSwitch's in turn: how much the leader takes, from the first second and when it is warm, how
  * long one write takes, and for how long nothing is written when the leader is killed or hands over. Prints one line for each figure of each round.
  *
- * <p>usage: bench-cluster [--servers=ours,peer] [--ours=PROGRAM] [--peer=PROGRAM] [--rounds=N] [--rows=N] [--seconds=N]; with rows, also how soon a server is
- * back that has lost its disk. It is warm after so many seconds.
+ * <p>usage: bench-cluster [--servers=ours,peer] [--ours=PROGRAM] [--peer=PROGRAM] [--rounds=N] [--rows=N] [--seconds=N] [--minutes=N]. With rows, also how soon
+ * a server is back that has lost its disk. It is warm after so many seconds. With minutes, one client goes on writing, and the last of them counts.
  */
 public final class ClusterBench {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -33,11 +33,13 @@ public final class ClusterBench {
     /** For how long a warm cluster is measured. */
     private static final int WARM_SECONDS = 5;
     private static final String TEXT = "x".repeat(330);
+    private static final String SEQUENTIAL = "one client, one write after the other";
 
     private final Product program;
     private final Path directory;
     private final List<Member> members = new ArrayList<>();
     private final List<String> addresses = new ArrayList<>();
+    private int serial;
 
     private ClusterBench(Product program, Path directory) {
         this.program = program;
@@ -49,6 +51,7 @@ public final class ClusterBench {
         int rounds = 1;
         int rows = 0;
         int seconds = 10;
+        int minutes = 0;
         Product ours = Product.OURS;
         Product peer = Product.PEER;
         for (String argument : arguments) {
@@ -61,6 +64,7 @@ public final class ClusterBench {
                 case "--rounds" -> rounds = Integer.parseInt(value);
                 case "--rows" -> rows = Integer.parseInt(value);
                 case "--seconds" -> seconds = Integer.parseInt(value);
+                case "--minutes" -> minutes = Integer.parseInt(value);
                 default -> throw new IllegalArgumentException(argument);
             }
         }
@@ -69,7 +73,7 @@ public final class ClusterBench {
                 Path directory = Files.createTempDirectory("bench-cluster");
                 ClusterBench bench = new ClusterBench(name.equals("peer") ? peer : ours, directory);
                 try {
-                    bench.run(seconds, rows);
+                    bench.run(seconds, minutes, rows);
                 } finally {
                     bench.members.forEach(Member::close);
                     delete(directory);
@@ -90,12 +94,18 @@ public final class ClusterBench {
         System.out.printf("%s\t%s\t%.2f %s%n", program.name(), figure, value, unit);
     }
 
-    private void run(int seconds, int rows) throws IOException {
+    private void run(int seconds, int minutes, int rows) throws IOException {
         for (int i = 0; i < 3; i++) {
             add(new LoopbackHost(directory, "m" + i));
         }
         measureThroughput(seconds);
-        measureSequential(seconds);
+        try (Client client = leader().connect()) {
+            measureSequential(client, seconds);
+            if (minutes > 0) {
+                writeInTurn(client, Duration.ofMinutes(minutes - 1));
+                sayPercentiles(SEQUENTIAL + ", minute " + minutes, writeInTurn(client, Duration.ofMinutes(1)));
+            }
+        }
         if (rows > 0) {
             measureReturn(rows);
         }
@@ -161,26 +171,29 @@ public final class ClusterBench {
         return (writers.acknowledged() - before) * 1e9 / (System.nanoTime() - start);
     }
 
-    private static String insert(int writer, int serial) {
-        return "['Ledger',{'op':'insert','table':'Entry','row':{'writer':" + writer + ",'serial':" + serial + ",'text':'one'}}]";
+    /** Returns how long each write took, in ns. */
+    private List<Long> writeInTurn(Client client, Duration time) throws IOException {
+        List<Long> nanos = new ArrayList<>();
+        long end = System.nanoTime() + time.toNanos();
+        for (long start = System.nanoTime(); start < end; start = System.nanoTime()) {
+            client.call("transact", "['Ledger',{'op':'insert','table':'Entry','row':{'writer':100,'serial':" + serial++ + ",'text':'one'}}]", LIMIT);
+            nanos.add(System.nanoTime() - start);
+        }
+        return nanos;
     }
 
-    /** What counts is the last quarter of the time. */
-    private void measureSequential(int seconds) throws IOException {
-        List<Long> nanos = new ArrayList<>();
-        long end = System.nanoTime() + seconds * 1_000_000_000L;
+    /** What counts is the last quarter of the writes. */
+    private void measureSequential(Client client, int seconds) throws IOException {
         Duration before = processorTime();
-        try (Client client = leader().connect()) {
-            for (long start = System.nanoTime(); start < end; start = System.nanoTime()) {
-                client.call("transact", insert(100, nanos.size()), LIMIT);
-                nanos.add(System.nanoTime() - start);
-            }
-        }
-        String work = "one client, one write after the other";
-        say(work + ", processor time of all servers each", processorTime().minus(before).toNanos() / 1e6 / nanos.size(), "ms");
-        List<Long> warm = nanos.subList(nanos.size() * 3 / 4, nanos.size()).stream().sorted().toList();
-        say(work + ", p50", warm.get(warm.size() / 2) / 1e6, "ms");
-        say(work + ", p99", warm.get(warm.size() * 99 / 100) / 1e6, "ms");
+        List<Long> nanos = writeInTurn(client, Duration.ofSeconds(seconds));
+        say(SEQUENTIAL + ", processor time of all servers each", processorTime().minus(before).toNanos() / 1e6 / nanos.size(), "ms");
+        sayPercentiles(SEQUENTIAL, nanos.subList(nanos.size() * 3 / 4, nanos.size()));
+    }
+
+    private void sayPercentiles(String work, List<Long> nanos) {
+        List<Long> sorted = nanos.stream().sorted().toList();
+        say(work + ", p50", sorted.get(sorted.size() / 2) / 1e6, "ms");
+        say(work + ", p99", sorted.get(sorted.size() * 99 / 100) / 1e6, "ms");
     }
 
     private Duration processorTime() {

@@ -1,10 +1,9 @@
 package dev.understudy.cluster;
 
 import dev.understudy.engine.Changes;
-import dev.understudy.engine.DatabaseSnapshot;
 import dev.understudy.monitor.History;
 import dev.understudy.raft.Member;
-import dev.understudy.record.EphemeralColumns;
+import dev.understudy.record.Pace;
 import dev.understudy.record.Position;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.storage.LoggedDatabase;
@@ -18,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,11 +32,13 @@ final class ClusterCompaction {
     /** How many times longer than the last snapshot the log may be. */
     private static final long LOG_FACTOR = 2;
     /** A start takes far longer for many short entries than for their bytes in a snapshot, so entries are counted too. So many there may always be. */
-    private static final long LOG_MIN_ENTRIES = 5_000;
+    private static final long LOG_MIN_ENTRIES = 15_000;
     /** One entry is allowed for so much of the last snapshot: snapshots then write no more than the page that the sync of each entry writes anyway. */
     private static final long PAGE_BYTES = 4 << 10;
     /** How many times longer than otherwise the log may be while another member needs it. */
-    private static final long NEEDED_FACTOR = 8;
+    static final long NEEDED_FACTOR = 8;
+    /** By how much of these limits a compaction comes sooner at most, by chance. Else all members would compact at once, and no majority would be fast. */
+    private static final double SPREAD = 0.25;
     /** How much of the log stays in any case. */
     private static final long KEPT_LIMIT_BYTES = 4L << 20;
     private static final int KEPT_LIMIT_ENTRIES = History.TRANSACTIONS_LIMIT;
@@ -66,11 +68,19 @@ final class ClusterCompaction {
     private volatile long snapshotBytes = 1;
     /** Done when the snapshot that is being written is in use; or null. */
     private CompletableFuture<Void> running;
+    /** Whether an operator waits for that. */
+    private volatile boolean isAwaited;
+    /** At how much of the limits the next compaction comes. */
+    private double share = share();
 
     /** @param onCompacted called after each replacement, on any thread */
     ClusterCompaction(ClusterHost host, Runnable onCompacted) {
         this.host = host;
         this.onCompacted = onCompacted;
+    }
+
+    private static double share() {
+        return 1 - ThreadLocalRandom.current().nextDouble(SPREAD);
     }
 
     /** The database is known as it is after an entry, and not how it came there. */
@@ -126,13 +136,17 @@ final class ClusterCompaction {
         }
     }
 
-    private boolean isDue() {
+    private boolean isLogNeeded() {
         Member member = host.member();
-        return isDue(logBytes, replaceableEntries, snapshotBytes, member != null && member.isLogNeeded());
+        return member != null && member.isLogNeeded();
     }
 
-    static boolean isDue(long logBytes, long replaceableEntries, long snapshotBytes, boolean isLogNeeded) {
-        long factor = isLogNeeded ? NEEDED_FACTOR : 1;
+    private boolean isDue() {
+        return isDue(logBytes, replaceableEntries, snapshotBytes, isLogNeeded() ? NEEDED_FACTOR : share);
+    }
+
+    /** @param factor how many times the usual limits are */
+    static boolean isDue(long logBytes, long replaceableEntries, long snapshotBytes, double factor) {
         return replaceableEntries > 0 && logBytes > factor * Math.max(LOG_MIN_BYTES, LOG_FACTOR * snapshotBytes)
                 || replaceableEntries > factor * Math.max(LOG_MIN_ENTRIES, snapshotBytes / PAGE_BYTES);
     }
@@ -151,6 +165,8 @@ final class ClusterCompaction {
     private CompletableFuture<Void> compact(boolean all) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         running = done;
+        isAwaited = all;
+        share = share();
         Passed base = all && !kept.isEmpty() ? kept.getLast() : start;
         replaceableEntries = all ? -kept.size() : 0;
         List<Changes> newestFirst = new ArrayList<>();
@@ -160,9 +176,9 @@ final class ClusterCompaction {
             }
         }
         long before = logBytes - (base == start ? keptBytes : 0);
-        EphemeralColumns ephemeral = host.copy().ephemeral();
-        DatabaseSnapshot present = host.model().execution().transactor().releasedContents();
-        Thread.ofPlatform().daemon().name("raft-compact").priority(Thread.MIN_PRIORITY).start(() -> run(base, present, newestFirst, ephemeral, before, done));
+        LoggedDatabase.Past database = new LoggedDatabase.Past(host.model().execution().transactor().releasedContents(), newestFirst, host.copy().ephemeral(),
+                base.position());
+        Thread.ofPlatform().daemon().name("raft-compact").start(() -> run(base, database, before, done));
         return done;
     }
 
@@ -180,6 +196,7 @@ final class ClusterCompaction {
     private void compactAll(CompletableFuture<Void> done) {
         if (running != null) {
             // That one leaves some of the log, and may fail.
+            isAwaited = true;
             running.whenComplete((nothing, failure) -> host.onWriter(() -> compactAll(done)));
             return;
         }
@@ -192,16 +209,15 @@ final class ClusterCompaction {
         });
     }
 
-    private void run(Passed base, DatabaseSnapshot present, List<Changes> newestFirst, EphemeralColumns ephemeral, long replacedBytes,
-            CompletableFuture<Void> done) {
+    private void run(Passed base, LoggedDatabase.Past database, long replacedBytes, CompletableFuture<Void> done) {
         Throwable failure = null;
         try {
             Member member = host.member();
             if (member == null) {
                 throw new IOException("not a member");
             }
-            member.compact(base.term(), base.index(), file ->
-                    snapshotBytes = LoggedDatabase.write(file, present, newestFirst, ephemeral, base.position(), host.dateMs(), snapshotBytes));
+            Pace pace = new Pace(() -> isAwaited || isLogNeeded());
+            member.compact(base.term(), base.index(), pace, file -> snapshotBytes = LoggedDatabase.write(file, database, host.dateMs(), snapshotBytes, pace));
             onCompacted.run();
         } catch (IOException | RuntimeException e) {
             LOG.warn("{}: the log was not replaced by a snapshot: {}", host.served().name(), e.getMessage());

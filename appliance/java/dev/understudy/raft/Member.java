@@ -2,6 +2,7 @@ package dev.understudy.raft;
 
 import dev.understudy.disk.FileIdentity;
 import dev.understudy.disk.PrivateDirectory;
+import dev.understudy.record.Pace;
 import dev.understudy.rpc.Address;
 import dev.understudy.rpc.QuietGrpc;
 import dev.understudy.value.UuidAtom;
@@ -280,10 +281,10 @@ public final class Member implements AutoCloseable {
      *
      * @param writer writes the file, durably
      */
-    public void compact(long term, long index, SnapshotWriter writer) throws IOException {
+    public void compact(long term, long index, Pace pace, SnapshotWriter writer) throws IOException {
         CompletableFuture<Void> compaction = catchUps.beginCompaction();
         try {
-            machine.write(TermIndex.valueOf(term, index), writer);
+            machine.write(TermIndex.valueOf(term, index), pace, writer);
             useSnapshot(index);
         } finally {
             compaction.complete(null);

@@ -1,12 +1,16 @@
 package dev.understudy.raft;
 
+import dev.understudy.record.Pace;
 import dev.understudy.rpc.Address;
 import dev.understudy.value.UuidAtom;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,6 +39,7 @@ import org.apache.ratis.util.MD5FileUtil;
 final class RatisStateMachine extends BaseStateMachine {
     /** The log of a new cluster begins behind an entry that stands for the database with which it begins, as that of Open vSwitch does. */
     static final TermIndex BEGINNING = TermIndex.valueOf(1, 1);
+    private static final int PIECE_BYTES = 32 << 10;
 
     private final LogListener listener;
     private final LogDelivery delivery;
@@ -71,7 +76,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     private void begin(Path file) throws IOException {
         if (listener.begin(MemberFiles.unfinished(file))) {
-            storage.updateLatestSnapshot(finished(file, BEGINNING));
+            storage.updateLatestSnapshot(finished(file, BEGINNING, Pace.full()));
         }
     }
 
@@ -80,12 +85,13 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /** Gives a durable snapshot its name, durably: Ratis removes the log that it stands for. */
-    private static SingleFileSnapshotInfo finished(Path file, TermIndex last) throws IOException {
+    private static SingleFileSnapshotInfo finished(Path file, TermIndex last, Pace pace) throws IOException {
         Files.move(MemberFiles.unfinished(file), file, StandardCopyOption.ATOMIC_MOVE);
         MD5Hash digest;
         try {
-            digest = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
-        } catch (IllegalStateException e) {
+            digest = checksum(file, pace);
+            MD5FileUtil.saveMD5File(file.toFile(), digest);
+        } catch (IOException e) {
             // On a full disk that leaves an empty checksum, with which Ratis would use no snapshot at all.
             Files.delete(file);
             Files.deleteIfExists(MD5FileUtil.getDigestFileForFile(file.toFile()).toPath());
@@ -93,6 +99,18 @@ final class RatisStateMachine extends BaseStateMachine {
         }
         MemberFiles.sync(file.getParent());
         return new SingleFileSnapshotInfo(new FileInfo(file, digest), last);
+    }
+
+    private static MD5Hash checksum(Path file, Pace pace) throws IOException {
+        MessageDigest digest = MD5FileUtil.newMD5();
+        byte[] piece = new byte[PIECE_BYTES];
+        try (InputStream in = new FileInputStream(file.toFile())) {
+            for (int count = in.read(piece); count > 0; count = in.read(piece)) {
+                digest.update(piece, 0, count);
+                pace.step();
+            }
+        }
+        return MD5Hash.newInstance(digest.digest());
     }
 
     /**
@@ -182,11 +200,11 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /** Writes a snapshot that stands for the log up to an entry. Ratis hears of it when it asks the next time. */
-    void write(TermIndex last, Member.SnapshotWriter writer) throws IOException {
+    void write(TermIndex last, Pace pace, Member.SnapshotWriter writer) throws IOException {
         Path file = fileFor(last);
         try {
             writer.write(MemberFiles.unfinished(file));
-            next = finished(file, last);
+            next = finished(file, last, pace);
         } finally {
             // It may be what fills the disk.
             Files.deleteIfExists(MemberFiles.unfinished(file));

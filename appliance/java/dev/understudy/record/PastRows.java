@@ -20,7 +20,7 @@ final class PastRows {
     private final List<Map<UuidAtom, Row>> different = new ArrayList<>();
 
     /** @param newestFirst the transactions to look behind, the last of which led to {@code present} */
-    PastRows(DatabaseSnapshot present, List<Changes> newestFirst) {
+    PastRows(DatabaseSnapshot present, List<Changes> newestFirst, Pace pace) {
         this.present = present;
         present.tables().forEach(table -> different.add(new HashMap<>()));
         for (Changes changes : newestFirst) {
@@ -30,6 +30,7 @@ final class PastRows {
                     rows.put(row.uuid(), row.before());
                 }
             }
+            pace.step();
         }
     }
 

@@ -16,13 +16,17 @@ import java.util.List;
  * before it and is known only at its end, so the number of its digits is guessed; if wrong, the record is written once more. Used by one thread.
  */
 public final class SnapshotWriter {
-    private static final int PIECE_BYTES = 256 << 10;
+    /** How much is hashed and written at once, which is one step for the {@link Pace}. */
+    private static final int PIECE_BYTES = 64 << 10;
+    /** After how many rows the pace is asked: a look at the clock costs as much as a short row. */
+    private static final int STEP_ROWS = 16;
     /** How much may wait in the system's cache for the disk: a final sync of all at once would make the writer's own syncs wait as long. */
     private static final int SYNC_PERIOD_BYTES = 8 << 20;
 
     private final FileChannel channel;
     private final boolean differences;
     private final EphemeralColumns ephemeral;
+    private final Pace pace;
     private final JsonWriter text = new JsonWriter(PIECE_BYTES + PIECE_BYTES / 4);
     private MessageDigest digest;
     private long at;
@@ -39,6 +43,12 @@ public final class SnapshotWriter {
      * @param ephemeral the columns that it calls ephemeral, though the schema does not
      */
     public SnapshotWriter(FileChannel channel, boolean differences, EphemeralColumns ephemeral) {
+        this(channel, differences, ephemeral, Pace.full());
+    }
+
+    /** For one that is written in the background. */
+    public SnapshotWriter(FileChannel channel, boolean differences, EphemeralColumns ephemeral, Pace pace) {
+        this.pace = pace;
         this.channel = channel;
         this.differences = differences;
         this.ephemeral = ephemeral;
@@ -55,7 +65,7 @@ public final class SnapshotWriter {
      */
     public long write(DatabaseSnapshot present, List<Changes> newestFirst, Position position, String comment, long dateMs, long guessBytes)
             throws IOException {
-        PastRows rows = new PastRows(present, newestFirst);
+        PastRows rows = new PastRows(present, newestFirst, pace);
         AppendBuffer schema = new AppendBuffer();
         schema.add(present.schema().text());
         writeFully(schema.bytes(), 0, schema.length());
@@ -111,6 +121,9 @@ public final class SnapshotWriter {
                 }
                 RecordWriter.writeRow(text, table.schema(), row);
                 work.reach(++written[0]);
+                if (written[0] % STEP_ROWS == 0) {
+                    pace.step();
+                }
                 writePiece();
             });
             if (open[0]) {

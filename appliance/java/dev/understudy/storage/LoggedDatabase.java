@@ -13,6 +13,7 @@ import dev.understudy.record.FileReplay;
 import dev.understudy.record.HashChain;
 import dev.understudy.record.HistoryEntry;
 import dev.understudy.record.HistoryLimits;
+import dev.understudy.record.Pace;
 import dev.understudy.record.Position;
 import dev.understudy.record.RecordFile;
 import dev.understudy.record.RecordWriter;
@@ -77,21 +78,27 @@ public final class LoggedDatabase {
     }
 
     /**
-     * Writes a standalone file that holds a database and its position, and makes it durable. Takes a time that grows with the database; any thread may call.
+     * A database as it was some transactions ago.
      *
      * @param present the database
-     * @param newestFirst its last transactions, without which it is to be written
+     * @param newestFirst its last transactions, without which it is meant
      * @param ephemeral its columns that are ephemeral
-     * @param position the position before those
+     * @param position the position before those transactions
+     */
+    public record Past(DatabaseSnapshot present, List<Changes> newestFirst, EphemeralColumns ephemeral, Position position) {}
+
+    /**
+     * Writes a standalone file that holds a database and its position, and makes it durable. Takes a time that grows with the database; any thread may call.
+     *
      * @param dateMs the time, in ms since 1970
      * @param guessBytes how long the file may be; the better the guess, the less is written
      * @return how long it is, in bytes
      */
-    public static long write(Path file, DatabaseSnapshot present, List<Changes> newestFirst, EphemeralColumns ephemeral, Position position, long dateMs,
-            long guessBytes) throws IOException {
+    public static long write(Path file, Past database, long dateMs, long guessBytes, Pace pace) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.READ,
                 StandardOpenOption.WRITE)) {
-            long length = new SnapshotWriter(channel, false, ephemeral).write(present, newestFirst, position, COMMENT, dateMs, guessBytes);
+            long length = new SnapshotWriter(channel, false, database.ephemeral, pace)
+                    .write(database.present, database.newestFirst, database.position, COMMENT, dateMs, guessBytes);
             channel.force(true);
             return length;
         }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.Ports;
 import dev.understudy.harness.pair.Waiting;
+import dev.understudy.record.Pace;
 import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -123,7 +124,7 @@ class MemberFilesTest {
     private static void compact(Member[] members, Numbers[] told) throws IOException {
         for (int i = 0; i < members.length; i++) {
             Numbers numbers = told[i];
-            members[i].compact(numbers.term, numbers.index, file -> Files.writeString(file, numbers.told.last().toString()));
+            members[i].compact(numbers.term, numbers.index, Pace.full(), file -> Files.writeString(file, numbers.told.last().toString()));
         }
     }
 
@@ -213,7 +214,7 @@ class MemberFilesTest {
         List<Path> written = new ArrayList<>();
         try (Member member = member(directory, 0, false, told)) {
             write(new Member[] {member}, new Numbers[] {told}, 1, 2);
-            assertThrows(IOException.class, () -> member.compact(told.term, told.index, file -> {
+            assertThrows(IOException.class, () -> member.compact(told.term, told.index, Pace.full(), file -> {
                 written.add(Files.writeString(file, "half"));
                 throw new IOException("No space left on device");
             }));

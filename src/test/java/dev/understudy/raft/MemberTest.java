@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.Waiting;
+import dev.understudy.record.Pace;
 import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -117,7 +118,7 @@ class MemberTest {
                 founder.add(joiner.settings().self(), joiner.settings().address(), true);
                 return null;
             });
-            founder.compact(term, founder.log().getLastCommittedIndex(), file -> {
+            founder.compact(term, founder.log().getLastCommittedIndex(), Pace.full(), file -> {
                 Thread.startVirtualThread(adding);
                 Waiting.until("the leader waits, or has sent", () -> second.restoredBytes.isDone() || isAnyThreadIn("awaitCompaction"));
                 Files.write(file, new byte[DATABASE_BYTES + 1]);

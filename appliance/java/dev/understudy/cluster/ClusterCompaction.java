@@ -68,8 +68,10 @@ final class ClusterCompaction {
     private volatile long snapshotBytes = 1;
     /** Done when the snapshot that is being written is in use; or null. */
     private CompletableFuture<Void> running;
-    /** Whether an operator waits for that. */
-    private volatile boolean isAwaited;
+    /** How many entries it replaces. */
+    private long replacedEntries;
+    /** Whether an operator waits for it, or the log has grown well past its limits, which would make a start slow. */
+    private volatile boolean isUrgent;
     /** At how much of the limits the next compaction comes. */
     private double share = share();
 
@@ -134,6 +136,9 @@ final class ClusterCompaction {
         if (running == null && isDue() && host.availability().isAvailable()) {
             compact(false);
         }
+        if (running != null && !isUrgent && isDue(logBytes, replacedEntries + replaceableEntries, snapshotBytes, 1 + SPREAD)) {
+            isUrgent = true;
+        }
     }
 
     private boolean isLogNeeded() {
@@ -165,9 +170,10 @@ final class ClusterCompaction {
     private CompletableFuture<Void> compact(boolean all) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         running = done;
-        isAwaited = all;
+        isUrgent = all;
         share = share();
         Passed base = all && !kept.isEmpty() ? kept.getLast() : start;
+        replacedEntries = replaceableEntries;
         replaceableEntries = all ? -kept.size() : 0;
         List<Changes> newestFirst = new ArrayList<>();
         if (base == start) {
@@ -196,7 +202,7 @@ final class ClusterCompaction {
     private void compactAll(CompletableFuture<Void> done) {
         if (running != null) {
             // That one leaves some of the log, and may fail.
-            isAwaited = true;
+            isUrgent = true;
             running.whenComplete((nothing, failure) -> host.onWriter(() -> compactAll(done)));
             return;
         }
@@ -216,7 +222,7 @@ final class ClusterCompaction {
             if (member == null) {
                 throw new IOException("not a member");
             }
-            Pace pace = new Pace(() -> isAwaited || isLogNeeded());
+            Pace pace = new Pace(() -> isUrgent || isLogNeeded());
             member.compact(base.term(), base.index(), pace, file -> snapshotBytes = LoggedDatabase.write(file, database, host.dateMs(), snapshotBytes, pace));
             onCompacted.run();
         } catch (IOException | RuntimeException e) {

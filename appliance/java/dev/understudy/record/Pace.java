@@ -12,12 +12,12 @@ public final class Pace {
     private static final long WORK_NS = TimeUnit.MICROSECONDS.toNanos(200);
     private static final long REST_NS = TimeUnit.MICROSECONDS.toNanos(600);
 
-    private final BooleanSupplier isAwaited;
+    private final BooleanSupplier isUrgent;
     private long workingSinceNs = System.nanoTime();
 
-    /** @param isAwaited whether somebody waits for the work, which then does not rest */
-    public Pace(BooleanSupplier isAwaited) {
-        this.isAwaited = isAwaited;
+    /** @param isUrgent whether the work must not rest at the moment */
+    public Pace(BooleanSupplier isUrgent) {
+        this.isUrgent = isUrgent;
     }
 
     /** For work that never rests. */
@@ -28,7 +28,7 @@ public final class Pace {
     /** A short step of the work is done. */
     public void step() {
         if (System.nanoTime() - workingSinceNs >= WORK_NS) {
-            if (!isAwaited.getAsBoolean()) {
+            if (!isUrgent.getAsBoolean()) {
                 LockSupport.parkNanos(REST_NS);
             }
             workingSinceNs = System.nanoTime();

@@ -39,6 +39,8 @@ final class ClusterCompaction {
     static final long NEEDED_FACTOR = 8;
     /** By how much of these limits a compaction comes sooner at most, by chance. Else all members would compact at once, and no majority would be fast. */
     private static final double SPREAD = 0.25;
+    /** How many times its limits the log may be before a compaction stops resting. */
+    private static final double URGENT_FACTOR = 1.25;
     /** How much of the log stays in any case. */
     private static final long KEPT_LIMIT_BYTES = 4L << 20;
     private static final int KEPT_LIMIT_ENTRIES = History.TRANSACTIONS_LIMIT;
@@ -136,7 +138,7 @@ final class ClusterCompaction {
         if (running == null && isDue() && host.availability().isAvailable()) {
             compact(false);
         }
-        if (running != null && !isUrgent && isDue(logBytes, replacedEntries + replaceableEntries, snapshotBytes, 1 + SPREAD)) {
+        if (running != null && !isUrgent && isDue(logBytes, replacedEntries + replaceableEntries, snapshotBytes, URGENT_FACTOR)) {
             isUrgent = true;
         }
     }

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,7 @@ public final class Group implements GroupView, AutoCloseable {
     private final InetSocketAddress own;
     private final Set<Incarnation> asked = ConcurrentHashMap.newKeySet();
     /** When runs answered last that were asked, by {@link System#nanoTime}. */
-    private final Map<Incarnation, Long> answered = new ConcurrentHashMap<>();
+    private final Map<Incarnation, Long> answered = new HashMap<>();
     private final Map<Incarnation, byte[]> inbox = new ConcurrentHashMap<>();
     private final PublicationSender outbox = new PublicationSender();
     private final AtomicBoolean isPublishPlanned = new AtomicBoolean();
@@ -274,18 +275,17 @@ public final class Group implements GroupView, AutoCloseable {
         if (isClosed.get()) {
             return;
         }
-        Suspicion.Cause cause = switch (outcome) {
-            case LivenessProbe.Outcome.Reached(GreetingAnswer answer) -> answer.incarnation().equals(run) ? null : Suspicion.Cause.RESTARTED;
-            case LivenessProbe.Outcome.NobodyThere nobody -> Suspicion.Cause.CLOSED;
-            case LivenessProbe.Outcome.Silence silence -> noticed;
-        };
-        if (cause == null) {
-            answered.put(run, System.nanoTime());
-            later(() -> roster.heard(run));
-            channel.refute(run);
-            return;
-        }
-        if (member != null) {
+        if (outcome instanceof LivenessProbe.Outcome.Reached(GreetingAnswer answer)) {
+            later(() -> {
+                answered.put(answer.incarnation(), System.nanoTime());
+                roster.answered(answer.incarnation());
+            });
+            if (answer.incarnation().equals(run)) {
+                channel.refute(run);
+                return;
+            }
+        } else if (member != null) {
+            Suspicion.Cause cause = outcome instanceof LivenessProbe.Outcome.NobodyThere ? Suspicion.Cause.CLOSED : noticed;
             long afterMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - noticedNanos);
             later(() -> roster.suspected(run, new Suspicion(member.name(), cause, afterMs)));
         }

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is known of each member, and who is told. A member is present because it was heard or seen in a view, and suspected because it did not answer;
+ * What is known of each member, and who is told. A member is present because it was heard, answered or is in a view, and suspected because it did not answer;
  * that a view lacks it is a reason to ask it, and no more. Changed by one thread; {@link #members} and {@link #active} may be read by any.
  */
 final class Roster {
@@ -33,9 +33,15 @@ final class Roster {
     private static final class Entry {
         private Member member;
         private Incarnation run = Incarnation.NONE;
+        /** The run before it, which views and messages may tell of for a while yet. */
+        private Incarnation ended = Incarnation.NONE;
 
         Entry(Member member) {
             this.member = member;
+        }
+
+        boolean isNews(Incarnation other) {
+            return !other.equals(run) && !other.equals(ended);
         }
     }
 
@@ -83,10 +89,19 @@ final class Roster {
                 if (foreigners.size() < MemberAddress.MEMBERS_LIMIT && foreigners.add(run)) {
                     LOG.warn("a server that is not in this server's --group is a member of the group: the lists of members differ");
                 }
-            } else if (!run.equals(entry.run)) {
+            } else if (entry.isNews(run)) {
                 begin(entry, run);
             }
         }
+    }
+
+    /** This run answered at a member's address. It is there, although it may be seconds until a view has it. */
+    void answered(Incarnation run) {
+        Entry entry = entryOf(run);
+        if (entry != null && !entry.member.isSelf() && !run.equals(entry.run)) {
+            begin(entry, run);
+        }
+        heard(run);
     }
 
     /** A run of a member is there that was not known before. */
@@ -94,6 +109,7 @@ final class Roster {
         if (entry.member.presence() == Presence.PRESENT) {
             suspected(entry.run, new Suspicion(entry.member.name(), Suspicion.Cause.RESTARTED, 0));
         }
+        entry.ended = entry.run;
         entry.run = run;
         change(entry, Presence.PRESENT);
         LOG.info("member {} is there ({})", entry.member.name(), entry.member.address().place());
@@ -113,11 +129,13 @@ final class Roster {
                 }
             }
             case PUBLICATION -> {
-                if (!run.equals(entry.run)) {
+                if (entry.isNews(run)) {
                     begin(entry, run);
                 }
-                heard(run);
-                publish(entry, told.publication());
+                if (run.equals(entry.run)) {
+                    heard(run);
+                    publish(entry, told.publication());
+                }
             }
         }
     }

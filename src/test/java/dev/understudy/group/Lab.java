@@ -2,12 +2,16 @@ package dev.understudy.group;
 
 import dev.understudy.harness.pair.Ports;
 import dev.understudy.harness.pair.Waiting;
+import dev.understudy.tls.TlsContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 
 /** A list of members on free ports of the loopback, and a secret. */
 final class Lab {
@@ -41,6 +45,21 @@ final class Lab {
 
     Group open(String name) throws GroupException {
         return Group.open(settings(name), null, () -> publication(name, 1, "", 0));
+    }
+
+    /** A new run of a member that answers whoever asks it, and takes no part in JGroups. */
+    AutoCloseable answerOnly(String name) throws GroupException, IOException {
+        Incarnation run = Incarnation.of(name, new SecureRandom());
+        TlsContext tls = TlsContext.unnamed();
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        GroupPort port = new GroupPort(new HostAddresses().of(address(name)), new Handshake(Secret.read(secret), () -> tls),
+                (greeting, from) -> new GreetingAnswer(name, run, false, greeting.purpose() == Greeting.Purpose.CHANNEL ? "not yet" : ""), timer,
+                new RepeatedWarnings());
+        port.open(null);
+        return () -> {
+            port.close();
+            timer.shutdownNow();
+        };
     }
 
     MemberAddress address(String name) throws GroupException {

@@ -51,6 +51,26 @@ class ProcessesTest {
         }
     }
 
+    /** On a busy machine JGroups takes seconds to admit a new run, which may be the active server by then. */
+    @Test
+    void whoIsStartedAgainAndAnswersIsNotMissedAlthoughNoViewHasIt() throws Exception {
+        Lab lab = Lab.of(directory, "a", "b", "c");
+        MemberProcess a = start(lab, "a");
+        MemberProcess b = start(lab, "b");
+        MemberProcess c = start(lab, "c");
+        awaitAll(a, b, c);
+        a.signal("KILL");
+        b.await("suspicion of a CLOSED");
+        c.await("suspicion of a CLOSED");
+        try (AutoCloseable _ = lab.answerOnly("a")) {
+            b.await("a present published");
+            c.await("a present published");
+            b.say("ask a");
+            b.await("answers {b=false, c=false}");
+        }
+        b.await("suspicion of a CLOSED");
+    }
+
     @Test
     void whoIsStoppedIsSuspectedAndHeardAgain() throws Exception {
         Lab lab = Lab.of(directory, "a", "b", "c");

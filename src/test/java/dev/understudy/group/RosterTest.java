@@ -88,6 +88,24 @@ class RosterTest {
     }
 
     @Test
+    void aNewRunThatAnswersIsPresentWhateverIsStillToldOfTheOldOne() {
+        Incarnation next = Incarnation.of("b", RANDOM);
+        roster.suspected(b, silence("b"));
+        roster.answered(next);
+        roster.viewed(Set.of(a, b));
+        roster.told(b, publication("b", 3, "b"));
+        assertEquals(List.of("b suspected", "suspicion of b SILENT", "b present"), heard);
+        assertEquals(Set.of(next, c), roster.present());
+    }
+
+    @Test
+    void theRunThatAnswersAtTheAddressCountsAlthoughItWasTakenToHaveEnded() {
+        roster.viewed(Set.of(a, Incarnation.of("b", RANDOM), c));
+        roster.answered(b);
+        assertEquals(Set.of(b, c), roster.present());
+    }
+
+    @Test
     void whoSaysGoodbyeHasLeftAndIsNotSuspected() {
         roster.told(b, new Told(Kind.GOODBYE, Publication.NONE));
         roster.viewed(Set.of(a, c));

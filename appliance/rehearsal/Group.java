@@ -6,10 +6,17 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** The members of a group on this machine, and what each is told of it. */
 final class Group {
     private static final int PORT_SEARCH_LIMIT = 1_000;
+    private static final int FIRST_PORT = 20_000;
+    /** Linux gives higher ports to connections, and so may take one away before the server listens there. */
+    private static final int END_PORT = 32_768;
+
+    /** The next port to try. None is given twice, and builds that run side by side begin at different places. */
+    private static int next = ThreadLocalRandom.current().nextInt(FIRST_PORT, END_PORT - 2 * PORT_SEARCH_LIMIT);
 
     private final String members;
     private final Path secret;
@@ -28,11 +35,13 @@ final class Group {
     /** The first of two neighbouring ports that are free now: a voter needs both. */
     static int freePorts() throws IOException {
         for (int attempt = 0; attempt < PORT_SEARCH_LIMIT; attempt++) {
-            try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                    ServerSocket second = new ServerSocket(first.getLocalPort() + 1, 1, InetAddress.getLoopbackAddress())) {
-                return second.getLocalPort() - 1;
-            } catch (IOException | IllegalArgumentException e) {
-                // The second is taken, or beyond the last port: look elsewhere.
+            int port = next;
+            next += 2;
+            try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+                    ServerSocket _ = new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress())) {
+                return port;
+            } catch (IOException taken) {
+                // Look further.
             }
         }
         throw new IOException("no two neighbouring ports are free");

@@ -27,20 +27,12 @@ import org.slf4j.LoggerFactory;
  * every transaction that is shown. Used on the database's writer.
  */
 final class ClusterCompaction {
-    /** The log may always grow to this before it is replaced. */
-    private static final long LOG_MIN_BYTES = 16L << 20;
-    /** How many times longer than the last snapshot the log may be. */
-    private static final long LOG_FACTOR = 2;
-    /** A start takes far longer for many short entries than for their bytes in a snapshot, so entries are counted too. So many there may always be. */
-    private static final long LOG_MIN_ENTRIES = 15_000;
-    /** One entry is allowed for so much of the last snapshot: snapshots then write no more than the page that the sync of each entry writes anyway. */
-    private static final long PAGE_BYTES = 4 << 10;
     /** How many times longer than otherwise the log may be while another member needs it. */
     static final long NEEDED_FACTOR = 8;
     /** By how much of these limits a compaction comes sooner at most, by chance. Else all members would compact at once, and no majority would be fast. */
     private static final double SPREAD = 0.25;
     /** How many times its limits the log may be before a compaction stops resting. */
-    private static final double URGENT_FACTOR = 1.25;
+    static final double URGENT_FACTOR = 1.25;
     /** How much of the log stays in any case. */
     private static final long KEPT_LIMIT_BYTES = 4L << 20;
     private static final int KEPT_LIMIT_ENTRIES = History.TRANSACTIONS_LIMIT;
@@ -57,21 +49,15 @@ final class ClusterCompaction {
 
     private final ClusterHost host;
     private final Runnable onCompacted;
+    private final LogGrowth growth = new LogGrowth();
     private final ArrayDeque<Passed> kept = new ArrayDeque<>();
     /** The entry before those. */
     private Passed start;
     private long keptBytes;
     private List<Changes> changes = new ArrayList<>();
     private long entryBytes;
-    /** How long the log is since the last snapshot. */
-    private long logBytes;
-    /** How many entries a snapshot would replace; less than none while it would be older than the last one. */
-    private long replaceableEntries;
-    private volatile long snapshotBytes = 1;
     /** Done when the snapshot that is being written is in use; or null. */
     private CompletableFuture<Void> running;
-    /** How many entries it replaces. */
-    private long replacedEntries;
     /** Whether an operator waits for it, or the log has grown well past its limits, which would make a start slow. */
     private volatile boolean isUrgent;
     /** At how much of the limits the next compaction comes. */
@@ -91,7 +77,7 @@ final class ClusterCompaction {
     void begin(long term, long index, Position position) {
         kept.clear();
         keptBytes = 0;
-        replaceableEntries = 0;
+        growth.forgetEntries();
         changes = new ArrayList<>();
         start = new Passed(term, index, position, List.of(), 0);
     }
@@ -120,7 +106,7 @@ final class ClusterCompaction {
     /** The log has so many bytes more. */
     void grown(long bytes) {
         entryBytes += bytes;
-        logBytes += bytes;
+        growth.addBytes(bytes);
     }
 
     /** All is done that an entry said. */
@@ -132,13 +118,13 @@ final class ClusterCompaction {
         while (kept.size() > KEPT_LIMIT_ENTRIES || keptBytes > KEPT_LIMIT_BYTES && kept.size() > 1) {
             start = kept.removeFirst();
             keptBytes -= start.bytes();
-            replaceableEntries++;
+            growth.addReplaceableEntry();
         }
         // While a start goes through the log, each snapshot would be out of date at once.
-        if (running == null && isDue() && host.availability().isAvailable()) {
+        if (running == null && growth.exceeds(isLogNeeded() ? NEEDED_FACTOR : share) && host.availability().isAvailable()) {
             compact(false);
         }
-        if (running != null && !isUrgent && isDue(logBytes, replacedEntries + replaceableEntries, snapshotBytes, URGENT_FACTOR)) {
+        if (running != null && !isUrgent && growth.exceeds(URGENT_FACTOR)) {
             isUrgent = true;
         }
     }
@@ -148,19 +134,9 @@ final class ClusterCompaction {
         return member != null && member.isLogNeeded();
     }
 
-    private boolean isDue() {
-        return isDue(logBytes, replaceableEntries, snapshotBytes, isLogNeeded() ? NEEDED_FACTOR : share);
-    }
-
-    /** @param factor how many times the usual limits are */
-    static boolean isDue(long logBytes, long replaceableEntries, long snapshotBytes, double factor) {
-        return replaceableEntries > 0 && logBytes > factor * Math.max(LOG_MIN_BYTES, LOG_FACTOR * snapshotBytes)
-                || replaceableEntries > factor * Math.max(LOG_MIN_ENTRIES, snapshotBytes / PAGE_BYTES);
-    }
-
     /** A snapshot of so many bytes was read. Any thread. */
     void restored(long bytes) {
-        snapshotBytes = bytes;
+        growth.setSnapshotBytes(bytes);
     }
 
     /**
@@ -175,18 +151,16 @@ final class ClusterCompaction {
         isUrgent = all;
         share = share();
         Passed base = all && !kept.isEmpty() ? kept.getLast() : start;
-        replacedEntries = replaceableEntries;
-        replaceableEntries = all ? -kept.size() : 0;
+        growth.beginReplacing(all ? 0 : keptBytes, all ? kept.size() : 0);
         List<Changes> newestFirst = new ArrayList<>();
         if (base == start) {
             for (Iterator<Passed> backward = kept.descendingIterator(); backward.hasNext(); ) {
                 newestFirst.addAll(backward.next().changes().reversed());
             }
         }
-        long before = logBytes - (base == start ? keptBytes : 0);
         LoggedDatabase.Past database = new LoggedDatabase.Past(host.model().execution().transactor().releasedContents(), newestFirst, host.copy().ephemeral(),
                 base.position());
-        Thread.ofPlatform().daemon().name("raft-compact").start(() -> run(base, database, before, done));
+        Thread.ofPlatform().daemon().name("raft-compact").start(() -> run(base, database, done));
         return done;
     }
 
@@ -217,7 +191,7 @@ final class ClusterCompaction {
         });
     }
 
-    private void run(Passed base, LoggedDatabase.Past database, long replacedBytes, CompletableFuture<Void> done) {
+    private void run(Passed base, LoggedDatabase.Past database, CompletableFuture<Void> done) {
         Throwable failure = null;
         try {
             Member member = host.member();
@@ -225,7 +199,8 @@ final class ClusterCompaction {
                 throw new IOException("not a member");
             }
             Pace pace = new Pace(() -> isUrgent || isLogNeeded());
-            member.compact(base.term(), base.index(), pace, file -> snapshotBytes = LoggedDatabase.write(file, database, host.dateMs(), snapshotBytes, pace));
+            member.compact(base.term(), base.index(), pace,
+                    file -> growth.setSnapshotBytes(LoggedDatabase.write(file, database, host.dateMs(), growth.snapshotBytes(), pace)));
             onCompacted.run();
         } catch (IOException | RuntimeException e) {
             LOG.warn("{}: the log was not replaced by a snapshot: {}", host.served().name(), e.getMessage());
@@ -234,7 +209,7 @@ final class ClusterCompaction {
         Throwable reason = failure;
         host.onWriter(() -> {
             running = null;
-            logBytes -= replacedBytes;
+            growth.endReplacing();
         });
         if (reason == null) {
             done.complete(null);

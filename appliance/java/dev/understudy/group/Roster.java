@@ -175,12 +175,16 @@ final class Roster {
         tellAll(listener -> listener.suspected(suspicion));
     }
 
-    /** Runs that nobody but us will notice: those present that no view has, when they fall silent, and those suspected, when they answer again. */
+    /** Runs that nobody but us will notice: those present that no view has, when they fall silent, and those that are away, when they come back. */
     Set<Incarnation> unwatched() {
         Set<Incarnation> unwatched = new HashSet<>();
         for (Entry entry : entries.values()) {
-            boolean isPresent = entry.member.presence() == Presence.PRESENT && !entry.member.isSelf();
-            if (isPresent && !view.contains(entry.run) || entry.member.presence() == Presence.SUSPECTED) {
+            boolean isUnwatched = switch (entry.member.presence()) {
+                case PRESENT -> !entry.member.isSelf() && !view.contains(entry.run);
+                case SUSPECTED, LEFT -> true;
+                case UNSEEN -> false;
+            };
+            if (isUnwatched) {
                 unwatched.add(entry.run);
             }
         }

@@ -114,6 +114,15 @@ class RosterTest {
     }
 
     @Test
+    void whoHasLeftIsAskedUntilANewRunAnswers() {
+        roster.told(b, new Told(Kind.GOODBYE, Publication.NONE));
+        assertEquals(Set.of(b), roster.unwatched());
+        roster.answered(b);
+        roster.answered(Incarnation.of("b", RANDOM));
+        assertEquals(List.of("b left", "b present"), heard);
+    }
+
+    @Test
     void theLatestReignCountsWhoeverTellsOfIt() {
         assertNull(roster.active("db"));
         roster.told(b, publication("b", 3, "b"));

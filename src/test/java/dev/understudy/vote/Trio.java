@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -158,7 +160,10 @@ final class Trio implements AutoCloseable {
 
     @Override
     public void close() {
-        open.values().forEach(VotedRegisters::closeCompletely);
+        // Side by side, since each takes seconds.
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            open.values().stream().map(registers -> CompletableFuture.runAsync(registers::closeCompletely, threads)).toList().forEach(CompletableFuture::join);
+        }
         open.clear();
     }
 }

@@ -118,7 +118,7 @@ final class ClusterCompaction {
         while (kept.size() > KEPT_LIMIT_ENTRIES || keptBytes > KEPT_LIMIT_BYTES && kept.size() > 1) {
             start = kept.removeFirst();
             keptBytes -= start.bytes();
-            growth.addReplaceableEntry();
+            growth.addReplaceableEntry(start.changes().size());
         }
         // While a start goes through the log, each snapshot would be out of date at once.
         if (running == null && growth.exceeds(isLogNeeded() ? NEEDED_FACTOR : share) && host.availability().isAvailable()) {
@@ -151,12 +151,14 @@ final class ClusterCompaction {
         isUrgent = all;
         share = share();
         Passed base = all && !kept.isEmpty() ? kept.getLast() : start;
-        growth.beginReplacing(all ? 0 : keptBytes, all ? kept.size() : 0);
+        growth.beginReplacing(all ? 0 : keptBytes);
         List<Changes> newestFirst = new ArrayList<>();
         if (base == start) {
             for (Iterator<Passed> backward = kept.descendingIterator(); backward.hasNext(); ) {
                 newestFirst.addAll(backward.next().changes().reversed());
             }
+        } else {
+            kept.forEach(entry -> growth.replaceEarly(entry.changes().size()));
         }
         LoggedDatabase.Past database = new LoggedDatabase.Past(host.model().execution().transactor().releasedContents(), newestFirst, host.copy().ephemeral(),
                 base.position());

@@ -6,31 +6,42 @@ final class LogGrowth {
     private static final long LOG_MIN_BYTES = 16L << 20;
     /** How many times longer than the last snapshot the log may be. */
     private static final long LOG_FACTOR = 2;
-    /** A start takes far longer for many short entries than for their bytes in a snapshot, so entries are counted too. So many there may always be. */
-    private static final long LOG_MIN_ENTRIES = 15_000;
-    /** One entry is allowed for so much of the last snapshot: snapshots then write no more than the page that the sync of each entry writes anyway. */
+    /** A start takes far longer for many short transactions than for their bytes in a snapshot, so they are counted too. So many there may always be. */
+    private static final long LOG_MIN_TRANSACTIONS = 15_000;
+    /** One transaction is allowed for so much of the last snapshot. If each is synced by itself, snapshots then write no more than the syncs do. */
     private static final long PAGE_BYTES = 4 << 10;
+    /** So many transactions of an entry are counted at most. A cluster at its limit has long entries, and no time to compact that often. */
+    private static final int COUNTED_LIMIT_TRANSACTIONS = 3;
 
     private long logBytes;
-    /** How many entries the next snapshot would replace; less than none while it would be older than the last one. */
-    private long replaceableEntries;
+    /** How many counted transactions the next snapshot would replace; less than none while it would be older than the last one. */
+    private long replaceableTransactions;
     /** What the snapshot that is being written replaces. A start would still have to read it. */
     private long replacedBytes;
-    private long replacedEntries;
+    private long replacedTransactions;
     private volatile long snapshotBytes = 1;
 
     void addBytes(long bytes) {
         logBytes += bytes;
     }
 
-    /** One more entry need not stay in the log. */
-    void addReplaceableEntry() {
-        replaceableEntries++;
+    /** One more entry, with so many transactions, need not stay in the log. */
+    void addReplaceableEntry(int transactions) {
+        replaceableTransactions += counted(transactions);
+    }
+
+    /** An entry that was not replaceable yet is being replaced too. */
+    void replaceEarly(int transactions) {
+        replaceableTransactions -= counted(transactions);
+    }
+
+    private static int counted(int transactions) {
+        return Math.clamp(transactions, 1, COUNTED_LIMIT_TRANSACTIONS);
     }
 
     /** No entry that came so far is to be replaced. */
     void forgetEntries() {
-        replaceableEntries = 0;
+        replaceableTransactions = 0;
     }
 
     /** How long the last snapshot is. Any thread. */
@@ -43,29 +54,24 @@ final class LogGrowth {
         snapshotBytes = bytes;
     }
 
-    /**
-     * A snapshot is being written.
-     *
-     * @param keptBytes how much of the log it does not replace
-     * @param earlyEntries how many entries it replaces that were not replaceable yet
-     */
-    void beginReplacing(long keptBytes, long earlyEntries) {
+    /** A snapshot is being written, which replaces all but so many bytes of the log. */
+    void beginReplacing(long keptBytes) {
         replacedBytes = logBytes - keptBytes;
-        replacedEntries = replaceableEntries;
-        replaceableEntries = -earlyEntries;
+        replacedTransactions = replaceableTransactions;
+        replaceableTransactions = 0;
     }
 
     /** Also after a failure, so that the next attempt does not come at once. */
     void endReplacing() {
         logBytes -= replacedBytes;
         replacedBytes = 0;
-        replacedEntries = 0;
+        replacedTransactions = 0;
     }
 
     /** Whether the log is longer than so many times its limits. */
     boolean exceeds(double factor) {
-        long entries = replacedEntries + replaceableEntries;
-        return entries > 0 && logBytes > factor * Math.max(LOG_MIN_BYTES, LOG_FACTOR * snapshotBytes)
-                || entries > factor * Math.max(LOG_MIN_ENTRIES, snapshotBytes / PAGE_BYTES);
+        long transactions = replacedTransactions + replaceableTransactions;
+        return transactions > 0 && logBytes > factor * Math.max(LOG_MIN_BYTES, LOG_FACTOR * snapshotBytes)
+                || transactions > factor * Math.max(LOG_MIN_TRANSACTIONS, snapshotBytes / PAGE_BYTES);
     }
 }

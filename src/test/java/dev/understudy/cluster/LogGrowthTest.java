@@ -15,7 +15,7 @@ class LogGrowthTest {
     private void add(long mib, long entries) {
         growth.addBytes(mib << 20);
         for (long i = 0; i < entries; i++) {
-            growth.addReplaceableEntry();
+            growth.addReplaceableEntry(1);
         }
     }
 
@@ -29,6 +29,17 @@ class LogGrowthTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"0, 15000", "1, 15000", "2, 7500", "5, 5000", "100, 5000"})
+    void soonerWhenEntriesHaveSeveralTransactions(int transactions, int entries) {
+        for (int i = 0; i < entries; i++) {
+            growth.addReplaceableEntry(transactions);
+        }
+        assertFalse(growth.exceeds(1));
+        growth.addReplaceableEntry(transactions);
+        assertTrue(growth.exceeds(1));
+    }
+
+    @ParameterizedTest
     @CsvSource({"127, 100, false", "129, 100, true", "2, 120000, false", "2, 120001, true"})
     void laterWhileAMemberNeedsTheLogButNotNever(long logMib, long entries, boolean isDue) {
         add(logMib, entries);
@@ -39,7 +50,7 @@ class LogGrowthTest {
     @CsvSource({"17, 100, 4, 10", "1, 15001, 0, 4000"})
     void whatIsBeingReplacedCountsUntilTheSnapshotIsThere(long logMib, long entries, long moreMib, long moreEntries) {
         add(logMib, entries);
-        growth.beginReplacing(0, 0);
+        growth.beginReplacing(0);
         assertFalse(growth.exceeds(ClusterCompaction.URGENT_FACTOR));
         add(moreMib, moreEntries);
         assertTrue(growth.exceeds(ClusterCompaction.URGENT_FACTOR));
@@ -49,9 +60,13 @@ class LogGrowthTest {
 
     @Test
     void noSnapshotIsOlderThanTheOneThatAnOperatorAskedFor() {
-        growth.beginReplacing(0, 100);
+        growth.beginReplacing(0);
+        growth.replaceEarly(1);
+        growth.replaceEarly(50);
         growth.endReplacing();
-        add(17, 100);
+        growth.addReplaceableEntry(1);
+        growth.addReplaceableEntry(50);
+        add(17, 0);
         assertFalse(growth.exceeds(1));
         add(0, 1);
         assertTrue(growth.exceeds(1));

@@ -110,7 +110,9 @@ packages: tools
 	$(MVN) -B -q -DskipTests -Ppackages package
 	@ls -l target/*.deb target/*.rpm
 
+# This removes the caches of the build.
 class-lists: build
+	@rm target/built
 	@exec $$(appliance/bin/find-java) appliance/rehearsal/Rehearsal.java . appliance/package/classes
 
 man: tools

@@ -35,7 +35,8 @@ final class ClusterCompaction {
     static final double URGENT_FACTOR = 1.25;
     /** How much of the log stays in any case. */
     private static final long KEPT_LIMIT_BYTES = 4L << 20;
-    private static final int KEPT_LIMIT_ENTRIES = History.TRANSACTIONS_LIMIT;
+    /** No client resumes from further back, and a start has to apply them all. */
+    private static final int KEPT_LIMIT_TRANSACTIONS = History.TRANSACTIONS_LIMIT;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     /**
@@ -45,7 +46,12 @@ final class ClusterCompaction {
      * @param changes what it changed
      * @param bytes how long it is
      */
-    private record Passed(long term, long index, Position position, List<Changes> changes, long bytes) {}
+    private record Passed(long term, long index, Position position, List<Changes> changes, long bytes) {
+        /** One without any counts as one, so that those do not pile up. */
+        int transactions() {
+            return Math.max(1, changes.size());
+        }
+    }
 
     private final ClusterHost host;
     private final Runnable onCompacted;
@@ -54,6 +60,7 @@ final class ClusterCompaction {
     /** The entry before those. */
     private Passed start;
     private long keptBytes;
+    private int keptTransactions;
     private List<Changes> changes = new ArrayList<>();
     private long entryBytes;
     /** Done when the snapshot that is being written is in use; or null. */
@@ -77,6 +84,7 @@ final class ClusterCompaction {
     void begin(long term, long index, Position position) {
         kept.clear();
         keptBytes = 0;
+        keptTransactions = 0;
         growth.forgetEntries();
         changes = new ArrayList<>();
         start = new Passed(term, index, position, List.of(), 0);
@@ -113,12 +121,14 @@ final class ClusterCompaction {
     void passed(long term, long index, Position position) {
         kept.addLast(new Passed(term, index, position, changes, entryBytes));
         keptBytes += entryBytes;
+        keptTransactions += kept.getLast().transactions();
         changes = new ArrayList<>();
         entryBytes = 0;
-        while (kept.size() > KEPT_LIMIT_ENTRIES || keptBytes > KEPT_LIMIT_BYTES && kept.size() > 1) {
+        while (keptTransactions - kept.getFirst().transactions() >= KEPT_LIMIT_TRANSACTIONS || keptBytes > KEPT_LIMIT_BYTES && kept.size() > 1) {
             start = kept.removeFirst();
             keptBytes -= start.bytes();
-            growth.addReplaceableEntry(start.changes().size());
+            keptTransactions -= start.transactions();
+            growth.addReplaceableEntry(start.transactions());
         }
         // While a start goes through the log, each snapshot would be out of date at once.
         if (running == null && growth.exceeds(isLogNeeded() ? NEEDED_FACTOR : share) && host.availability().isAvailable()) {
@@ -158,7 +168,7 @@ final class ClusterCompaction {
                 newestFirst.addAll(backward.next().changes().reversed());
             }
         } else {
-            kept.forEach(entry -> growth.replaceEarly(entry.changes().size()));
+            kept.forEach(entry -> growth.replaceEarly(entry.transactions()));
         }
         LoggedDatabase.Past database = new LoggedDatabase.Past(host.model().execution().transactor().releasedContents(), newestFirst, host.copy().ephemeral(),
                 base.position());

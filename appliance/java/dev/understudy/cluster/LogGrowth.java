@@ -36,7 +36,7 @@ final class LogGrowth {
     }
 
     private static int counted(int transactions) {
-        return Math.clamp(transactions, 1, COUNTED_LIMIT_TRANSACTIONS);
+        return Math.min(transactions, COUNTED_LIMIT_TRANSACTIONS);
     }
 
     /** No entry that came so far is to be replaced. */

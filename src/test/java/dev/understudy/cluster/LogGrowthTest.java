@@ -29,7 +29,7 @@ class LogGrowthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 15000", "1, 15000", "2, 7500", "5, 5000", "100, 5000"})
+    @CsvSource({"1, 15000", "2, 7500", "5, 5000", "100, 5000"})
     void soonerWhenEntriesHaveSeveralTransactions(int transactions, int entries) {
         for (int i = 0; i < entries; i++) {
             growth.addReplaceableEntry(transactions);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,13 +19,28 @@ class ProcessesTest {
     private Path directory;
 
     private final List<MemberProcess> running = new ArrayList<>();
+    private Lab lab;
+    private MemberProcess a;
+    private MemberProcess b;
+    private MemberProcess c;
+
+    @BeforeEach
+    void threeMembers() throws Exception {
+        lab = Lab.of(directory, "a", "b", "c");
+        a = start("a");
+        b = start("b");
+        c = start("c");
+        a.await("b present published", "c present published");
+        b.await("a present published", "c present published");
+        c.await("a present published", "b present published");
+    }
 
     @AfterEach
     void killAll() {
         running.forEach(MemberProcess::close);
     }
 
-    private MemberProcess start(Lab lab, String name) throws Exception {
+    private MemberProcess start(String name) throws Exception {
         MemberProcess process = MemberProcess.start(lab, name);
         running.add(process);
         return process;
@@ -32,11 +48,6 @@ class ProcessesTest {
 
     @Test
     void whoIsKilledIsSuspectedAndComesBack() throws Exception {
-        Lab lab = Lab.of(directory, "a", "b", "c");
-        MemberProcess a = start(lab, "a");
-        MemberProcess b = start(lab, "b");
-        MemberProcess c = start(lab, "c");
-        awaitAll(a, b, c);
         for (int round = 0; round < ROUNDS; round++) {
             long killed = a.signal("KILL");
             print("kill -9: suspected by b", killed, b.await("suspicion of a CLOSED"));
@@ -44,7 +55,7 @@ class ProcessesTest {
             b.say("ask a");
             b.await("answers {b=true, c=true}");
             long begun = System.nanoTime();
-            a = start(lab, "a");
+            a = start("a");
             print("started again: heard by b", begun, b.await("a present published"));
             print("started again: heard by c", begun, c.await("a present published"));
             a.await("b present published");
@@ -54,11 +65,6 @@ class ProcessesTest {
     /** On a busy machine JGroups takes seconds to admit a new run, which may be the active server by then. */
     @Test
     void whoIsStartedAgainAndAnswersIsNotMissedAlthoughNoViewHasIt() throws Exception {
-        Lab lab = Lab.of(directory, "a", "b", "c");
-        MemberProcess a = start(lab, "a");
-        MemberProcess b = start(lab, "b");
-        MemberProcess c = start(lab, "c");
-        awaitAll(a, b, c);
         a.signal("KILL");
         b.await("suspicion of a CLOSED");
         c.await("suspicion of a CLOSED");
@@ -68,16 +74,12 @@ class ProcessesTest {
             b.say("ask a");
             b.await("answers {b=false, c=false}");
         }
-        b.await("suspicion of a CLOSED");
+        // The cause depends on whether it was being asked at that moment.
+        b.await("a suspected published");
     }
 
     @Test
     void whoIsStoppedIsSuspectedAndHeardAgain() throws Exception {
-        Lab lab = Lab.of(directory, "a", "b", "c");
-        MemberProcess a = start(lab, "a");
-        MemberProcess b = start(lab, "b");
-        MemberProcess c = start(lab, "c");
-        awaitAll(a, b, c);
         for (int round = 0; round < ROUNDS; round++) {
             long stopped = a.signal("STOP");
             print("SIGSTOP: suspected by b", stopped, b.await("suspicion of a SILENT"));
@@ -88,12 +90,6 @@ class ProcessesTest {
             print("SIGCONT: heard by b", continued, b.await("a present published"));
             print("SIGCONT: heard by c", continued, c.await("a present published"));
         }
-    }
-
-    private static void awaitAll(MemberProcess a, MemberProcess b, MemberProcess c) {
-        a.await("b present published", "c present published");
-        b.await("a present published", "c present published");
-        c.await("a present published", "b present published");
     }
 
     private static void print(String what, long from, long to) {

@@ -281,7 +281,7 @@ final class ActiveRole implements Role {
         if (current.epoch().equals(register.epoch())) {
             confirmedMs = Math.max(confirmedMs, asked);
         } else if (current.version() == 0 && asked >= sinceMs && isConfirmed(nowMs) && !isLeaving()) {
-            return PromotingRole.start(self, connected, "the register had forgotten who is active", nowMs);
+            return PromotingRole.refill(self, connected, current, nowMs);
         }
         return this;
     }

@@ -58,8 +58,6 @@ final class PromotingRole implements Role {
     private final Set<ServerId> connected;
     private final String reason;
     private final long beganMs;
-    /** Whether this server took writes before, whose writers go on waiting. */
-    private final boolean wasWritten;
     private Phase phase;
     private long askedMs;
     /** Whether this server becomes active although it may lack something: a person says so, perhaps while it waits for the register. */
@@ -78,7 +76,6 @@ final class PromotingRole implements Role {
         this.connected = connected;
         this.reason = reason;
         this.isDrained = isDrained;
-        this.wasWritten = !isDrained;
         this.beganMs = nowMs;
     }
 
@@ -88,6 +85,13 @@ final class PromotingRole implements Role {
         promoting.isForced = true;
         self.serve(new ClientService.Draining(self.seen().next(self.id)));
         promoting.enter(new Phase.Reading(), nowMs);
+        return promoting;
+    }
+
+    /** Begins an epoch in a register that was empty a moment ago. Only the first value is proposed: it is refused if another server was promoted since. */
+    static Role refill(ParticipantState self, Set<ServerId> connected, Register empty, long nowMs) {
+        PromotingRole promoting = new PromotingRole(self, connected, "the register had forgotten who is active", false, nowMs);
+        promoting.enter(promoting.proposal(empty, false), nowMs);
         return promoting;
     }
 
@@ -161,7 +165,7 @@ final class PromotingRole implements Role {
             }
             case Phase.Reading reading -> {
                 self.add(new Effect.ReadRegister());
-                if (!wasWritten && isCutOff(nowMs)) {
+                if (isCutOff(nowMs)) {
                     self.serve(STALE_BACKUP);
                 }
             }

@@ -113,14 +113,37 @@ class AppointedTest extends ParticipantStage {
         take(new Event.Answered(Register.NONE, nowMs - 1));
         assertEquals(RoleStatus.Role.ACTIVE, server.role(), "that was before");
         nowMs += 1_000;
-        assertTrue(has(Effect.ReadRegister.class, take(new Event.Answered(Register.NONE, nowMs))));
-        assertEquals(new ClientService.Draining(new Epoch(3, A)), service);
         Register first = only(Effect.Propose.class, take(new Event.Answered(Register.NONE, nowMs))).next();
+        assertEquals(new ClientService.Draining(new Epoch(3, A)), service);
         assertEquals(register(1, 3, A, A).holding(log.last()), first);
         take(new Event.Drained(log.last()));
         take(new Event.Answered(first, nowMs));
         take(new Event.Durable(log.last()));
         assertEquals(new ClientService.Active(new Epoch(3, A)), service);
+    }
+
+    /** The register of this active server is emptied, and then says nothing for a lease. */
+    private void beCutOffFromAnEmptyRegister() {
+        timing = Timeouts.DEFAULT.withLease(3_000);
+        lead(SYNC);
+        take(new Event.Answered(Register.NONE, nowMs));
+        take(new Event.Drained(log.last()));
+        nowMs += timing.leaseMs();
+        take(new Event.Tick());
+    }
+
+    @Test
+    void whoCannotFillAnEmptyRegisterSendsItsClientsAway() {
+        beCutOffFromAnEmptyRegister();
+        assertEquals(new ClientService.Backup("being promoted", true), service);
+    }
+
+    @Test
+    void whoFoundTheRegisterEmptyDoesNotDeposeAServerThatWasPromotedSince() {
+        beCutOffFromAnEmptyRegister();
+        List<Effect> effects = take(new Event.Answered(register(1, 3, B, B), nowMs));
+        assertFalse(has(Effect.Propose.class, effects), effects::toString);
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test

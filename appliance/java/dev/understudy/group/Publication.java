@@ -28,6 +28,16 @@ public record Publication(List<String> remotes, String failover, List<DatabaseRe
         databases = List.copyOf(databases);
     }
 
+    /** Whether the member says that it is a witness. */
+    public boolean isOfWitness() {
+        return failover.equals(DatabaseReport.Role.WITNESS.word());
+    }
+
+    /** What still holds after a restart. The copies may be others then, and have other roles. */
+    Publication withoutDatabases() {
+        return new Publication(remotes, failover, List.of(), proves);
+    }
+
     /** The report about a database, or null. */
     public DatabaseReport report(String database) {
         for (DatabaseReport report : databases) {

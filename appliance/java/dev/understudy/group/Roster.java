@@ -111,6 +111,8 @@ final class Roster {
         }
         entry.ended = entry.run;
         entry.run = run;
+        Member old = entry.member;
+        entry.member = new Member(old.address(), old.isSelf(), old.presence(), old.sinceMs(), old.publication().withoutDatabases(), old.publishedMs());
         change(entry, Presence.PRESENT);
         LOG.info("member {} is there ({})", entry.member.name(), entry.member.address().place());
     }

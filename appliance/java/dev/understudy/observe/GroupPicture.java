@@ -78,7 +78,8 @@ final class GroupPicture {
         boolean isThere = member.presence() == Presence.PRESENT;
         if (report == null) {
             if (known == null) {
-                add(new Node(member.name(), "witness", member.presence().word(), isThere, false, null, ""));
+                add(new Node(member.name(), member.publication().isOfWitness() ? PeerStatus.WITNESS : "unknown", member.presence().word(), isThere, false,
+                        null, ""));
             }
             return;
         }

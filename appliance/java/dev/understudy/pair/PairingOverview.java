@@ -123,8 +123,7 @@ final class PairingOverview {
             following = new FollowerStatus(id, report.role() == DatabaseReport.Role.REPLICA, false, report.durable(),
                     Math.max(0, end - report.durable()), UNKNOWN);
         }
-        String role = report != null ? report.role().word() : member.publication().failover().equals(PeerStatus.WITNESS) ? PeerStatus.WITNESS
-                : known != null ? known.role() : "";
+        String role = report != null ? report.role().word() : member.publication().isOfWitness() ? PeerStatus.WITNESS : known != null ? known.role() : "";
         return new PeerStatus(id, known == null ? null : known.address(), role, known == null ? null : known.refusal(),
                 status.roleStatus().register().inSync().contains(id), following, known == null ? null : known.trouble(), told);
     }

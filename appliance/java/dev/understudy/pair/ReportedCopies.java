@@ -7,7 +7,6 @@ import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.GroupView;
 import dev.understudy.group.Member;
 import dev.understudy.group.Presence;
-import dev.understudy.peering.PeerStatus;
 import dev.understudy.value.UuidAtom;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +51,7 @@ record ReportedCopies(GroupView group, String database) {
     /** Whether every member is there and has said what it holds. */
     boolean isComplete() {
         return group.members().stream().allMatch(member -> member.isSelf()
-                || isThere(member) && (member.publication().failover().equals(PeerStatus.WITNESS) || report(member) != null));
+                || isThere(member) && (member.publication().isOfWitness() || report(member) != null));
     }
 
     /** What the others say who are there, by name. */

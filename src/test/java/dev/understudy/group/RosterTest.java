@@ -144,6 +144,18 @@ class RosterTest {
     }
 
     @Test
+    void aNewRunHasNoneOfTheCopiesOfTheOldOneUntilItTellsOfThem() {
+        roster.told(b, publication("b", 3, "b"));
+        Incarnation next = Incarnation.of("b", RANDOM);
+        roster.answered(next);
+        assertNull(roster.member("b").publication().report("db"));
+        roster.published(Lab.publication("a", 4, "b", 5));
+        assertEquals(List.of("tcp:b.example:6641"), roster.active("db").remotes(), "it may be promoted before a view has it");
+        roster.told(next, publication("b", 4, "b"));
+        assertEquals(4, roster.member("b").publication().report("db").epoch());
+    }
+
+    @Test
     void aListenerThatFailsDoesNotKeepOthersFromHearing() {
         roster.listen(new GroupListener() {
             @Override

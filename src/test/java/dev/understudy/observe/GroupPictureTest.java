@@ -10,7 +10,10 @@ import dev.understudy.failover.RoleStatus;
 import dev.understudy.failover.ServerId;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.Health;
+import dev.understudy.group.Member;
+import dev.understudy.group.MemberAddress;
 import dev.understudy.group.Presence;
+import dev.understudy.group.Publication;
 import dev.understudy.group.ToldMembers;
 import dev.understudy.metrics.CopyStatus;
 import dev.understudy.peering.DatabaseStatus;
@@ -32,13 +35,20 @@ class GroupPictureTest {
 
     /** The page of server b, which follows a, as another member c reports. */
     private static String picture(DatabaseReport ofC) {
+        return picture(ToldMembers.member("c", false, Presence.PRESENT, ofC));
+    }
+
+    private static String picture(Publication ofC) {
+        return picture(new Member(new MemberAddress("c", "c", 1), false, Presence.PRESENT, 0, ofC, 0));
+    }
+
+    private static String picture(Member c) {
         Epoch epoch = new Epoch(1, A);
         RoleStatus own = new RoleStatus(RoleStatus.Role.BACKUP, RoleStatus.Condition.WORKING, "following a", epoch,
                 new Register(1, epoch, new TreeSet<>(List.of(A, B)), null), new CommitPolicy.Sync(1), A, new Position(LINEAGE, 7, UuidAtom.of(0, 8)), 7, 7,
                 false, List.of());
         ToldMembers group = new ToldMembers("b", List.of(
-                ToldMembers.member("a", false, Presence.PRESENT, report(DatabaseReport.Role.ACTIVE, Health.GOOD, "read and write", "")),
-                ToldMembers.member("c", false, Presence.PRESENT, ofC)));
+                ToldMembers.member("a", false, Presence.PRESENT, report(DatabaseReport.Role.ACTIVE, Health.GOOD, "read and write", "")), c));
         Html page = new Html();
         GroupPicture.draw(new DatabaseStatus("nb", own, List.of(), 0, ""), new CopyStatus("nb", "backup", true, true, 0, Health.GOOD, true, ""), B, group,
                 page);
@@ -57,5 +67,13 @@ class GroupPictureTest {
         assertTrue(broken.contains(">nobody can connect to ptcp:6641</span>"), broken);
         assertEquals(2, followers(picture(report(DatabaseReport.Role.REPLICA, Health.GOOD, "following b", "b"))));
         assertEquals(1, followers(picture(report(DatabaseReport.Role.BACKUP, Health.GOOD, "copying from a", ""))));
+    }
+
+    @Test
+    void aMemberWithoutACopyIsAWitnessOnlyIfItSaysSo() {
+        String witness = picture(new Publication(List.of(), "witness", List.of()));
+        assertTrue(witness.contains("data-server=\"c\" data-role=\"witness\""), witness);
+        String silent = picture(Publication.NONE);
+        assertTrue(silent.contains("data-server=\"c\" data-role=\"unknown\""), silent);
     }
 }

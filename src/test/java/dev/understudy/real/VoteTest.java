@@ -152,6 +152,10 @@ class VoteTest {
     @Test
     void aVoterThatCannotSaveItsVoteSaysSoAndJoinsAnewWhenItCan() throws IOException {
         Member backup = pair.backup();
+        // Only the end of their leader makes the voters vote.
+        String witness = pair.witness().host().runDirectory().resolve("ctl").toString();
+        Waiting.until(PairStage.LIMIT, () -> Shell.run("/usr/bin/ovs-appctl", "-t", witness, "understudy/status").contains("leads the voters"),
+                pair.witness()::toString);
         Path votes = removeVotes(backup);
         // Whatever the voter has made there meanwhile, it can make nothing more.
         Waiting.until(PairStage.LIMIT, () -> {

@@ -14,8 +14,8 @@ import dev.understudy.record.RecordFile;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.value.UuidAtom;
+import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 
 /**
  * The file by which a member of a cluster is named. It begins as Open vSwitch's programs or ours make it to begin or join a cluster; once the member has
@@ -31,6 +30,8 @@ import java.util.stream.Stream;
  * take what the file began with for the whole database. Locked while this is open. Any thread; one at a time.
  */
 public final class ClusterFile implements AutoCloseable {
+    /** No file of a member lies deeper in its directory, and symbolic links may form a loop. */
+    private static final int DEPTH_LIMIT_DIRECTORIES = 6;
     /** The member of the header with what only Understudy knows. */
     static final String EXTENSION = "understudy";
     static final String ELECTION_TIMER = "election_timer";
@@ -147,13 +148,22 @@ public final class ClusterFile implements AutoCloseable {
         return path;
     }
 
-    /** What the log and the database of this member take on the disk, as far as can be seen. */
+    /** What the log and the database of this member take on the disk, as far as can be seen. Files may come and go meanwhile. */
     public long sizeBytes() {
-        try (Stream<Path> files = Files.walk(directory())) {
-            return files.mapToLong(file -> file.toFile().isFile() ? file.toFile().length() : 0).sum();
-        } catch (IOException | UncheckedIOException vanished) {
-            return 0;
+        return sizeBytes(directory().toFile(), DEPTH_LIMIT_DIRECTORIES);
+    }
+
+    /** This runs each second, too seldom to be compiled soon. {@link Files#walk} would keep a processor for as long as several writes take. */
+    private static long sizeBytes(File file, int depth) {
+        File[] children = depth == 0 ? null : file.listFiles();
+        if (children == null) {
+            return file.length();
         }
+        long bytes = 0;
+        for (File child : children) {
+            bytes += sizeBytes(child, depth - 1);
+        }
+        return bytes;
     }
 
     /**

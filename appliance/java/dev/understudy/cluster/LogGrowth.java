@@ -8,8 +8,8 @@ final class LogGrowth {
     private static final long LOG_FACTOR = 2;
     /** A start takes far longer for many short transactions than for their bytes in a snapshot, so they are counted too. So many there may always be. */
     private static final long LOG_MIN_TRANSACTIONS = 15_000;
-    /** One transaction is allowed for so much of the last snapshot. If each is synced by itself, snapshots then write no more than the syncs do. */
-    private static final long PAGE_BYTES = 4 << 10;
+    /** One transaction is allowed for so much of the last snapshot. A start then takes less time for the log than for the snapshot. */
+    private static final long SNAPSHOT_SHARE_BYTES = 1 << 10;
     /** So many transactions of an entry are counted at most. A cluster at its limit has long entries, and no time to compact that often. */
     private static final int COUNTED_LIMIT_TRANSACTIONS = 3;
 
@@ -72,6 +72,6 @@ final class LogGrowth {
     boolean exceeds(double factor) {
         long transactions = replacedTransactions + replaceableTransactions;
         return transactions > 0 && logBytes > factor * Math.max(LOG_MIN_BYTES, LOG_FACTOR * snapshotBytes)
-                || transactions > factor * Math.max(LOG_MIN_TRANSACTIONS, snapshotBytes / PAGE_BYTES);
+                || transactions > factor * Math.max(LOG_MIN_TRANSACTIONS, snapshotBytes / SNAPSHOT_SHARE_BYTES);
     }
 }

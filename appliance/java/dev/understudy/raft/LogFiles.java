@@ -23,7 +23,7 @@ final class LogFiles implements Closeable {
     /** A start reads each file whole, also where a snapshot has replaced most of it. */
     private static final int SEGMENT_LIMIT_BYTES = 4 << 20;
     /** So many zeros are written ahead of the entries: a sync takes longer when the file has grown. */
-    private static final int AHEAD_BYTES = 256 << 10;
+    private static final int AHEAD_BYTES = 1 << 20;
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(AHEAD_BYTES).asReadOnlyBuffer();
 
     private final Path directory;

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class Pace {
     private static final long WORK_NS = TimeUnit.MICROSECONDS.toNanos(200);
-    private static final long REST_NS = TimeUnit.MICROSECONDS.toNanos(600);
+    private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(3);
 
     private final BooleanSupplier isUrgent;
     private long workingSinceNs = System.nanoTime();

@@ -21,7 +21,7 @@ class LogGrowthTest {
 
     @ParameterizedTest
     @CsvSource({"15, 100, 1, false", "17, 100, 1, true", "150, 100, 100, false", "201, 100, 100, true", "2, 16000, 1, true", "2, 16000, 100, false",
-        "9, 30000, 100, true", "17, 0, 1, false"})
+        "30, 102400, 100, false", "30, 102401, 100, true", "17, 0, 1, false"})
     void byItsBytesOrByItsEntries(long logMib, long entries, long snapshotMib, boolean isDue) {
         growth.setSnapshotBytes(snapshotMib << 20);
         add(logMib, entries);

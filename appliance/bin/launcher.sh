@@ -182,8 +182,14 @@ server="$server -XX:TrimNativeHeapInterval=5000"
 
 # A member of a cluster. Each write runs through so much code that compiling it with full inlining takes a processor for a minute.
 cluster="-XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"
-# Its code runs once for each entry, not for each write, so it reports sooner. Else the second compiler would delay writes for minutes.
-cluster="$cluster -XX:Tier2InvokeNotifyFreqLog=12 -XX:Tier2BackedgeNotifyFreqLog=15"
+# Its code runs once for each entry, not for each write, so it goes to the second compiler sooner. Else that would delay writes for minutes.
+cluster="$cluster -XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier2BackedgeNotifyFreqLog=15 -XX:Tier4InvocationThreshold=2000 -XX:Tier4CompileThreshold=4000"
+# By default, what was not hot in the training of a cache waits 250 times as long to be profiled.
+cluster="$cluster -XX:+UnlockDiagnosticVMOptions -XX:Tier2ProfileDelayFactor=5"
+# What runs only at the start, or a few times a second, is not worth the first compiler's time so soon.
+cluster="$cluster -XX:Tier0InvokeNotifyFreqLog=9"
+# Most of what outlives one young collection is rows and history, which stay. Copying them only once shortens the pauses.
+cluster="$cluster -XX:MaxTenuringThreshold=0"
 # As for SHA-1: a snapshot has a checksum of this kind.
 cluster="$cluster -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.MD5::implCompress,0.01"
 

@@ -33,8 +33,14 @@ public final class Rehearsal {
     /** How often the lead of a cluster is handed over. */
     private static final int TERMS = 20;
 
-    /** How many transactions each member of it is sent meanwhile at least, one after the other. */
-    private static final int WRITES_A_TERM = 50;
+    /**
+     * How many transactions each member of it is sent meanwhile, one after the other. That must be enough for the second compiler to take the code of a
+     * write: the JVM delays what it has not compiled in the training.
+     */
+    private static final int WRITES_A_TERM = 1_000;
+
+    /** After so long a term ends with fewer, so that a slow disk does not hold up the build. */
+    private static final long TERM_LIMIT_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** How many clients come one after another over TLS, each with a handshake of its own. */
     private static final int TLS_CLIENTS = 4;
@@ -171,7 +177,8 @@ public final class Rehearsal {
                 // Beside the writes: what becomes of those that are under way is what writers wait for.
                 FutureTask<Daemon> transfer = new FutureTask<>(() -> handOver(one, other, "cluster/transfer-leadership", "\"Ensemble\""));
                 Thread.startVirtualThread(transfer);
-                for (int write = 0; write < WRITES_A_TERM || !transfer.isDone(); write++) {
+                long deadline = System.nanoTime() + TERM_LIMIT_NS;
+                for (int write = 0; write < WRITES_A_TERM && System.nanoTime() < deadline || !transfer.isDone(); write++) {
                     first.send("transact", insert("Chorus " + term + "." + write));
                     second.send("transact", insert("Crowd " + term + "." + write));
                     first.awaitSuccess();

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * for that of an election. The two members have a private directory, in which their sockets are too, and which is removed afterwards.
  */
 public final class ElectionWarmUp implements Callable<Void> {
-    private static final int TERMS = 40;
+    private static final int TERMS = 12;
     /** Long enough for no election to begin by itself on a busy machine. */
     private static final int ELECTION_TIMER_MS = 60_000;
     private static final int STEP_LIMIT_MS = 30_000;

@@ -35,7 +35,7 @@ class CommandHelpTest {
     /** As they always have. */
     @Test
     void otherCommandsTakeTheOptionsOfEachOther() {
-        assertTrue(run("replay", "-t", "nb", "x").err().contains("x: open failed"));
+        assertTrue(run("replay", "-t", "nb", "/nonexistent/x").err().contains("/nonexistent/x: open failed"));
         assertFalse(run("status", "-t", "nb", "--ca-cert=x").err().contains("does not take"));
     }
 }

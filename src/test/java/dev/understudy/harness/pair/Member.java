@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** One server of a pair: a program on a host, with a database file. It can be started again and again, with other options each time. */
@@ -26,6 +27,7 @@ public final class Member implements AutoCloseable {
     private final Thread endWithUs = new Thread(this::end);
     private Process process;
     private List<String> options = List.of();
+    private Map<String, String> environment = Map.of();
 
     /** @param database the file's name, on the host's disk */
     public Member(Product program, Host host, String database) {
@@ -37,6 +39,11 @@ public final class Member implements AutoCloseable {
 
     public Product program() {
         return program;
+    }
+
+    /** Sets extra environment variables for later starts, such as those of a {@link SickDisk}. */
+    public void setEnvironment(Map<String, String> variables) {
+        environment = Map.copyOf(variables);
     }
 
     public Host host() {
@@ -92,6 +99,7 @@ public final class Member implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command).directory(host.runDirectory().toFile())
                 .redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")))
                 .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(host.runDirectory().resolve("console").toFile()));
+        builder.environment().putAll(environment);
         builder.environment().put("OVS_RUNDIR", host.runDirectory().toString());
         builder.environment().put("OVS_LOGDIR", host.runDirectory().toString());
         builder.environment().put("OVS_DBDIR", host.disk().toString());

@@ -112,6 +112,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Explores the interleavings of threads in RacesTest. -->
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck</artifactId>
+      <version>3.7</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <version>${junit.version}</version>

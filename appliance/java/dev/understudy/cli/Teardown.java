@@ -1,5 +1,7 @@
 package dev.understudy.cli;
 
+import dev.understudy.disk.DiskWatch;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.slf4j.Logger;
@@ -7,6 +9,9 @@ import org.slf4j.LoggerFactory;
 
 /** What must be undone before the process ends, last made first undone, however it ends. Any thread may use it. */
 public final class Teardown {
+    /** How often a close that takes long is checked for a stalled disk. */
+    private static final Duration STALL_CHECK_PERIOD = Duration.ofMillis(500);
+
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
 
     private final Deque<AutoCloseable> things = new ArrayDeque<>();
@@ -26,7 +31,23 @@ public final class Teardown {
     public synchronized void run() {
         begun = true;
         while (!things.isEmpty()) {
-            close(things.pop());
+            closeUnlessStalled(things.pop());
+        }
+    }
+
+    /** Gives up on a close that waits for a stalled disk. The files are then as after a crash, which loses nothing that was acknowledged. */
+    private static void closeUnlessStalled(AutoCloseable thing) {
+        Thread closing = Thread.ofPlatform().daemon().name("teardown").start(() -> close(thing));
+        try {
+            while (!closing.join(STALL_CHECK_PERIOD)) {
+                String stall = DiskWatch.stall(null);
+                if (stall != null) {
+                    LOG.warn("exiting without closing the files: {}", stall);
+                    return;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -1,10 +1,9 @@
 package dev.understudy.cluster;
 
 import dev.understudy.failover.Epoch;
-import dev.understudy.json.JsonWriter;
 import dev.understudy.raft.Member;
+import dev.understudy.raft.MemberSupervisor;
 import dev.understudy.transact.DatabaseOwner;
-import dev.understudy.value.UuidAtom;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -12,6 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +33,12 @@ final class ClusterAvailability implements AutoCloseable {
     private static final int LEADERLESS_LIMIT_MS = 3_000;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
-    private final ClusterHost host;
+    private final ClusterIdentity self;
+    private final ClusterWriter writer;
+    private final CommitProgress progress;
+    private final MemberSupervisor supervisor;
+    private final BooleanSupplier hasJoined;
+    private final ClusterLocks locks;
     private final DatabaseOwner owner;
     private final ScheduledExecutorService timer;
     private final CompletableFuture<Void> available = new CompletableFuture<>();
@@ -44,32 +49,37 @@ final class ClusterAvailability implements AutoCloseable {
     private volatile long index;
     private volatile long lagEntries;
     private volatile long ledAtMs;
-    private volatile String failure;
-    /** The last one that the log was told of. */
-    private volatile String toldFailure;
+    /** Whether the copy is known to be wrong. */
+    private volatile boolean isAbandoned;
     private final ClusterRoleHistory history = new ClusterRoleHistory();
     /** The term in which somebody led last, and who. */
     private volatile Epoch epoch = Epoch.NONE;
     private ScheduledFuture<?> looking;
 
-    ClusterAvailability(ClusterHost host, DatabaseOwner owner, ScheduledExecutorService timer) {
-        this.host = host;
+    ClusterAvailability(ClusterIdentity self, ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor, BooleanSupplier hasJoined,
+            ClusterLocks locks, DatabaseOwner owner, ScheduledExecutorService timer) {
+        this.self = self;
+        this.writer = writer;
+        this.progress = progress;
+        this.supervisor = supervisor;
+        this.hasJoined = hasJoined;
+        this.locks = locks;
         this.owner = owner;
         this.timer = timer;
-        this.ledAtMs = host.nowMs();
+        this.ledAtMs = writer.nowMs();
     }
 
     /** Begins to look; waits a little if this server is a member. */
     void start() {
         looking = timer.scheduleWithFixedDelay(this::look, ASK_PERIOD_MS, LOOK_PERIOD_MS, TimeUnit.MILLISECONDS);
         look();
-        if (host.member() != null) {
+        if (supervisor.member() != null) {
             available.copy().completeOnTimeout(null, START_LIMIT_MS, TimeUnit.MILLISECONDS).join();
         }
     }
 
     boolean isAvailable() {
-        return available.isDone();
+        return available.isDone() && !isAbandoned;
     }
 
     boolean isConnected() {
@@ -93,30 +103,10 @@ final class ClusterAvailability implements AutoCloseable {
         return history;
     }
 
-    /** Why this server cannot go on as a member; or null. */
-    String failure() {
-        return failure;
-    }
-
-    void failed(String reason) {
-        if (failure == null) {
-            failure = reason;
-            if (!reason.equals(toldFailure)) {
-                LOG.error("{}: this server cannot go on as a member of its cluster: {}", host.name(), reason);
-                toldFailure = reason;
-            }
-        }
-    }
-
-    /** It is about to try again. */
-    void recovers() {
-        failure = null;
-    }
-
-    /** It has worked. */
-    void recovered() {
-        toldFailure = null;
-        LOG.info("{}: this server is a member of its cluster again", host.name());
+    /** Stops serving the database until the server is restarted. */
+    void abandon() {
+        isAbandoned = true;
+        owner.dismissClients("database " + self.database() + " has failed");
     }
 
     /** Looks soon, on the timer's thread. If clients are being served, their writes go first. */
@@ -126,47 +116,47 @@ final class ClusterAvailability implements AutoCloseable {
 
     /** Finds out whether there is a leader, and, before the first client is let in, what that has. */
     void look() {
-        UuidAtom leader = host.leader();
-        long now = host.nowMs();
-        Member member = host.member();
+        Member member = supervisor.member();
+        String leader = member == null ? null : member.leader();
+        long now = writer.nowMs();
         lagEntries = member == null ? 0 : member.lagEntries();
         if (leader != null) {
             ledAtMs = now;
             epoch = new Epoch(member.term(), ClusterOverview.name(leader));
-            boolean isSelf = leader.equals(host.serverId());
-            history.note(host.dateMs(), isSelf ? "active" : "backup", epoch, isSelf ? "elected leader" : "follows " + epoch.active());
+            boolean isSelf = leader.equals(self.id());
+            history.note(writer.dateMs(), isSelf ? "active" : "backup", epoch, isSelf ? "elected leader" : "follows " + epoch.active());
         }
-        boolean isConnected = isAvailable() && failure == null && now - ledAtMs < LEADERLESS_LIMIT_MS;
+        boolean isConnected = isAvailable() && supervisor.failure() == null && !supervisor.isSidelined() && now - ledAtMs < LEADERLESS_LIMIT_MS;
         if (isConnected != connected) {
             connected = isConnected;
             tellConnected();
-            owner.connectedChanged(host.served());
+            owner.connectedChanged(writer.served());
         }
-        if (!isAvailable() && host.membership().hasJoined() && leader != null && !leader.equals(host.serverId())) {
+        if (!isAvailable() && hasJoined.getAsBoolean() && leader != null && !leader.equals(self.id())) {
             ask(leader);
         }
-        host.locks().look();
+        locks.look();
     }
 
     /** For the log it is the line that Open vSwitch's servers have for it. */
     private void tellConnected() {
         LOG.debug("raft_is_connected: {}", connected);
         if (!connected) {
-            history.note(host.dateMs(), "backup", epoch, failure != null ? failure : "no majority");
+            history.note(writer.dateMs(), "backup", epoch, supervisor.failure() instanceof String failure ? failure
+                    : supervisor.isSidelined() ? "its disk is stalled" : "no majority");
         }
     }
 
-    private void ask(UuidAtom leader) {
-        Member member = host.member();
+    private void ask(String leader) {
+        Member member = supervisor.member();
         if (member == null || !isAsking.compareAndSet(false, true)) {
             return;
         }
-        byte[] question = new JsonWriter().beginObject().name(ClusterMessage.POSITION.word()).nullValue().endObject().toByteArray();
-        member.ask(leader, question).whenComplete((answer, trouble) -> {
+        member.ask(leader, ClusterMessage.POSITION.alone()).whenComplete((answer, trouble) -> {
             if (trouble == null && answer.length > 0 && answer[0] != ClusterMessage.NO[0]) {
                 isAsking.set(false);
                 long position = Long.parseLong(new String(answer, StandardCharsets.US_ASCII));
-                host.onWriter(() -> host.copy().whenAt(position, this::becomeAvailable));
+                writer.run(() -> progress.whenAt(position, this::becomeAvailable));
             } else {
                 // Until then the regular looks ask nothing: each would begin a further series of questions.
                 schedule(() -> {
@@ -181,15 +171,16 @@ final class ClusterAvailability implements AutoCloseable {
         try {
             timer.schedule(action, delayMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
-            LOG.debug("{}: not looking any more", host.name());
+            LOG.debug("{}: not looking any more", self.database());
         }
     }
 
-    private void becomeAvailable() {
+    /** This server has all that was committed before it started. */
+    void becomeAvailable() {
         if (available.complete(null)) {
             connected = true;
             tellConnected();
-            owner.becameAvailable(host.served());
+            owner.becameAvailable(writer.served());
         }
     }
 
@@ -197,13 +188,12 @@ final class ClusterAvailability implements AutoCloseable {
     void leadershipChanged(boolean now) {
         boolean isNews = leads != now;
         leads = now;
-        host.locks().look();
+        locks.look();
         if (now) {
-            ledAtMs = host.nowMs();
-            host.copy().whenSettled(this::becomeAvailable);
+            ledAtMs = writer.nowMs();
         }
         if (isNews) {
-            owner.serviceChanged(host.served());
+            owner.serviceChanged(writer.served());
         }
     }
 
@@ -213,7 +203,7 @@ final class ClusterAvailability implements AutoCloseable {
         if (isTelling.compareAndSet(false, true)) {
             schedule(() -> {
                 isTelling.set(false);
-                owner.connectedChanged(host.served());
+                owner.connectedChanged(writer.served());
             }, LOOK_PERIOD_MS);
         }
     }

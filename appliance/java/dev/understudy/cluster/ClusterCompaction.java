@@ -3,9 +3,10 @@ package dev.understudy.cluster;
 import dev.understudy.engine.Changes;
 import dev.understudy.monitor.History;
 import dev.understudy.raft.Member;
+import dev.understudy.raft.MemberSupervisor;
+import dev.understudy.record.EphemeralColumns;
 import dev.understudy.record.Pace;
 import dev.understudy.record.Position;
-import dev.understudy.schema.OvsdbException;
 import dev.understudy.storage.LoggedDatabase;
 import dev.understudy.transact.CommitListener;
 import dev.understudy.transact.Timings;
@@ -16,8 +17,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,12 +54,15 @@ final class ClusterCompaction {
         }
     }
 
-    private final ClusterHost host;
+    private final ClusterWriter writer;
+    private final MemberSupervisor supervisor;
+    private final BooleanSupplier isAvailable;
     private final Runnable onCompacted;
     private final LogGrowth growth = new LogGrowth();
     private final ArrayDeque<Passed> kept = new ArrayDeque<>();
     /** The entry before those. */
     private Passed start;
+    private EphemeralColumns ephemeral;
     private long keptBytes;
     private int keptTransactions;
     private List<Changes> changes = new ArrayList<>();
@@ -70,9 +74,14 @@ final class ClusterCompaction {
     /** At how much of the limits the next compaction comes. */
     private double share = share();
 
-    /** @param onCompacted called after each replacement, on any thread */
-    ClusterCompaction(ClusterHost host, Runnable onCompacted) {
-        this.host = host;
+    /**
+     * @param isAvailable whether the start is over
+     * @param onCompacted called after each replacement, on any thread
+     */
+    ClusterCompaction(ClusterWriter writer, MemberSupervisor supervisor, BooleanSupplier isAvailable, Runnable onCompacted) {
+        this.writer = writer;
+        this.supervisor = supervisor;
+        this.isAvailable = isAvailable;
         this.onCompacted = onCompacted;
     }
 
@@ -81,7 +90,8 @@ final class ClusterCompaction {
     }
 
     /** The database is known as it is after an entry, and not how it came there. */
-    void begin(long term, long index, Position position) {
+    void begin(long term, long index, Position position, EphemeralColumns columns) {
+        ephemeral = columns;
         kept.clear();
         keptBytes = 0;
         keptTransactions = 0;
@@ -131,7 +141,7 @@ final class ClusterCompaction {
             growth.addReplaceableEntry(start.transactions());
         }
         // While a start goes through the log, each snapshot would be out of date at once.
-        if (running == null && growth.exceeds(isLogNeeded() ? NEEDED_FACTOR : share) && host.availability().isAvailable()) {
+        if (running == null && growth.exceeds(isLogNeeded() ? NEEDED_FACTOR : share) && isAvailable.getAsBoolean()) {
             compact(false);
         }
         if (running != null && !isUrgent && growth.exceeds(URGENT_FACTOR)) {
@@ -140,7 +150,7 @@ final class ClusterCompaction {
     }
 
     private boolean isLogNeeded() {
-        Member member = host.member();
+        Member member = supervisor.member();
         return member != null && member.isLogNeeded();
     }
 
@@ -170,28 +180,23 @@ final class ClusterCompaction {
         } else {
             kept.forEach(entry -> growth.replaceEarly(entry.transactions()));
         }
-        LoggedDatabase.Past database = new LoggedDatabase.Past(host.model().execution().transactor().releasedContents(), newestFirst, host.copy().ephemeral(),
-                base.position());
+        LoggedDatabase.Past database = new LoggedDatabase.Past(writer.transactor().releasedContents(), newestFirst, ephemeral, base.position());
         Thread.ofPlatform().daemon().name("raft-compact").start(() -> run(base, database, done));
         return done;
     }
 
-    /** As {@link ClusterHost#compact}. */
-    void compactAll() {
+    /** Replaces all of the log by a snapshot. The result is done when that is durable. Thread-safe. */
+    CompletableFuture<Void> compactAll() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        host.onWriter(() -> compactAll(done));
-        try {
-            done.join();
-        } catch (CompletionException e) {
-            throw OvsdbException.io(host.name() + ": compaction failed", String.valueOf(e.getCause().getMessage()));
-        }
+        writer.run(() -> compactAll(done));
+        return done;
     }
 
     private void compactAll(CompletableFuture<Void> done) {
         if (running != null) {
             // That one leaves some of the log, and may fail.
             isUrgent = true;
-            running.whenComplete((nothing, failure) -> host.onWriter(() -> compactAll(done)));
+            running.whenComplete((nothing, failure) -> writer.run(() -> compactAll(done)));
             return;
         }
         compact(true).whenComplete((nothing, failure) -> {
@@ -206,20 +211,20 @@ final class ClusterCompaction {
     private void run(Passed base, LoggedDatabase.Past database, CompletableFuture<Void> done) {
         Throwable failure = null;
         try {
-            Member member = host.member();
+            Member member = supervisor.member();
             if (member == null) {
                 throw new IOException("not a member");
             }
             Pace pace = new Pace(() -> isUrgent || isLogNeeded());
             member.compact(base.term(), base.index(), pace,
-                    file -> growth.setSnapshotBytes(LoggedDatabase.write(file, database, host.dateMs(), growth.snapshotBytes(), pace)));
+                    file -> growth.setSnapshotBytes(LoggedDatabase.write(file, database, writer.dateMs(), growth.snapshotBytes(), pace)));
             onCompacted.run();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{}: the log was not replaced by a snapshot: {}", host.served().name(), e.getMessage());
+            LOG.warn("{}: the log was not replaced by a snapshot: {}", writer.served().name(), e.getMessage());
             failure = e;
         }
         Throwable reason = failure;
-        host.onWriter(() -> {
+        writer.run(() -> {
             running = null;
             growth.endReplacing();
         });

@@ -2,23 +2,22 @@ package dev.understudy.cluster;
 
 import dev.understudy.failover.LagClock;
 import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonWriter;
 import dev.understudy.raft.Member;
 import dev.understudy.raft.MemberStatus;
+import dev.understudy.raft.MemberSupervisor;
 import dev.understudy.transact.Writer;
-import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,15 +28,18 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterContacts implements AutoCloseable {
     private static final int GREETING_PERIOD_MS = 1_000;
-    /** Less than a member waits for the leader, which may be waiting for this. */
-    private static final int ANSWER_LIMIT_MS = 3_000;
     /** A server that has joined or come back is busy for some time after its first answer. */
     private static final int STEADY_MS = 5_000;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
-    private final ClusterHost host;
+    private final ClusterIdentity self;
+    private final MemberSupervisor supervisor;
+    private final ClusterMembership membership;
+    private final ElectionTimer electionTimer;
+    private final BooleanSupplier leads;
+    private final LongSupplier clockMs;
     private final ScheduledExecutorService timer;
-    private final Map<UuidAtom, Contact> contacts = new ConcurrentHashMap<>();
+    private final Map<String, Contact> contacts = new ConcurrentHashMap<>();
     private final AtomicInteger disconnections = new AtomicInteger();
     /** Of what is committed. */
     private final LagClock lagClock = new LagClock();
@@ -52,8 +54,14 @@ final class ClusterContacts implements AutoCloseable {
         private volatile long answersSinceMs = Long.MAX_VALUE;
     }
 
-    ClusterContacts(ClusterHost host, ScheduledExecutorService timer) {
-        this.host = host;
+    ClusterContacts(ClusterIdentity self, MemberSupervisor supervisor, ClusterMembership membership, ElectionTimer electionTimer, BooleanSupplier leads,
+            LongSupplier clockMs, ScheduledExecutorService timer) {
+        this.self = self;
+        this.supervisor = supervisor;
+        this.membership = membership;
+        this.electionTimer = electionTimer;
+        this.leads = leads;
+        this.clockMs = clockMs;
         this.timer = timer;
     }
 
@@ -62,46 +70,33 @@ final class ClusterContacts implements AutoCloseable {
     }
 
     private void greet() {
-        Member member = host.member();
-        if (member == null || !host.membership().hasJoined()) {
+        Member member = supervisor.member();
+        if (member == null || !membership.hasJoined()) {
             return;
         }
         try {
             MemberStatus status = member.status();
-            lagClock.mark(status.committed(), host.nowMs());
-            byte[] text = greeting(member);
-            List<UuidAtom> others = status.members().stream().map(MemberStatus.Peer::id).filter(id -> !id.equals(host.serverId())).toList();
+            lagClock.mark(status.committed(), clockMs.getAsLong());
+            byte[] text = ClusterMessage.greeting(self.id(), member.newestMembers());
+            List<String> others = status.members().stream().map(MemberStatus.Peer::id).filter(id -> !id.equals(self.id())).toList();
             contacts.keySet().retainAll(others);
             others.forEach(other -> greet(member, other, text, contacts.computeIfAbsent(other, id -> new Contact())));
         } catch (IOException | IllegalStateException e) {
-            LOG.debug("{}: nobody to greet: {}", host.name(), e.getMessage());
+            LOG.debug("{}: nobody to greet: {}", self.database(), e.getMessage());
         }
     }
 
-    private byte[] greeting(Member member) throws IOException {
-        return new JsonWriter().beginObject().name(ClusterMessage.GREETING.word()).beginArray().value(host.serverId().toString())
-                .value(member.newestMembers()).endArray().endObject().toByteArray();
-    }
-
-    /** Greets members now, and returns those that do not answer. Waits. */
-    List<MemberStatus.Peer> silent(Member member, List<MemberStatus.Peer> peers) throws IOException {
-        byte[] text = greeting(member);
-        Map<MemberStatus.Peer, CompletableFuture<Boolean>> answers = peers.stream().filter(peer -> !peer.id().equals(host.serverId()))
-                .collect(Collectors.toMap(peer -> peer, peer -> member.ask(peer.id(), text).handle((answer, trouble) -> trouble == null)
-                        .completeOnTimeout(false, ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS)));
-        return peers.stream().filter(peer -> answers.containsKey(peer) && !answers.get(peer).join()).toList();
-    }
-
-    private void greet(Member member, UuidAtom other, byte[] text, Contact contact) {
+    private void greet(Member member, String other, byte[] text, Contact contact) {
         if (contact.isGreeted) {
             return;
         }
         contact.isGreeted = true;
+        String greeter = self.id();
         member.ask(other, text).whenComplete((answer, trouble) -> {
             if (trouble == null) {
-                contact.answeredAtMs = host.nowMs();
+                contact.answeredAtMs = clockMs.getAsLong();
                 contact.answersSinceMs = Math.min(contact.answersSinceMs, contact.answeredAtMs);
-                learn(other, answer);
+                learn(greeter, other, answer);
             } else if (contact.isConnected) {
                 contact.answersSinceMs = Long.MAX_VALUE;
                 disconnections.incrementAndGet();
@@ -111,13 +106,13 @@ final class ClusterContacts implements AutoCloseable {
         });
     }
 
-    private void learn(UuidAtom other, byte[] answer) {
-        if (Arrays.equals(answer, ClusterMessage.NO)) {
-            host.membership().removed();
+    private void learn(String greeter, String other, byte[] answer) {
+        if (Arrays.equals(answer, ClusterMessage.NO) && greeter.equals(self.id())) {
+            membership.removed();
         }
-        long timerMs = other.equals(host.leader()) && answer.length > 1 ? Long.parseLong(new String(answer, StandardCharsets.US_ASCII)) : 0;
-        if (timerMs != 0 && timerMs != host.membership().electionTimerMs()) {
-            host.membership().setElectionTimer(timerMs);
+        long timerMs = other.equals(supervisor.leader()) && answer.length > 1 ? Long.parseLong(new String(answer, StandardCharsets.US_ASCII)) : 0;
+        if (timerMs != 0 && timerMs != electionTimer.ms()) {
+            electionTimer.set(timerMs);
         }
     }
 
@@ -125,18 +120,18 @@ final class ClusterContacts implements AutoCloseable {
     byte[] answer(JsonReader reader) {
         reader.beginArray();
         reader.nextElement();
-        UuidAtom server = UuidAtom.parse(reader.readString());
+        String server = reader.readString();
         reader.nextElement();
-        Member member = host.member();
+        Member member = supervisor.member();
         if (member != null && member.hasRemoved(server, reader.readLong())) {
             return ClusterMessage.NO;
         }
-        return host.leads() ? Long.toString(host.membership().electionTimerMs()).getBytes(StandardCharsets.US_ASCII) : ClusterMessage.YES;
+        return leads.getAsBoolean() ? Long.toString(electionTimer.ms()).getBytes(StandardCharsets.US_ASCII) : ClusterMessage.YES;
     }
 
     /** Whether all other members have answered for some seconds. */
     boolean isSteady() {
-        return contacts.values().stream().allMatch(contact -> contact.answersSinceMs <= host.nowMs() - STEADY_MS);
+        return contacts.values().stream().allMatch(contact -> contact.answersSinceMs <= clockMs.getAsLong() - STEADY_MS);
     }
 
     /** How often a member has ceased to answer. */
@@ -144,17 +139,23 @@ final class ClusterContacts implements AutoCloseable {
         return disconnections.get();
     }
 
-    /** Adds what is known here to what the log tells of the members. */
-    MemberStatus complete(MemberStatus status) {
-        return status.with(status.members().stream().map(this::complete).toList());
+    /** How this server stands as a member, with what is known here of the others; null when it is none. */
+    MemberStatus status() {
+        try {
+            Member member = supervisor.member();
+            MemberStatus status = member == null || !membership.hasJoined() ? null : member.status();
+            return status == null ? null : status.with(status.members().stream().map(this::complete).toList());
+        } catch (IOException | IllegalStateException e) {
+            return null;
+        }
     }
 
     private MemberStatus.Peer complete(MemberStatus.Peer peer) {
         Contact contact = contacts.getOrDefault(peer.id(), new Contact());
-        boolean isSilent = peer.silentMs() > host.membership().electionTimerMs();
-        long answeredMs = contact.answeredAtMs < 0 ? -1 : host.nowMs() - contact.answeredAtMs;
+        boolean isSilent = peer.silentMs() > electionTimer.ms();
+        long answeredMs = contact.answeredAtMs < 0 ? -1 : clockMs.getAsLong() - contact.answeredAtMs;
         long silentMs = peer.silentMs() < 0 || answeredMs < 0 ? Math.max(peer.silentMs(), answeredMs) : Math.min(peer.silentMs(), answeredMs);
-        long lagMs = peer.matchIndex() < 0 ? -1 : lagClock.lackingMs(peer.matchIndex(), host.nowMs());
+        long lagMs = peer.matchIndex() < 0 ? -1 : lagClock.lackingMs(peer.matchIndex(), clockMs.getAsLong());
         return new MemberStatus.Peer(peer.id(), peer.address(), peer.votes(), peer.nextIndex(), peer.matchIndex(), lagMs, silentMs,
                 contact.isConnected && !isSilent);
     }

@@ -2,10 +2,12 @@ package dev.understudy.cluster;
 
 import dev.understudy.engine.Conversion;
 import dev.understudy.engine.Database;
+import dev.understudy.engine.UuidSource;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.raft.Entry;
 import dev.understudy.raft.Member;
+import dev.understudy.raft.MemberSupervisor;
 import dev.understudy.record.Position;
 import dev.understudy.schema.ColumnSchema;
 import dev.understudy.schema.DatabaseSchema;
@@ -28,7 +30,12 @@ final class ClusterConversion {
     /** How long a conversion waits for transactions that came before it to be committed, while those that come after it wait. */
     private static final int WAIT_LIMIT_MS = 5_000;
 
-    private final ClusterHost host;
+    private final ClusterIdentity self;
+    private final ClusterWriter writer;
+    private final CommitProgress progress;
+    private final ClusterStateMachine copy;
+    private final MemberSupervisor supervisor;
+    private final UuidSource uuids;
     /** What this server has tried last, and where; or null. */
     private Database tried;
     private UuidAtom triedAt;
@@ -36,6 +43,7 @@ final class ClusterConversion {
     private Wish asked;
     /** Whether this server has proposed it, as the leader. */
     private boolean isProposed;
+    private volatile boolean isClosed;
 
     /**
      * What somebody wants.
@@ -46,8 +54,14 @@ final class ClusterConversion {
      */
     private record Wish(ServedDatabase before, DatabaseSchema schema, boolean isPassedOn, long deadlineMs, CompletableFuture<ServedDatabase> done) {}
 
-    ClusterConversion(ClusterHost host) {
-        this.host = host;
+    ClusterConversion(ClusterIdentity self, ClusterWriter writer, CommitProgress progress, ClusterStateMachine copy, MemberSupervisor supervisor,
+            UuidSource uuids) {
+        this.self = self;
+        this.writer = writer;
+        this.progress = progress;
+        this.copy = copy;
+        this.supervisor = supervisor;
+        this.uuids = uuids;
     }
 
     /**
@@ -62,38 +76,38 @@ final class ClusterConversion {
 
     /** The same for another member, which has tried it; returns what is to be said to that. */
     CompletableFuture<byte[]> convert(DatabaseSchema schema) {
-        return begin(host.served(), schema, true).handle((now, failure) -> failure == null ? ClusterMessage.YES : ClusterMessage.NO);
+        return begin(writer.served(), schema, true).handle((now, failure) -> failure == null ? ClusterMessage.YES : ClusterMessage.NO);
     }
 
     private CompletableFuture<ServedDatabase> begin(ServedDatabase expected, DatabaseSchema schema, boolean isPassedOn) {
-        Wish wish = new Wish(expected, schema, isPassedOn, host.nowMs() + WAIT_LIMIT_MS, new CompletableFuture<>());
-        host.model().execution().executeLong(() -> attempt(wish));
+        Wish wish = new Wish(expected, schema, isPassedOn, writer.nowMs() + WAIT_LIMIT_MS, new CompletableFuture<>());
+        writer.execution().executeLong(() -> attempt(wish));
         return wish.done;
     }
 
     private void attempt(Wish wish) {
-        Transactor transactor = host.model().execution().transactor();
+        Transactor transactor = writer.transactor();
         try {
-            if (host.isClosed() || host.served() != wish.before) {
+            if (isClosed || writer.served() != wish.before) {
                 throw new OvsdbException(ErrorTag.ABORTED, "database " + wish.before.name() + " was removed or converted meanwhile");
-            } else if (wish.isPassedOn && host.copy().leading() == 0) {
+            } else if (wish.isPassedOn && progress.leading() == 0) {
                 throw new OvsdbException(ErrorTag.NOT_ALLOWED, "only the leader of the cluster converts database " + wish.before.name());
-            } else if (asked != null || !host.copy().isSettled()) {
-                if (host.nowMs() >= wish.deadlineMs) {
+            } else if (asked != null || !copy.isSettled()) {
+                if (writer.nowMs() >= wish.deadlineMs) {
                     throw new OvsdbException(ErrorTag.TIMED_OUT, "transactions that came before are not committed yet");
                 }
                 transactor.setPaused(true);
-                host.later(() -> host.model().execution().executeLong(() -> attempt(wish)));
+                writer.later(() -> writer.execution().executeLong(() -> attempt(wish)));
             } else {
                 requireLasting(wish.schema);
-                tried = Conversion.convert(host.copy().database().snapshot(), wish.schema, host.uuids());
-                triedAt = host.copy().committed().id();
+                tried = Conversion.convert(copy.database().snapshot(), wish.schema, uuids);
+                triedAt = progress.committed().id();
                 transactor.setPaused(true);
                 asked = wish;
-                isProposed = host.copy().leading() != 0;
+                isProposed = progress.leading() != 0;
                 if (!isProposed) {
                     passOn(wish);
-                } else if (!Member.pieces(new Entry.Conversion(host.copy().leading(), triedAt, wish.schema.text())).stream().allMatch(host.member()::propose)) {
+                } else if (!propose(new Entry.Conversion(progress.leading(), triedAt, wish.schema.text()))) {
                     fail(new OvsdbException(ErrorTag.ABORTED, "the cluster has another leader now"));
                 }
             }
@@ -103,24 +117,30 @@ final class ClusterConversion {
         }
     }
 
+    private boolean propose(Entry entry) {
+        Member member = supervisor.member();
+        return member != null && member.propose(entry.term(), entry.encode()) != Member.NOT_TAKEN;
+    }
+
     /** Asks the leader, until the log says that it is done. One that says nothing may be busy with it. */
     private void passOn(Wish wish) {
         if (asked != wish) {
             return;
-        } else if (host.copy().leading() != 0) {
+        } else if (progress.leading() != 0) {
             asked = null;
-            host.model().execution().executeLong(() -> attempt(wish));
+            writer.execution().executeLong(() -> attempt(wish));
             return;
         }
-        UuidAtom leader = host.leader();
+        String leader = supervisor.leader();
         byte[] request = new JsonWriter().beginObject().name(ClusterMessage.CONVERT.word()).raw(wish.schema.text()).endObject().toByteArray();
-        CompletableFuture<byte[]> answer = leader == null || leader.equals(host.serverId())
-                ? CompletableFuture.completedFuture(ClusterMessage.NO) : host.member().ask(leader, request);
-        answer.whenComplete((said, failure) -> host.onWriter(() -> {
-            if (failure == null && Arrays.equals(said, ClusterMessage.NO) && asked == wish && host.nowMs() >= wish.deadlineMs) {
+        Member member = supervisor.member();
+        CompletableFuture<byte[]> answer = member == null || leader == null || leader.equals(self.id()) ? CompletableFuture.completedFuture(ClusterMessage.NO)
+                : member.ask(leader, request);
+        answer.whenComplete((said, failure) -> writer.run(() -> {
+            if (failure == null && Arrays.equals(said, ClusterMessage.NO) && asked == wish && writer.nowMs() >= wish.deadlineMs) {
                 fail(new OvsdbException(ErrorTag.TIMED_OUT, "the leader of the cluster does not convert the database"));
             } else if (failure != null || !Arrays.equals(said, ClusterMessage.YES)) {
-                host.later(() -> passOn(wish));
+                writer.later(() -> passOn(wish));
             }
         }));
     }
@@ -142,7 +162,7 @@ final class ClusterConversion {
         asked = null;
         tried = null;
         if (wish != null) {
-            host.model().execution().transactor().setPaused(false);
+            writer.transactor().setPaused(false);
             wish.done.completeExceptionally(reason);
         }
     }
@@ -158,7 +178,7 @@ final class ClusterConversion {
     LoggedDatabase apply(LoggedDatabase log, byte[] schemaText) {
         boolean isTried = tried != null && log.position().id().equals(triedAt) && Arrays.equals(tried.schema().text(), schemaText);
         Database converted = isTried ? tried
-                : Conversion.convert(log.database().snapshot(), SchemaReader.read(new JsonReader(schemaText)), host.uuids());
+                : Conversion.convert(log.database().snapshot(), SchemaReader.read(new JsonReader(schemaText)), uuids);
         Position position = log.positionAfterConversion(converted.schema());
         tried = null;
         return new LoggedDatabase(converted, log.ephemeral().in(converted.schema()), position);
@@ -173,5 +193,10 @@ final class ClusterConversion {
         asked = null;
         wish.done.complete(now);
         return !wish.isPassedOn;
+    }
+
+    /** Begins no further conversion. Thread-safe. */
+    void close() {
+        isClosed = true;
     }
 }

@@ -1,20 +1,25 @@
 package dev.understudy.cluster;
 
 import dev.understudy.clusterfile.ClusterFile;
+import dev.understudy.disk.FilePaths;
 import dev.understudy.disk.LocalDisk;
+import dev.understudy.disk.Quarantine;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.DatabaseReplacement;
 import dev.understudy.engine.DatabaseSnapshot;
 import dev.understudy.engine.UuidSource;
-import dev.understudy.json.JsonException;
+import dev.understudy.failover.RoleChange;
 import dev.understudy.json.JsonReader;
 import dev.understudy.monitor.ChangeDigest;
 import dev.understudy.monitor.History;
+import dev.understudy.raft.BacklogThreshold;
 import dev.understudy.raft.Entry;
 import dev.understudy.raft.LogListener;
 import dev.understudy.raft.Member;
 import dev.understudy.raft.MemberSettings;
+import dev.understudy.raft.MemberStatus;
+import dev.understudy.raft.MemberSupervisor;
 import dev.understudy.raft.Proposals;
 import dev.understudy.record.EphemeralColumns;
 import dev.understudy.record.Position;
@@ -32,49 +37,55 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a database that several servers have in common: takes part in their cluster, and brings what is decided there to the database's writer. */
-final class ClusterHost implements LogListener, AutoCloseable {
-    /** How long to wait before something is tried again that needs a leader. */
-    private static final int RETRY_MS = 10;
+/** Assembles the parts of one clustered database, and routes what the log and the other members say to them. The parts do not know this class. */
+final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoCloseable {
+    /** How long another member may take to lead. */
+    static final int TRANSFER_LIMIT_MS = 3_000;
     /** How much of the log may wait for the writer, in bytes. */
     private static final int WAITING_LIMIT_BYTES = 16 << 20;
     /** An entry longer than this is not applied on the thread that brings it. */
     private static final int LONG_ENTRY_BYTES = 64 << 10;
     /** How long a close waits for the transaction that is being executed. */
     private static final int CLOSE_LIMIT_SECONDS = 5;
+
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
+    private final ClusterResources means;
     private final Execution.Means execution;
     private final DatabaseOwner owner;
     private final ClusterLocks locks;
     private final ClusterFile file;
     private final UuidSource uuids = new RandomUuids();
-    /** Which start of this server it is, to tell answers to it from those to earlier ones. */
-    private final String origin = UuidAtom.of(uuids.nextHigh(), uuids.nextLow()).toString();
-    private final OutgoingTransactions outgoing = new OutgoingTransactions(this);
-    private final IncomingTransactions incoming = new IncomingTransactions(this);
-    private final ClusterCompaction compaction;
-    private final ClusterStateMachine copy;
+    private final ClusterIdentity self;
+    private final ClusterWriter writer;
+    private final CommitProgress progress = new CommitProgress();
+    private final MemberSupervisor supervisor;
+    private final ElectionTimer electionTimer;
     private final ClusterMembership membership;
-    private final ClusterRevival revival;
     private final ClusterAvailability availability;
     private final ClusterContacts contacts;
-    private final ClusterConversion conversion = new ClusterConversion(this);
+    private final OutgoingTransactions outgoing;
+    private final IncomingTransactions incoming;
+    private final ClusterCompaction compaction;
+    private final ClusterStateMachine copy;
+    private final ClusterConversion conversion;
     private final Semaphore waiting = new Semaphore(WAITING_LIMIT_BYTES);
-    private volatile Member member;
-    private volatile ServedDatabase served;
-    private volatile ClusteredModel model;
+    private volatile BacklogThreshold backlogThreshold = BacklogThreshold.DEFAULT;
     /** Whether the contents are known; used by the thread that tells of the log. */
     private boolean isLoaded;
-    private volatile boolean isClosed;
     private volatile Path gone;
     private volatile long sizeBytes;
 
@@ -84,17 +95,25 @@ final class ClusterHost implements LogListener, AutoCloseable {
      * @throws OvsdbException when the file cannot be used
      */
     ClusterHost(Path path, ClusterResources means, DatabaseOwner owner, ClusterLocks locks) {
+        this.means = means;
         this.owner = owner;
         this.locks = locks;
         this.file = open(path, means);
-        this.execution = means.execution().apply(name());
-        this.compaction = new ClusterCompaction(this, means.onCompacted());
-        this.copy = new ClusterStateMachine(this, new Proposals(() -> member, this::proposeLater), compaction);
-        this.membership = new ClusterMembership(this, file, means);
-        this.revival = new ClusterRevival(this, file.directory(), execution.timer());
-        this.availability = new ClusterAvailability(this, owner, execution.timer());
-        this.contacts = new ClusterContacts(this, execution.timer());
-        Database place = new Database(ServedDatabase.placeFor(name()), uuids);
+        this.self = new ClusterIdentity(file, UuidAtom.of(uuids.nextHigh(), uuids.nextLow()).toString());
+        this.execution = means.execution().apply(self.database());
+        this.writer = new ClusterWriter(execution);
+        this.supervisor = new MemberSupervisor(directory(), new SupervisorOwner());
+        this.electionTimer = new ElectionTimer(file, supervisor, means.background());
+        this.membership = new ClusterMembership(new MembershipOwner(), self, supervisor, means, execution.timer());
+        this.availability = new ClusterAvailability(self, writer, progress, supervisor, membership::hasJoined, locks, owner, execution.timer());
+        this.contacts = new ClusterContacts(self, supervisor, membership, electionTimer, availability::leads, execution.clockMs(), execution.timer());
+        this.outgoing = new OutgoingTransactions(self, writer, progress, supervisor);
+        this.incoming = new IncomingTransactions(writer, progress, supervisor, locks);
+        this.compaction = new ClusterCompaction(writer, supervisor, availability::isAvailable, means.onCompacted());
+        this.copy = new ClusterStateMachine(new CopyOwner(), writer, progress, new Proposals(supervisor::member, this::proposeLater), compaction, outgoing,
+                incoming);
+        this.conversion = new ClusterConversion(self, writer, progress, copy, supervisor, uuids);
+        Database place = new Database(ServedDatabase.placeFor(self.database()), uuids);
         copy.begin(new LoggedDatabase(place, EphemeralColumns.NONE, new Position(UuidAtom.ZERO, 0, UuidAtom.ZERO)), 0, 0);
         install(place, UuidAtom.ZERO);
     }
@@ -122,181 +141,164 @@ final class ClusterHost implements LogListener, AutoCloseable {
         membership.start();
         look();
         contacts.start();
-        revival.start();
+        supervisor.start();
         availability.start();
     }
 
     private void install(Database database, UuidAtom id) {
         ServedDatabase next = new ServedDatabase(database.schema(), new History(id, database::atomCount), execution.readers());
-        ClusteredModel nextModel = new ClusteredModel(database, this, copy.new OwnJournal(), compaction.before(next), execution);
-        next.serve(nextModel);
-        served = next;
-        model = nextModel;
-        copy.open(nextModel.execution().transactor());
+        ClusteredModel.Parts parts = new ClusteredModel.Parts(self, supervisor, membership, availability, contacts, outgoing, conversion, compaction);
+        next.serve(new ClusteredModel(database, parts, copy.new OwnJournal(), compaction.before(next), execution));
+        writer.serve(next);
+        copy.open(writer.transactor());
     }
 
     /** Serves another database, of another schema. On the writer, with nothing half done. */
-    void serve(LoggedDatabase next) {
-        ServedDatabase before = served;
-        Execution last = model.execution();
+    private void serve(LoggedDatabase next) {
+        ServedDatabase before = served();
+        Execution last = writer.execution();
         install(next.database(), next.position().id());
-        last.succeedBy(model.execution());
-        if (!conversion.isAnswered(before, served)) {
-            owner.replaced(before, served);
+        last.succeedBy(writer.execution());
+        if (!conversion.isAnswered(before, served())) {
+            owner.replaced(before, served());
         }
     }
 
-    // ---- what others here ask ----
-
-    String name() {
-        return file.header().name();
+    private void proposeLater() {
+        writer.later(copy::propose);
     }
+
+    // ---- for the server and its operator ----
 
     ServedDatabase served() {
-        return served;
-    }
-
-    ClusteredModel model() {
-        return model;
-    }
-
-    ClusterStateMachine copy() {
-        return copy;
-    }
-
-    OutgoingTransactions outgoing() {
-        return outgoing;
-    }
-
-    IncomingTransactions incoming() {
-        return incoming;
+        return writer.served();
     }
 
     ClusterMembership membership() {
         return membership;
     }
 
-    ClusterConversion conversion() {
-        return conversion;
+    ElectionTimer electionTimer() {
+        return electionTimer;
     }
 
-    ClusterAvailability availability() {
-        return availability;
+    List<RoleChange> history() {
+        return availability.history().all();
     }
 
-    ClusterContacts contacts() {
-        return contacts;
+    @Override
+    public ClusterIdentity self() {
+        return self;
     }
 
-    ClusterLocks locks() {
-        return locks;
+    @Override
+    public MemberSupervisor supervisor() {
+        return supervisor;
     }
 
-    /** This server's part in the cluster, or null as long as it has none. */
-    Member member() {
-        return member;
-    }
-
-    /** Who leads, or null. */
-    UuidAtom leader() {
-        Member now = member;
-        return now == null ? null : now.leader();
-    }
-
-    UuidAtom serverId() {
-        return file.header().serverId();
-    }
-
-    /** The id of the cluster, or null when that is not known yet. */
-    UuidAtom clusterId() {
-        return membership.clusterId();
-    }
-
-    String origin() {
-        return origin;
-    }
-
-    boolean leads() {
+    @Override
+    public boolean leads() {
         return availability.leads();
     }
 
-    long nowMs() {
+    @Override
+    public MemberStatus status() {
+        return contacts.status();
+    }
+
+    @Override
+    public long nowMs() {
         return execution.nowMs();
     }
 
-    /** The time that records tell, in ms since 1970. */
-    long dateMs() {
-        return System.currentTimeMillis();
+    ClusterState state() {
+        ClusterState.Condition condition = supervisor.failure() != null ? ClusterState.Condition.FAILED
+                : membership.isLeaving() ? ClusterState.Condition.LEAVING
+                : !membership.hasJoined() ? ClusterState.Condition.JOINING
+                : availability.isConnected() ? ClusterState.Condition.MEMBER : ClusterState.Condition.DISCONNECTED;
+        return new ClusterState(self.database(), membership.clusterId(), file.header().serverId(), self.address(), condition, membership.remotes(),
+                membership.obstacle(), electionTimer.ms(), electionTimer.nextMs(), contacts.disconnections(),
+                Objects.requireNonNullElse(status(), MemberStatus.OUTSIDE), file.path(), sizeBytes);
     }
 
-    UuidSource uuids() {
-        return uuids;
+    void setBacklogThreshold(BacklogThreshold threshold) {
+        backlogThreshold = threshold;
+        Optional.ofNullable(supervisor.member()).ifPresent(member -> member.setBacklogThreshold(threshold));
     }
 
-    boolean isClosed() {
-        return isClosed;
+    /** The best member to lead next: one that answers, with most of the log. Null when there is no other voter. */
+    MemberStatus.Peer nearest() {
+        MemberStatus status = status();
+        return status == null ? null : status.members().stream().filter(peer -> peer.votes() && !peer.id().equals(self.id()))
+                .max(Comparator.comparing(MemberStatus.Peer::isConnected).thenComparingLong(MemberStatus.Peer::matchIndex)).orElse(null);
     }
 
-    /** Does something on the writer, with nothing half done, after all that was asked before. Any thread. */
-    void onWriter(Runnable action) {
-        model.execution().executeInOrder(action);
-    }
-
-    /** The same a little later. */
-    void later(Runnable action) {
-        try {
-            execution.timer().schedule(() -> onWriter(action), RETRY_MS, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException closing) {
-            LOG.debug("{}: not trying again any more", name());
+    /** Has another member lead, if this one does and another takes over within the limit. */
+    void handOver(int limitMs) {
+        Member member = supervisor.member();
+        MemberStatus.Peer next = member != null && leads() ? nearest() : null;
+        if (next != null) {
+            try {
+                member.transfer(next.id(), limitMs);
+            } catch (IOException e) {
+                LOG.debug("{}: nobody took over: {}", self.database(), e.getMessage());
+            }
         }
     }
 
-    private void proposeLater() {
-        later(() -> copy.propose());
+    /** The directory that holds the file and, further down, the log. */
+    Path directory() {
+        return FilePaths.directory(file.path());
     }
 
-    /** Becomes a member; what the log says comes while this runs. */
-    void participate(MemberSettings settings) throws IOException {
-        member = new Member(settings, this, availability.index());
+    /** The damaged files that repairs have kept. Waits for the disk. */
+    List<Path> quarantined() {
+        return Stream.concat(Quarantine.list(directory(), file.path().getFileName() + ".").stream(),
+                Quarantine.list(ClusterFile.directory(file.path()), "").stream()).toList();
     }
 
-    /** Is no member for the moment, so that others do not count on this server. Waits. */
-    void endMember() {
-        Member last = member;
-        member = null;
-        if (last != null) {
-            last.close();
-            leadsNoMore();
-        }
+    /** Finds out what {@link #gone} reports, and how large the files are. Waits for the disk. */
+    void look() {
+        sizeBytes = file.sizeBytes();
+        Member now = supervisor.member();
+        gone = now != null && !now.isInPlace() ? ClusterFile.directory(file.path()) : Files.exists(file.path()) ? null : file.path();
+    }
+
+    /** The file or the directory, if it has been removed while this server runs; else null. */
+    Path gone() {
+        return gone;
     }
 
     // ---- what the cluster says ----
 
     @Override
     public boolean begin(Path standalone) throws IOException {
-        return file.extract(standalone, uuids, dateMs());
+        return file.extract(standalone, uuids, writer.dateMs());
     }
 
     @Override
     public void restored(Path standalone, long term, long index) {
-        DatabaseSchema schema = isLoaded ? served.schema() : null;
+        DatabaseSchema schema = isLoaded ? served().schema() : null;
         LoggedDatabase next = LoggedDatabase.read(standalone, uuids, schema);
         isLoaded = true;
         compaction.restored(standalone.toFile().length());
         if (next.database().schema() == schema) {
             CompletableFuture<DatabaseSnapshot> present = new CompletableFuture<>();
-            model.withSnapshot(present::complete, null);
+            served().model().withSnapshot(present::complete, null);
             Changes changes = DatabaseReplacement.ready(present.join(), next.database());
             ChangeDigest digest = ChangeDigest.of(changes);
-            onWriter(() -> copy.replace(next, term, index, () -> copy.show(changes, digest)));
+            writer.run(() -> copy.replace(next, term, index, () -> copy.show(changes, digest)));
         } else {
-            onWriter(() -> copy.replace(next, term, index, () -> serve(next)));
+            writer.run(() -> copy.replace(next, term, index, () -> serve(next)));
         }
-        onWriter(() -> {
-            conversion.termBegan();
-            membership.termBegan();
-            availability.passed(index);
-        });
+        writer.run(() -> termPassed(index));
+    }
+
+    /** What was proposed before and is not in the log now will never be. */
+    private void termPassed(long index) {
+        conversion.termBegan();
+        electionTimer.endChange();
+        availability.passed(index);
     }
 
     @Override
@@ -310,7 +312,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         int size = Math.min(text.length, WAITING_LIMIT_BYTES);
         waiting.acquireUninterruptibly(size);
         boolean isLong = text.length > LONG_ENTRY_BYTES || entry instanceof Entry.Conversion;
-        model.execution().executeInOrderHere(isLong, () -> {
+        writer.execution().executeInOrderHere(isLong, () -> {
             waiting.release(size);
             guarded(() -> copy.committed(term, index, entry));
             availability.passed(index);
@@ -322,7 +324,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         try {
             return Entry.decode(text);
         } catch (RuntimeException e) {
-            revival.failed("entry " + index + " of the log cannot be applied: " + e.getMessage(), false);
+            supervisor.failed("entry " + index + " of the log cannot be applied: " + e.getMessage(), false);
             throw e;
         }
     }
@@ -332,32 +334,35 @@ final class ClusterHost implements LogListener, AutoCloseable {
         try {
             action.run();
         } catch (RuntimeException | Error e) {
-            LOG.error("{}: what the cluster has decided does not fit this server's copy, which is given up", name(), e);
-            revival.failed(String.valueOf(e.getMessage()), false);
+            LOG.error("{}: what the cluster has decided does not fit this server's copy, which is given up", self.database(), e);
+            violated(String.valueOf(e.getMessage()));
         }
     }
 
     @Override
     public void termBegan(long term, long index) {
-        model.execution().executeInOrderHere(false, () -> {
+        writer.execution().executeInOrderHere(false, () -> {
             copy.termBegan(term, index);
-            conversion.termBegan();
-            membership.termBegan();
-            availability.passed(index);
+            termPassed(index);
         });
     }
 
     @Override
     public void leads(long term) {
-        model.execution().executeInOrderHere(false, () -> {
+        writer.execution().executeInOrderHere(false, () -> {
             copy.leads(term);
-            onWriter(() -> availability.leadershipChanged(copy.leading() != 0));
+            writer.run(() -> {
+                availability.leadershipChanged(progress.leads());
+                if (progress.leads()) {
+                    copy.whenSettled(availability::becomeAvailable);
+                }
+            });
         });
     }
 
     @Override
     public void leadsNoMore() {
-        onWriter(() -> {
+        writer.run(() -> {
             copy.leadsNoMore();
             availability.leadershipChanged(false);
         });
@@ -369,115 +374,146 @@ final class ClusterHost implements LogListener, AutoCloseable {
     }
 
     @Override
-    public void membersChanged(SortedMap<UuidAtom, String> members) {
+    public void membersChanged(SortedMap<String, String> members) {
         membership.changed(members);
     }
 
-    /** Another member says something, or this one if it may be the leader itself; see {@link ClusterMessage} for the answers. Any thread. */
+    /** Another member says something; see {@link ClusterMessage} for the answers. Any thread. */
     @Override
     public CompletableFuture<byte[]> asked(byte[] text) {
-        CompletableFuture<byte[]> answer = new CompletableFuture<>();
         JsonReader reader = new JsonReader(text);
-        try {
-            reader.beginObject();
-            ClusterMessage message = reader.nextMember() ? ClusterMessage.of(reader.name()) : null;
-            switch (message) {
-                case TRANSACTIONS -> onWriter(() -> answer.complete(incoming.take(reader) ? ClusterMessage.YES : ClusterMessage.NO));
-                case ANSWERS -> onWriter(() -> {
-                    outgoing.answered(reader);
-                    answer.complete(ClusterMessage.YES);
-                });
-                case CANCEL -> onWriter(() -> {
-                    incoming.cancel(reader);
-                    answer.complete(ClusterMessage.YES);
-                });
-                case POSITION -> onWriter(() -> answer.complete(copy.leading() == 0 || !availability.isAvailable() ? ClusterMessage.NO
-                        : Long.toString(copy.committed().index()).getBytes(StandardCharsets.US_ASCII)));
-                case CONVERT -> {
-                    return conversion.convert(SchemaReader.read(reader));
-                }
-                case GREETING -> answer.complete(contacts.answer(reader));
-                case LOCKS -> answer.complete(locks.take(this, reader));
-                case HOLDERS -> {
-                    locks.ask();
-                    answer.complete(ClusterMessage.YES);
-                }
-                case JOIN, REMOVE, LISTEN -> {
-                    return membership.asked(message, reader, text);
-                }
-                case null -> answer.complete(ClusterMessage.NO);
+        reader.beginObject();
+        ClusterMessage message = reader.nextMember() ? ClusterMessage.of(reader.name()) : null;
+        return switch (message) {
+            case TRANSACTIONS -> onWriter(() -> incoming.take(reader) ? ClusterMessage.YES : ClusterMessage.NO);
+            case ANSWERS -> onWriter(() -> {
+                outgoing.answered(reader);
+                return ClusterMessage.YES;
+            });
+            case CANCEL -> onWriter(() -> {
+                incoming.cancel(reader);
+                return ClusterMessage.YES;
+            });
+            case POSITION -> onWriter(() -> !progress.leads() || !availability.isAvailable() ? ClusterMessage.NO
+                    : Long.toString(progress.committed().index()).getBytes(StandardCharsets.US_ASCII));
+            case CONVERT -> conversion.convert(SchemaReader.read(reader));
+            case GREETING -> CompletableFuture.completedFuture(contacts.answer(reader));
+            case LOCKS -> CompletableFuture.completedFuture(locks.take(this, reader));
+            case HOLDERS -> {
+                locks.ask();
+                yield CompletableFuture.completedFuture(ClusterMessage.YES);
             }
-        } catch (JsonException e) {
-            answer.completeExceptionally(e);
-        }
-        return answer;
+            case JOIN, REMOVE, LISTEN -> membership.asked(message, reader, text);
+            case null -> CompletableFuture.completedFuture(ClusterMessage.NO);
+        };
+    }
+
+    private CompletableFuture<byte[]> onWriter(Supplier<byte[]> answer) {
+        return CompletableFuture.supplyAsync(answer, writer::run);
     }
 
     @Override
-    public void removed() {
-        membership.removed();
+    public void needsRestart() {
+        supervisor.restartSoon();
+    }
+
+    @Override
+    public void snapshotDamaged() {
+        compaction.compactAll();
     }
 
     @Override
     public void failed(String reason) {
-        revival.failed(reason, true);
+        supervisor.failed(reason, true);
     }
 
-    /**
-     * Replaces the log by a snapshot, and returns when that is done.
-     *
-     * @throws OvsdbException when it failed
-     */
-    void compact() {
-        compaction.compactAll();
-    }
-
-    /** The file that names this server. */
-    Path path() {
-        return file.path();
-    }
-
-    /** What the log and the snapshots take on the disk. As of the last {@link #look}. */
-    long sizeBytes() {
-        return sizeBytes;
-    }
-
-    /** Finds out what {@link #gone} and {@link #sizeBytes} say. Waits for the disk. */
-    void look() {
-        sizeBytes = file.sizeBytes();
-        Member now = member;
-        gone = now != null && !now.isInPlace() ? ClusterFile.directory(path()) : Files.exists(path()) ? null : path();
-    }
-
-    /** The file or the directory, if somebody has taken it away while this server runs; else null. */
-    Path gone() {
-        return gone;
-    }
-
-    /** Whether the database is that of a file, by whatever name. */
-    boolean isOf(Path other) {
-        return file.isOf(other);
+    @Override
+    public void violated(String invariant) {
+        supervisor.failed("an invariant is violated, so the database is not served any more: " + invariant, false);
+        availability.abandon();
     }
 
     /** Takes part no more, executes nothing more, and closes the file. Waits. */
     @Override
     public void close() {
-        isClosed = true;
+        conversion.close();
         availability.close();
         contacts.close();
         membership.close();
-        revival.close();
-        Member last = member;
-        if (last != null) {
-            last.close();
-        }
+        supervisor.close();
         CompletableFuture<Void> idle = new CompletableFuture<>();
-        model.execute(() -> {
-            model.execution().retire();
+        served().model().execute(() -> {
+            writer.execution().retire();
             outgoing.takeAll().forEach(transaction -> transaction.client().canceled(transaction));
             idle.complete(null);
         }, null);
         idle.completeOnTimeout(null, CLOSE_LIMIT_SECONDS, TimeUnit.SECONDS).join();
         file.close();
+    }
+
+    private final class SupervisorOwner implements MemberSupervisor.Owner {
+        @Override
+        public void restart() throws IOException, InterruptedException {
+            // What the log has told already must have been taken in, as it is not told again.
+            onWriter(() -> null).join();
+            membership.restart();
+        }
+
+        @Override
+        public void stopped() {
+            leadsNoMore();
+        }
+
+        @Override
+        public void report(String failure) {
+            if (failure == null) {
+                LOG.info("{}: this server is a member of its cluster again", self.database());
+            } else {
+                LOG.error("{}: this server cannot go on as a member of its cluster: {}", self.database(), failure);
+            }
+        }
+    }
+
+    private final class MembershipOwner implements ClusterMembership.Owner {
+        @Override
+        public void start(MemberSettings settings) throws IOException {
+            Member member = new Member(settings, ClusterHost.this, availability.index());
+            member.setBacklogThreshold(backlogThreshold);
+            supervisor.adopt(member);
+            // The log may have changed the timer while the member was starting.
+            means.background().execute(electionTimer::apply);
+        }
+
+        @Override
+        public boolean leads() {
+            return availability.leads();
+        }
+
+        @Override
+        public void handOver() {
+            ClusterHost.this.handOver(TRANSFER_LIMIT_MS);
+        }
+    }
+
+    private final class CopyOwner implements ClusterStateMachine.Owner {
+        @Override
+        public LoggedDatabase convert(LoggedDatabase log, byte[] schema) {
+            return conversion.apply(log, schema);
+        }
+
+        @Override
+        public void serve(LoggedDatabase next) {
+            ClusterHost.this.serve(next);
+        }
+
+        @Override
+        public void setElectionTimer(long timerMs) {
+            electionTimer.set(timerMs);
+        }
+
+        @Override
+        public boolean isAvailable() {
+            return availability.isAvailable();
+        }
     }
 }

@@ -4,9 +4,9 @@ import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.raft.Member;
 import dev.understudy.raft.MemberStatus;
+import dev.understudy.raft.MemberSupervisor;
 import dev.understudy.transact.LockTable;
 import dev.understudy.transact.Writer;
-import dev.understudy.value.UuidAtom;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -32,13 +32,13 @@ final class ClusterLocks {
     private static final int SILENCE_LIMIT_MS = 5_000;
     /** How long a new leader waits to hear who holds locks at the others: who is too late there may lose its lock to somebody else. */
     private static final int GATHERING_LIMIT_MS = 1_000;
-    private static final byte[] ASK = new JsonWriter().beginObject().name(ClusterMessage.HOLDERS.word()).nullValue().endObject().toByteArray();
+    private static final byte[] ASK = ClusterMessage.HOLDERS.alone();
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final LockTable table;
     private final ScheduledExecutorService timer;
     /** The cluster that decides, or null. */
-    private final Supplier<ClusterHost> decider;
+    private final Supplier<Decider> decider;
     /** The other members by their starts, while this one leads. */
     private final Map<String, Other> others = new ConcurrentHashMap<>();
     private boolean leads;
@@ -46,19 +46,33 @@ final class ClusterLocks {
     // What the leader was told last.
     private boolean isTelling;
     private boolean isAsked;
-    private UuidAtom toldLeader;
+    private String toldLeader;
     private long toldVersion;
     private long toldAtMs;
     private long reports;
 
+    /** The cluster whose leader decides on locks. */
+    interface Decider {
+        ClusterIdentity self();
+
+        MemberSupervisor supervisor();
+
+        boolean leads();
+
+        /** Null when this server is no member. */
+        MemberStatus status();
+
+        long nowMs();
+    }
+
     /** Another member, as the leader sees it. */
     private final class Other {
-        private final UuidAtom server;
+        private final String server;
         private final Map<Long, Remote> clients = new ConcurrentHashMap<>();
         private long lastReport;
         private long heardAtMs;
 
-        Other(UuidAtom server) {
+        Other(String server) {
             this.server = server;
         }
 
@@ -90,8 +104,8 @@ final class ClusterLocks {
 
         private void tell() {
             soon(() -> {
-                ClusterHost host = decider.get();
-                Member member = host == null ? null : host.member();
+                Decider cluster = decider.get();
+                Member member = cluster == null ? null : cluster.supervisor().member();
                 if (member != null) {
                     member.ask(other.server, ASK);
                 }
@@ -99,7 +113,7 @@ final class ClusterLocks {
         }
     }
 
-    ClusterLocks(LockTable table, ScheduledExecutorService timer, Supplier<ClusterHost> decider) {
+    ClusterLocks(LockTable table, ScheduledExecutorService timer, Supplier<Decider> decider) {
         this.table = table;
         this.timer = timer;
         this.decider = decider;
@@ -116,14 +130,14 @@ final class ClusterLocks {
 
     /** Finds out who decides now, and tells the leader who is in line here if it is time for that. */
     synchronized void look() {
-        ClusterHost host = decider.get();
-        if (host == null) {
+        Decider cluster = decider.get();
+        if (cluster == null) {
             others.clear();
             table.setDecidedElsewhere(false);
             return;
         }
-        long nowMs = host.nowMs();
-        if (leads != host.leads()) {
+        long nowMs = cluster.nowMs();
+        if (leads != cluster.leads()) {
             leads = !leads;
             leadsSinceMs = nowMs;
             toldAtMs = nowMs;
@@ -141,34 +155,35 @@ final class ClusterLocks {
                 }
                 return isSilent;
             });
-            table.setDecidedElsewhere(nowMs - leadsSinceMs < GATHERING_LIMIT_MS && others.size() < countReachable(host));
+            table.setDecidedElsewhere(nowMs - leadsSinceMs < GATHERING_LIMIT_MS && others.size() < countReachable(cluster));
         } else {
             table.setDecidedElsewhere(true);
             if (nowMs - toldAtMs > HOLD_LIMIT_MS) {
                 table.lose();
             }
-            tellLeader(host, nowMs);
+            tellLeader(cluster, nowMs);
         }
     }
 
     /** How many of the others answer. */
-    private static long countReachable(ClusterHost host) {
-        MemberStatus status = Clusters.status(host);
-        return status == null ? 0 : status.members().stream().filter(member -> member.isConnected() && !member.id().equals(host.serverId())).count();
+    private static long countReachable(Decider cluster) {
+        MemberStatus status = cluster.status();
+        return status == null ? 0
+                : status.members().stream().filter(member -> member.isConnected() && !member.id().equals(cluster.self().id())).count();
     }
 
-    private void tellLeader(ClusterHost host, long nowMs) {
-        UuidAtom leader = host.leader();
-        Member member = host.member();
+    private void tellLeader(Decider cluster, long nowMs) {
+        String leader = cluster.supervisor().leader();
+        Member member = cluster.supervisor().member();
         LockTable.Lines lines = table.lines();
         boolean isDue = isAsked || lines.version() != toldVersion || nowMs - toldAtMs >= REPORT_PERIOD_MS || leader != null && !leader.equals(toldLeader);
-        if (!isDue || isTelling || member == null || leader == null || leader.equals(host.serverId())) {
+        if (!isDue || isTelling || member == null || leader == null || leader.equals(cluster.self().id())) {
             return;
         }
         isTelling = true;
         isAsked = false;
         JsonWriter report = new JsonWriter().beginObject().name(ClusterMessage.LOCKS.word()).beginArray();
-        report.value(host.serverId().toString()).value(host.origin()).value(++reports);
+        report.value(cluster.self().id()).value(cluster.self().origin()).value(++reports);
         for (LockTable.Claim claim : lines.claims()) {
             report.beginArray().value(claim.number()).value(claim.lock()).value(claim.state().name()).value(claim.stole()).endArray();
         }
@@ -179,7 +194,7 @@ final class ClusterLocks {
     }
 
     /** @param answer who holds locks and who is not in line any more; null when the leader did not take the report */
-    private synchronized void answered(UuidAtom leader, long version, long atMs, byte[] answer) {
+    private synchronized void answered(String leader, long version, long atMs, byte[] answer) {
         isTelling = false;
         if (answer != null && !leads) {
             toldLeader = leader;
@@ -211,14 +226,14 @@ final class ClusterLocks {
     }
 
     /** Another member tells who is in line there; returns what to answer. The reader is at the array. */
-    synchronized byte[] take(ClusterHost host, JsonReader report) {
+    synchronized byte[] take(Decider cluster, JsonReader report) {
         look();
-        if (!leads || host != decider.get()) {
+        if (!leads || cluster != decider.get()) {
             return ClusterMessage.NO;
         }
         report.beginArray();
         report.nextElement();
-        UuidAtom server = UuidAtom.parse(report.readString());
+        String server = report.readString();
         report.nextElement();
         String origin = report.readString();
         Other other = others.get(origin);
@@ -235,7 +250,7 @@ final class ClusterLocks {
             return ClusterMessage.NO;
         }
         other.lastReport = number;
-        other.heardAtMs = host.nowMs();
+        other.heardAtMs = cluster.nowMs();
         enter(other, report);
         look();
         return answer(other);

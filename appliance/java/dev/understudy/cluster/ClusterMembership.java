@@ -5,64 +5,91 @@ import dev.understudy.clusterfile.ClusterHeader;
 import dev.understudy.configuration.AdministrationException;
 import dev.understudy.disk.IoErrors;
 import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonWriter;
-import dev.understudy.raft.BacklogThreshold;
-import dev.understudy.raft.ClusterSearch;
+import dev.understudy.raft.DamagedFileException;
 import dev.understudy.raft.Entry;
+import dev.understudy.raft.LogKind;
 import dev.understudy.raft.Member;
+import dev.understudy.raft.MemberClient;
+import dev.understudy.raft.MemberSet;
 import dev.understudy.raft.MemberSettings;
-import dev.understudy.raft.MemberStatus;
+import dev.understudy.raft.MemberSupervisor;
 import dev.understudy.rpc.Credentials;
 import dev.understudy.rpc.Port;
-import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
-import dev.understudy.transact.Writer;
+import dev.understudy.transact.RandomUuids;
 import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which cluster this server is a member of, with whom, and how that comes and ends. Any thread may call. */
+/** This server's membership of a cluster: how it starts, joins, is repaired and leaves. Thread-safe. */
 final class ClusterMembership implements AutoCloseable {
-    private static final int JOIN_PERIOD_MS = 500;
+    private static final int RETRY_MS = 500;
     private static final int ANSWER_LIMIT_MS = 5_000;
-    /** How long a command waits for another election timer. */
-    private static final int TIMER_LIMIT_MS = 1_000;
+    /** How long the members have to show that they can commit. Less than a member waits for the leader's answer. */
+    private static final int CONFIRM_LIMIT_MS = 2_500;
+
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
-    private final ClusterHost host;
+    /** What the membership needs of the server that holds the database. */
+    interface Owner {
+        /** Starts a member and gives it to the supervisor. What its log says is applied while this runs. */
+        void start(MemberSettings settings) throws IOException;
+
+        boolean leads();
+
+        /** Has another member lead, if this one does. */
+        void handOver();
+    }
+
+    private final Owner owner;
+    private final ClusterIdentity self;
     private final ClusterFile file;
+    private final MemberSupervisor supervisor;
     private final ClusterResources means;
+    private final ScheduledExecutorService timer;
     private final MemberChanges changes;
+    private final ClusterJoin join;
+    private final MemberRepair repair;
+    private final AtomicBoolean isLeaving = new AtomicBoolean();
     private volatile UuidAtom clusterId;
     private volatile boolean hasJoined;
-    /** Whether this server was asked to leave. */
-    private volatile boolean isLeaving;
-    /** Whether the others have agreed to that, or want it gone. */
+    /** Whether the removal of this server is committed, or an operator has forced it. */
     private volatile boolean isRemoved;
-    private volatile BacklogThreshold backlogThreshold = BacklogThreshold.DEFAULT;
-    private volatile Thread joining;
-    private volatile TimerChange timerChange;
-    /** The one that this member goes by. */
-    private volatile long usedElectionTimerMs;
+    private volatile boolean isClosed;
+    /** The members that the log has named last; or null. */
+    private volatile SortedMap<String, String> members;
+    /** Joins, leaves, or waits for the address; or null. */
+    private volatile Thread attempt;
 
-    /** An election timer that this server has proposed, and that is not in use yet. */
-    private record TimerChange(long timerMs, CompletableFuture<Void> end) {}
-
-    ClusterMembership(ClusterHost host, ClusterFile file, ClusterResources means) {
-        this.host = host;
-        this.file = file;
+    ClusterMembership(Owner owner, ClusterIdentity self, MemberSupervisor supervisor, ClusterResources means, ScheduledExecutorService timer) {
+        this.owner = owner;
+        this.self = self;
+        this.file = self.file();
+        this.supervisor = supervisor;
         this.means = means;
-        this.changes = new MemberChanges(host);
+        this.timer = timer;
+        this.changes = new MemberChanges(self.database(), new Leadership(), task -> Thread.ofPlatform().daemon().name("raft-members").start(task));
+        this.join = new ClusterJoin(self);
+        this.repair = new MemberRepair(file, new RandomUuids());
         this.clusterId = file.header().clusterId();
         this.hasJoined = !(file.header().origin() instanceof ClusterHeader.Joining);
     }
@@ -77,21 +104,7 @@ final class ClusterMembership implements AutoCloseable {
     }
 
     boolean isLeaving() {
-        return isLeaving;
-    }
-
-    String address() {
-        return file.header().localAddress();
-    }
-
-    long electionTimerMs() {
-        return file.electionTimerMs();
-    }
-
-    /** The election timer that the cluster is about to agree on, in ms; 0 when there is none. */
-    long nextElectionTimerMs() {
-        TimerChange change = timerChange;
-        return change == null ? 0 : change.timerMs;
+        return isLeaving.get();
     }
 
     /** Where this server looks for its cluster; empty once it has joined. */
@@ -99,45 +112,58 @@ final class ClusterMembership implements AutoCloseable {
         return file.header().origin() instanceof ClusterHeader.Joining(List<String> addresses) ? addresses : List.of();
     }
 
+    /** Why a join or a catch-up makes no progress; or null. */
+    String obstacle() {
+        Member member = supervisor.member();
+        String ofLog = member == null ? null : member.obstacle();
+        return ofLog != null || hasJoined ? ofLog : join.obstacle();
+    }
+
     /**
      * Becomes a member, or begins to try.
      *
-     * @throws OvsdbException when this server cannot be a member
+     * @throws OvsdbException when this server cannot be a member without a person
      */
     void start() {
-        if (means.secret() != null && address().startsWith("unix:")) {
-            LOG.warn("{}: --cluster-secret does not apply to {}: the socket's permissions say who is a member", host.name(), address());
+        if (means.secret() != null && self.address().startsWith("unix:")) {
+            LOG.warn("{}: --cluster-secret does not apply to {}: the socket's permissions say who is a member", self.database(), self.address());
         }
-        switch (file.header().origin()) {
-            case ClusterHeader.Joining(List<String> addresses) -> tryOn(() -> join(addresses));
-            case ClusterHeader.Member created -> {
-                begin(true);
-                file.save(clusterId, created.servers(), file.electionTimerMs(), false);
-            }
-            case ClusterHeader.Beside beside -> {
-                if (!Files.isDirectory(file.directory())) {
-                    throw new OvsdbException(ErrorTag.OVSDB_ERROR, file.directory() + ": is missing, and with it what this server has told its cluster (remove "
-                            + "the database file, and use \"ovsdb-tool join-cluster\" to add a new server)");
-                }
-                if (isAlone() || Port.isPossible(address())) {
-                    begin(isAlone());
-                } else {
-                    tryOn(this::goOn);
-                }
-            }
+        if (!hasJoined) {
+            inBackground(this::join);
+        } else if (isAlone() || Port.isPossible(self.address())) {
+            begin();
+        } else {
+            supervisor.restartSoon();
         }
     }
 
-    /** Becomes a member now; or, when the disk is full, once there is space. */
-    private void begin(boolean founds) {
+    private void begin() {
         try {
-            participate(founds);
-        } catch (OvsdbException e) {
-            if (!ClusterRevival.mayPass(e)) {
-                throw e;
+            participate();
+        } catch (DamagedFileException e) {
+            if (!canRepair()) {
+                throw failure(new IOException(e.withAdvice(), e));
             }
-            host.failed(e.getMessage());
+            supervisor.failed(awaitingRepair(e), true);
+        } catch (IOException e) {
+            if (!MemberSupervisor.mayPass(IoErrors.reason(e))) {
+                throw failure(e);
+            }
+            supervisor.failed(failure(e).getMessage(), true);
         }
+    }
+
+    private OvsdbException failure(IOException cause) {
+        String where = cause instanceof AccessDeniedException denied ? ": " + denied.getFile() : "";
+        return IoErrors.of(self.database() + ": this server cannot be a member of its cluster at " + self.address() + where, cause);
+    }
+
+    private boolean canRepair() {
+        return means.repairsItself() && repair.isPossible();
+    }
+
+    private static String awaitingRepair(DamagedFileException damage) {
+        return damage.getMessage() + "; this server repairs itself as soon as the other members have a leader";
     }
 
     private boolean isAlone() {
@@ -153,247 +179,248 @@ final class ClusterMembership implements AutoCloseable {
         void run() throws InterruptedException;
     }
 
-    private void tryOn(Attempt attempt) {
-        joining = Thread.ofVirtual().name("raft-join").start(() -> {
+    private void inBackground(Attempt next) {
+        stopAttempt();
+        attempt = Thread.ofPlatform().daemon().name("raft-membership").start(() -> {
             try {
-                attempt.run();
-            } catch (InterruptedException closing) {
-                LOG.debug("{}: not trying to be a member any more", host.name());
-            } catch (OvsdbException e) {
-                host.availability().failed(e.getMessage());
+                next.run();
+            } catch (InterruptedException ended) {
+                LOG.debug("{}: not trying to join or leave any more", self.database());
+            } catch (RuntimeException e) {
+                supervisor.failed("cannot join or leave: " + e, false);
             }
         });
     }
 
-    /**
-     * Is a member again after {@link ClusterHost#endMember}, or goes on trying to become one. Waits until the others could connect.
-     *
-     * @throws OvsdbException when it cannot
-     */
-    void goOn() throws InterruptedException {
+    private void stopAttempt() {
+        Optional.ofNullable(attempt).ifPresent(Thread::interrupt);
+    }
+
+    /** Starts the member again, and repairs it if it is damaged. Waits until the others could connect. */
+    void restart() throws IOException, InterruptedException {
         if (!isAlone()) {
-            Port.await(address());
+            Port.await(self.address());
         }
-        if (!isRemoved) {
-            participate(isAlone());
-        }
-    }
-
-    private void participate(boolean founds) {
         try {
-            MemberSettings settings = settings(clusterId, founds);
-            usedElectionTimerMs = settings.electionTimerMs();
-            host.participate(settings);
-            host.member().setBacklogThreshold(backlogThreshold);
-            means.background().execute(this::useElectionTimer);
+            if (!isRemoved) {
+                participate();
+            }
+        } catch (DamagedFileException e) {
+            repair(e);
         } catch (IOException e) {
-            throw IoErrors.of(host.name() + ": this server cannot be a member of its cluster at " + address(), e);
+            throw failure(e);
         }
     }
 
-    private MemberSettings settings(UuidAtom cluster, boolean founds) {
-        Credentials credentials = address().startsWith("unix:") ? null
-                : address().startsWith("ssl:") && means.secret() == null ? means.credentials().apply(file.directory())
-                : means.secret();
-        return new MemberSettings(cluster, host.serverId(), address(), means.runDirectory(), file.directory(),
-                file.header().origin() instanceof ClusterHeader.Beside, founds, file.electionTimerMs(), credentials);
-    }
-
-    private void join(List<String> addresses) throws InterruptedException {
-        Port.await(address());
-        while (clusterId == null || host.member() == null) {
-            UuidAtom found = ClusterSearch.cluster(settings(UuidAtom.ZERO, false), addresses, clusterId);
-            if (found != null) {
-                clusterId = found;
-                participate(false);
-            } else {
-                Thread.sleep(JOIN_PERIOD_MS);
+    private void repair(DamagedFileException damage) throws IOException {
+        if (!canRepair()) {
+            throw new IOException(damage.withAdvice(), damage);
+        }
+        try (MemberClient others = new MemberClient(settings(clusterId))) {
+            switch (repair.attempt(others, clusterId, damage.getMessage(), System.currentTimeMillis())) {
+                case NO_LEADER -> throw new IOException(awaitingRepair(damage), damage);
+                case REMOVED -> removed();
+                case REPLACED -> {
+                    hasJoined = false;
+                    isLeaving.set(false);
+                    inBackground(this::join);
+                }
             }
         }
-        JsonWriter request = new JsonWriter().beginObject().name(ClusterMessage.JOIN.word()).beginArray().value(host.serverId().toString())
-                .value(address()).value(host.name()).endArray().endObject();
-        while (!hasJoined && !host.isClosed()) {
-            addresses.forEach(address -> request(address, request.toByteArray()));
-            Thread.sleep(JOIN_PERIOD_MS);
-        }
     }
 
-    private void request(String address, byte[] request) {
-        Member member = host.member();
-        if (!hasJoined && member != null) {
+    private void participate() throws IOException {
+        ClusterHeader.Origin origin = file.header().origin();
+        if (origin instanceof ClusterHeader.Beside && Files.notExists(file.directory())) {
+            throw new DamagedFileException(file.directory(), "is missing, and with it what this server has told its cluster");
+        }
+        owner.start(settings(clusterId));
+        if (origin instanceof ClusterHeader.Member founder) {
             try {
-                String refusal = refusal(member.ask(address, request).get(ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS));
-                if (refusal != null) {
-                    LOG.warn("{}: {} does not take this server into the cluster: {}", host.name(), address, refusal);
-                }
-            } catch (ExecutionException | TimeoutException e) {
-                LOG.debug("{}: {} does not answer", host.name(), address, e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+                file.saveMembers(clusterId, founder.servers());
+            } catch (OvsdbException e) {
+                throw new IOException(e.getMessage(), e);
             }
         }
+        file.saveIdentity();
     }
 
-    /** The log says who the members are. */
-    void changed(SortedMap<UuidAtom, String> members) {
-        if (members.containsKey(host.serverId())) {
-            means.background().execute(() -> {
-                if (!isRemoved && !host.isClosed()) {
-                    Writer.guarded(() -> file.save(clusterId, members, file.electionTimerMs(), false));
-                    hasJoined = true;
-                }
-            });
-        } else if (hasJoined && host.member() != null && !host.member().isListed()) {
-            removed();
+    private MemberSettings settings(UuidAtom cluster) {
+        String address = self.address();
+        Credentials credentials = address.startsWith("unix:") ? null
+                : address.startsWith("ssl:") && means.secret() == null ? means.credentials().apply(file.directory()) : means.secret();
+        return new MemberSettings(LogKind.DATABASE, cluster, self.id(), address, means.runDirectory(), file.directory(),
+                file.header().origin() instanceof ClusterHeader.Beside, isAlone() ? Map.of(self.id(), address) : Map.of(),
+                file.firstIndex(System.currentTimeMillis()), file.electionTimerMs(), credentials);
+    }
+
+    private void join() throws InterruptedException {
+        List<String> addresses = remotes();
+        Port.await(self.address());
+        // A query for the cluster may carry any id as that of the cluster.
+        try (MemberClient strangers = new MemberClient(settings(file.header().serverId()))) {
+            clusterId = join.find(strangers, addresses, clusterId);
+        }
+        supervisor.restartSoon();
+        supervisor.awaitMember();
+        try (MemberClient cluster = new MemberClient(settings(clusterId))) {
+            join.request(cluster, addresses, this::hasJoined);
         }
     }
 
-    /** The others have removed this server, for good. */
+    /** The log names the members. If this server is not among them, that need not be committed yet: {@link ClusterContacts} finds out when it is. */
+    void changed(SortedMap<String, String> named) {
+        if (named.containsKey(self.id())) {
+            members = named;
+            means.background().execute(this::saveMembers);
+        }
+    }
+
+    private void saveMembers() {
+        SortedMap<String, String> named = members;
+        if (isRemoved || isClosed || !named.containsKey(self.id())) {
+            return;
+        }
+        SortedMap<UuidAtom, String> servers = new TreeMap<>();
+        named.forEach((id, address) -> servers.put(UuidAtom.parse(id), address));
+        try {
+            file.saveMembers(clusterId, servers);
+            hasJoined = true;
+            file.saveIdentity();
+        } catch (OvsdbException e) {
+            LOG.warn("{}: cannot save who the members are: {}", self.database(), e.getMessage());
+            timer.schedule(() -> means.background().execute(this::saveMembers), ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** The removal of this server is committed, or an operator forces it. */
     synchronized void removed() {
         if (hasJoined && !isRemoved) {
-            isLeaving = true;
+            isLeaving.set(true);
             isRemoved = true;
             means.background().execute(() -> {
-                if (file.header().origin() instanceof ClusterHeader.Beside beside) {
-                    Writer.guarded(() -> file.save(clusterId, beside.servers(), file.electionTimerMs(), true));
+                try {
+                    file.saveLeft();
+                } catch (OvsdbException e) {
+                    LOG.warn("{}: cannot save that this server has left: {}", self.database(), e.getMessage());
                 }
-                LOG.warn("removing database {} because storage disconnected permanently", host.name());
-                means.onLeft().accept(host.name());
+                LOG.warn("removing database {} because storage disconnected permanently", self.database());
+                means.onLeft().accept(self.database());
             });
         }
     }
 
-    /**
-     * Leaves the cluster for good, in the background.
-     *
-     * @param handOver has another member lead, if this one does
-     */
-    void leave(Runnable handOver) {
-        isLeaving = true;
-        joining = Thread.ofVirtual().name("raft-leave").start(() -> {
-            try {
-                String told = null;
-                while (!isRemoved && !host.isClosed()) {
-                    handOver.run();
-                    String refusal = refusal(ask(ClusterMessage.REMOVE, host.serverId(), address()));
-                    if (refusal != null && !refusal.equals(told)) {
-                        LOG.warn("{}: this server does not leave yet: {}", host.name(), refusal);
-                        told = refusal;
-                    }
-                    Thread.sleep(JOIN_PERIOD_MS);
+    /** Leaves the cluster for good, in the background. */
+    void leave() {
+        if (!isLeaving.compareAndSet(false, true)) {
+            return;
+        }
+        inBackground(() -> {
+            String told = null;
+            while (!isRemoved && !isClosed) {
+                owner.handOver();
+                String refusal = ClusterMessage.refusal(ask(new MemberChange(ClusterMessage.REMOVE, self.id(), self.address())));
+                if (refusal != null && !refusal.equals(told)) {
+                    LOG.warn("{}: this server does not leave yet: {}", self.database(), refusal);
+                    told = refusal;
                 }
-            } catch (InterruptedException closing) {
-                LOG.debug("{}: not leaving the cluster any more", host.name());
+                Thread.sleep(RETRY_MS);
             }
         });
     }
 
     /**
-     * Asks the leader to change the part of a member; returns whether it heard that.
+     * Asks the leader to remove a member or to make it a listener; returns whether the leader has accepted.
      *
-     * @param message {@link ClusterMessage#REMOVE} or {@link ClusterMessage#LISTEN}
      * @throws AdministrationException when the leader refuses
      */
-    boolean change(ClusterMessage message, MemberStatus.Peer member) {
-        byte[] answer = ask(message, member.id(), member.address());
-        String refusal = refusal(answer);
-        if (refusal != null) {
+    boolean change(MemberChange change) {
+        byte[] answer = ask(change);
+        if (ClusterMessage.refusal(answer) instanceof String refusal) {
             throw new AdministrationException(refusal);
         }
         return Arrays.equals(answer, ClusterMessage.YES);
     }
 
     /** The leader's answer; {@link ClusterMessage#NO} when there is none. */
-    private byte[] ask(ClusterMessage message, UuidAtom member, String memberAddress) {
-        byte[] request = new JsonWriter().beginObject().name(message.word()).beginArray().value(member.toString()).value(memberAddress).endArray().endObject()
-                .toByteArray();
+    private byte[] ask(MemberChange change) {
         try {
-            return host.asked(request).get(ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS);
+            return pass(change, change.message().with(change.server(), change.address())).get(ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("{}: the leader does not answer", host.name(), e);
+            LOG.debug("{}: the leader does not answer", self.database(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         return ClusterMessage.NO;
     }
 
-    /** Why the leader refuses, if its answer says so; else null. */
-    private static String refusal(byte[] answer) {
-        return answer.length > 1 ? new String(answer, StandardCharsets.UTF_8) : null;
-    }
-
-    /** A server wants the members changed: has the leader do that, if this one is not it. The reader is at what it wants, of which the message is the word. */
+    /** Another server requests a change of members. The reader is at the array of the message, whose whole text is given too. */
     CompletableFuture<byte[]> asked(ClusterMessage message, JsonReader reader, byte[] text) {
-        if (host.leads()) {
-            return changes.take(message, reader);
+        List<String> words = new ArrayList<>();
+        reader.beginArray();
+        while (reader.nextElement()) {
+            words.add(reader.readString());
         }
-        UuidAtom leader = host.leader();
-        boolean isKnown = leader != null && !leader.equals(host.serverId());
-        return isKnown ? host.member().ask(leader, text) : CompletableFuture.completedFuture(ClusterMessage.NO);
-    }
-
-    /** Asks the cluster for another election timer, and waits a little for it. */
-    void changeElectionTimer(long timerMs) {
-        TimerChange change = new TimerChange(timerMs, new CompletableFuture<>());
-        timerChange = change;
-        host.onWriter(() -> {
-            if (!Member.pieces(new Entry.ElectionTimer(host.copy().leading(), timerMs)).stream().allMatch(host.member()::propose)) {
-                endTimerChange();
-            }
-        });
-        change.end.copy().completeOnTimeout(null, TIMER_LIMIT_MS, TimeUnit.MILLISECONDS).join();
-    }
-
-    private void endTimerChange() {
-        TimerChange change = timerChange;
-        timerChange = null;
-        if (change != null) {
-            change.end.complete(null);
+        if (message == ClusterMessage.JOIN && !words.get(2).equals(self.database())) {
+            String refusal = "it has a database \"" + self.database() + "\" and not \"" + words.get(2) + "\"";
+            return CompletableFuture.completedFuture(refusal.getBytes(StandardCharsets.UTF_8));
         }
+        return pass(new MemberChange(message, UuidAtom.parse(words.getFirst()).toString(), words.get(1)), text);
     }
 
-    /** What was proposed before and is not in the log now will never be. */
-    void termBegan() {
-        endTimerChange();
-    }
-
-    /** Has another election timer from now on, and after a start. */
-    void setElectionTimer(long timerMs) {
-        means.background().execute(() -> {
-            if (file.header().origin() instanceof ClusterHeader.Beside beside) {
-                Writer.guarded(() -> file.save(clusterId, beside.servers(), timerMs, beside.left()));
-                useElectionTimer();
-                endTimerChange();
-            }
-        });
-    }
-
-    private void useElectionTimer() {
-        long timerMs = file.electionTimerMs();
-        Member member = host.member();
-        if (member != null && timerMs != usedElectionTimerMs) {
-            try {
-                member.setElectionTimer(timerMs);
-                usedElectionTimerMs = timerMs;
-            } catch (IOException e) {
-                LOG.debug("{}: no member any more: {}", host.name(), e.getMessage());
-            }
+    private CompletableFuture<byte[]> pass(MemberChange change, byte[] text) {
+        if (owner.leads()) {
+            return changes.take(change);
         }
-    }
-
-    void setBacklogThreshold(BacklogThreshold threshold) {
-        backlogThreshold = threshold;
-        Member member = host.member();
-        if (member != null) {
-            member.setBacklogThreshold(threshold);
-        }
+        Member member = supervisor.member();
+        String leader = member == null ? null : member.leader();
+        return leader == null || leader.equals(self.id()) ? CompletableFuture.completedFuture(ClusterMessage.NO) : member.ask(leader, text);
     }
 
     @Override
     public void close() {
-        Thread looking = joining;
-        if (looking != null) {
-            looking.interrupt();
+        isClosed = true;
+        stopAttempt();
+    }
+
+    private final class Leadership implements MemberChanges.Leader {
+        private Member member() throws IOException {
+            Member member = supervisor.member();
+            if (member == null || !member.leads()) {
+                throw new IOException("this server does not lead");
+            }
+            return member;
+        }
+
+        @Override
+        public String self() {
+            return self.id();
+        }
+
+        @Override
+        public MemberSet members() throws IOException {
+            return member().members();
+        }
+
+        @Override
+        public Set<String> confirm(Predicate<Set<String>> isEnough) throws IOException {
+            return member().confirm(Entry.barrier().encode(), isEnough, CONFIRM_LIMIT_MS);
+        }
+
+        @Override
+        public void change(MemberSet next) throws IOException {
+            member().change(next);
+        }
+
+        @Override
+        public void leave() {
+            ClusterMembership.this.leave();
+        }
+
+        @Override
+        public String obstacle(String server) {
+            Member member = supervisor.member();
+            return member == null ? null : member.obstacle(server);
         }
     }
 }

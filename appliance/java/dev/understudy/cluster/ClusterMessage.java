@@ -1,7 +1,10 @@
 package dev.understudy.cluster;
 
 import dev.understudy.json.JsonReader;
+import dev.understudy.json.JsonWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.stream.Stream;
 
 /** What members of a cluster say to each other beside the log: an object with one member, whose name is one of these words. */
 enum ClusterMessage {
@@ -48,6 +51,28 @@ enum ClusterMessage {
             }
         }
         return null;
+    }
+
+    /** The message whose value is an array of words. */
+    byte[] with(String... words) {
+        JsonWriter text = new JsonWriter().beginObject().name(word).beginArray();
+        Stream.of(words).forEach(text::value);
+        return text.endArray().endObject().toByteArray();
+    }
+
+    /** The message without a value. */
+    byte[] alone() {
+        return new JsonWriter().beginObject().name(word).nullValue().endObject().toByteArray();
+    }
+
+    /** @param newestMembers the number of the newest set of members that the server knows of */
+    static byte[] greeting(String server, long newestMembers) {
+        return new JsonWriter().beginObject().name(GREETING.word).beginArray().value(server).value(newestMembers).endArray().endObject().toByteArray();
+    }
+
+    /** Why the leader refuses a change of members, if its answer says so; else null. */
+    static String refusal(byte[] answer) {
+        return answer.length > 1 ? new String(answer, StandardCharsets.UTF_8) : null;
     }
 
     /** The next value as it stands. */

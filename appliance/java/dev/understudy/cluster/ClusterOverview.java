@@ -9,6 +9,7 @@ import dev.understudy.failover.ServerId;
 import dev.understudy.peering.DatabaseStatus;
 import dev.understudy.peering.MemberReport;
 import dev.understudy.peering.PeerStatus;
+import dev.understudy.raft.Member;
 import dev.understudy.raft.MemberStatus;
 import dev.understudy.record.Position;
 import dev.understudy.value.UuidAtom;
@@ -22,7 +23,6 @@ import java.util.TreeSet;
 final class ClusterOverview {
     /** With how many entries less than are committed a member still keeps up. */
     private static final long KEEPS_UP_ENTRIES = 1_000;
-    private static final int NAME_CHARACTERS = 4;
     private static final long UNKNOWN = -1;
 
     private final ClusterState state;
@@ -35,11 +35,11 @@ final class ClusterOverview {
         this.state = state;
         this.member = state.member() == MemberStatus.OUTSIDE ? null : state.member();
         this.leader = member == null || member.leader() == null ? null : name(member.leader());
-        this.leads = name(state.serverId()).equals(leader);
+        this.leads = name(state.serverId().toString()).equals(leader);
     }
 
-    static ServerId name(UuidAtom server) {
-        return new ServerId(server.toString().substring(0, NAME_CHARACTERS));
+    static ServerId name(String server) {
+        return new ServerId(Member.shortName(server));
     }
 
     static DatabaseStatus of(ClusterState state) {
@@ -47,14 +47,14 @@ final class ClusterOverview {
     }
 
     private DatabaseStatus status() {
-        ServerId self = name(state.serverId());
+        ServerId self = name(state.serverId().toString());
         UuidAtom cluster = state.clusterId() == null ? UuidAtom.ZERO : state.clusterId();
         if (member == null) {
             RoleStatus outside = new RoleStatus(RoleStatus.Role.BACKUP, RoleStatus.Condition.WAITING, state.condition().toString(), Epoch.NONE, Register.NONE,
                     new CommitPolicy.Sync(1), null, new Position(cluster, 0, UuidAtom.ZERO), 0, 0, false, List.of());
             return new DatabaseStatus(state.name(), outside, List.of(), 0, "", self);
         }
-        List<PeerStatus> peers = member.members().stream().filter(peer -> !peer.id().equals(state.serverId())).map(this::peer).toList();
+        List<PeerStatus> peers = member.members().stream().filter(peer -> !peer.id().equals(state.serverId().toString())).map(this::peer).toList();
         TreeSet<ServerId> inSync = new TreeSet<>();
         peers.stream().filter(PeerStatus::inSync).forEach(peer -> inSync.add(peer.id()));
         if (leader != null) {

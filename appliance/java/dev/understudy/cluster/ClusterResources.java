@@ -16,9 +16,11 @@ import java.util.function.Function;
  * @param execution what transactions of a database are executed with, given its name
  * @param credentials what this server shows other members with {@code ssl:}, given the directory of the log
  * @param secret what it shows them instead, with {@code tcp:} too; or null
+ * @param repairsItself whether a member with damaged files replaces itself
  * @param background where something may wait for other members or for the disk
  * @param onCompacted called after each compaction, on any thread
  * @param onLeft told the name of a database whose cluster this server is no member of any more
  */
 public record ClusterResources(FileLocks locks, Path runDirectory, Function<String, Execution.Means> execution,
-        Function<Path, Credentials> credentials, Credentials secret, Executor background, Runnable onCompacted, Consumer<String> onLeft) {}
+        Function<Path, Credentials> credentials, Credentials secret, boolean repairsItself, Executor background, Runnable onCompacted,
+                Consumer<String> onLeft) {}

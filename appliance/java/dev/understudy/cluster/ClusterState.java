@@ -13,6 +13,7 @@ import java.util.List;
  * @param address where the others reach this server
  * @param condition what this server is to the cluster
  * @param remotes where this server looks for its cluster; empty once it has joined
+ * @param obstacle why a join or a catch-up makes no progress; or null
  * @param electionTimerMs the election timer
  * @param nextElectionTimerMs the one that the cluster is about to agree on; 0 when there is none
  * @param disconnections how often another member has ceased to answer
@@ -20,7 +21,7 @@ import java.util.List;
  * @param path of the file that names this server
  * @param sizeBytes what its log and its snapshots take on the disk
  */
-public record ClusterState(String name, UuidAtom clusterId, UuidAtom serverId, String address, Condition condition, List<String> remotes,
+public record ClusterState(String name, UuidAtom clusterId, UuidAtom serverId, String address, Condition condition, List<String> remotes, String obstacle,
         long electionTimerMs, long nextElectionTimerMs, int disconnections, MemberStatus member, Path path, long sizeBytes) {
     /** What a server is to its cluster. */
     public enum Condition {

@@ -6,7 +6,6 @@ import dev.understudy.monitor.ChangeDigest;
 import dev.understudy.raft.Entry;
 import dev.understudy.raft.FailureTest;
 import dev.understudy.raft.Proposals;
-import dev.understudy.record.EphemeralColumns;
 import dev.understudy.record.HistoryEntry;
 import dev.understudy.record.Position;
 import dev.understudy.schema.OvsdbException;
@@ -15,12 +14,9 @@ import dev.understudy.transact.Batch;
 import dev.understudy.transact.Journal;
 import dev.understudy.transact.PendingTransaction;
 import dev.understudy.transact.Transactor;
-import dev.understudy.transact.Writer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -28,63 +24,53 @@ import java.util.function.Consumer;
  * until the others have it too; if they never will, it takes that back and has it decided anew. Used on the database's writer, with nothing half done.
  */
 final class ClusterStateMachine {
-    private static final long NO_TERM = 0;
+    /** What the copy needs of the server that holds it. */
+    interface Owner {
+        /** Applies a committed conversion; returns the converted database. */
+        LoggedDatabase convert(LoggedDatabase log, byte[] schema);
 
-    private final ClusterHost host;
+        /** Serves another database, of another schema. */
+        void serve(LoggedDatabase next);
+
+        void setElectionTimer(long timerMs);
+
+        /** Whether a leader has brought this server up to date since its start. */
+        boolean isAvailable();
+    }
+
+    private final Owner owner;
+    private final ClusterWriter writer;
+    private final CommitProgress progress;
     private final Proposals proposals;
     private final ClusterCompaction compaction;
-    /** What others are answered once this copy has come as far as what they saw. */
-    private final TreeMap<Long, List<Runnable>> later = new TreeMap<>();
+    private final OutgoingTransactions outgoing;
+    private final IncomingTransactions incoming;
     private LoggedDatabase log;
-    /** Up to where everything is committed. */
-    private volatile Position committed;
-    /** The last term that has begun. */
-    private long term;
-    /** The term in which this server leads. */
-    private long leading = NO_TERM;
 
-    ClusterStateMachine(ClusterHost host, Proposals proposals, ClusterCompaction compaction) {
-        this.host = host;
+    ClusterStateMachine(Owner owner, ClusterWriter writer, CommitProgress progress, Proposals proposals, ClusterCompaction compaction,
+            OutgoingTransactions outgoing, IncomingTransactions incoming) {
+        this.owner = owner;
+        this.writer = writer;
+        this.progress = progress;
         this.proposals = proposals;
         this.compaction = compaction;
-    }
-
-    private Transactor transactor() {
-        return host.model().execution().transactor();
-    }
-
-    /** Where the committed contents are. Any thread. */
-    Position committed() {
-        return committed;
-    }
-
-    long term() {
-        return term;
-    }
-
-    /** The term in which this server leads; 0 when it does not. */
-    long leading() {
-        return leading;
-    }
-
-    /** Whether it is not known yet what becomes of something that was executed here. */
-    boolean isInDoubt() {
-        return leading == NO_TERM && !transactor().gate().isEmpty();
+        this.outgoing = outgoing;
+        this.incoming = incoming;
     }
 
     /** Goes on with a database, which stands for the log up to an entry, and so for the beginning of the entry's term. */
     void begin(LoggedDatabase next, long entryTerm, long index) {
         log = next;
-        term = Math.max(term, entryTerm);
-        committed = next.position();
-        compaction.begin(entryTerm, index, committed);
+        progress.setTerm(Math.max(progress.term(), entryTerm));
+        progress.setCommitted(next.position());
+        compaction.begin(entryTerm, index, next.position(), next.ephemeral());
     }
 
     /** Prepares the model that serves what {@link #begin} was given. */
     void open(Transactor transactor) {
-        transactor.closeGate(committed.index(), this::written);
-        transactor.gate().reset(committed.index());
-        transactor.decideElsewhere(leading == NO_TERM ? host.outgoing() : null);
+        transactor.closeGate(progress.committed().index(), this::written);
+        transactor.gate().reset(progress.committed().index());
+        transactor.decideElsewhere(progress.leads() ? null : outgoing);
     }
 
     // ---- what this server executes while it leads ----
@@ -93,7 +79,7 @@ final class ClusterStateMachine {
     final class OwnJournal implements Journal {
         @Override
         public Journal.Entry append(Changes changes, String comment) {
-            Position position = log.append(changes, comment, host.dateMs());
+            Position position = log.append(changes, comment, writer.dateMs());
             return new Journal.Entry(position.index(), position.id(), true);
         }
 
@@ -108,7 +94,7 @@ final class ClusterStateMachine {
     }
 
     private void written(Batch batch) {
-        if (leading == NO_TERM) {
+        if (!progress.leads()) {
             return;
         }
         List<Entry.Reply> replies = new ArrayList<>();
@@ -124,33 +110,24 @@ final class ClusterStateMachine {
 
     /** An entry is committed. */
     void committed(long entryTerm, long index, Entry entry) {
-        if (entry.follows(entryTerm, committed.id())) {
+        if (entry.follows(entryTerm, progress.committed().id())) {
             switch (entry) {
                 case Entry.Transactions transactions -> apply(transactions);
                 case Entry.Conversion conversion -> {
                     takeBack();
-                    begin(host.conversion().apply(log, conversion.schema()), entryTerm, index);
-                    host.serve(log);
-                    proposals.begin(leading, committed.id());
+                    begin(owner.convert(log, conversion.schema()), entryTerm, index);
+                    owner.serve(log);
+                    proposals.begin(progress.leading(), progress.committed().id());
                 }
-                case Entry.ElectionTimer timer -> host.membership().setElectionTimer(timer.timerMs());
+                case Entry.ElectionTimer timer -> owner.setElectionTimer(timer.timerMs());
             }
         }
         passed(entryTerm, index);
     }
 
     private void passed(long entryTerm, long index) {
-        compaction.passed(entryTerm, index, committed);
-        answerLate();
-    }
-
-    private void answerLate() {
-        Map<Long, List<Runnable>> due = later.headMap(committed.index(), true);
-        if (!due.isEmpty()) {
-            List<Runnable> actions = due.values().stream().flatMap(List::stream).toList();
-            due.clear();
-            actions.forEach(Writer::guarded);
-        }
+        compaction.passed(entryTerm, index, progress.committed());
+        progress.runDue();
     }
 
     private void apply(Entry.Transactions entry) {
@@ -158,9 +135,9 @@ final class ClusterStateMachine {
         Position executed = proposals.settle(entry.after());
         if (executed != null) {
             sent(entry);
-            committed = executed;
-            transactor().gate().release(executed.index());
-            transactor().publishReleased();
+            progress.setCommitted(executed);
+            writer.transactor().gate().release(executed.index());
+            writer.transactor().publishReleased();
             proposals.send();
         } else {
             FailureTest.CRASH_AFTER_RECEIVING_APPEND_REQUEST_UPDATE.strike();
@@ -169,11 +146,11 @@ final class ClusterStateMachine {
             if (!log.position().id().equals(entry.after())) {
                 throw new IllegalStateException("the log leads to " + log.position().text() + " and not to " + entry.after());
             }
-            committed = log.position();
-            transactor().gate().release(committed.index());
-            transactor().applied(applied);
+            progress.setCommitted(log.position());
+            writer.transactor().gate().release(progress.committed().index());
+            writer.transactor().applied(applied);
         }
-        entry.replies().forEach(host.outgoing()::answered);
+        entry.replies().forEach(outgoing::answered);
     }
 
     /** The others have an entry of this server, and nobody has heard yet that it is committed. */
@@ -188,48 +165,48 @@ final class ClusterStateMachine {
 
     /** What was proposed in earlier terms and is not committed by now will never be. */
     void termBegan(long newTerm, long index) {
-        term = newTerm;
-        if (leading != NO_TERM) {
+        progress.setTerm(newTerm);
+        if (progress.leads()) {
             leadsNoMore();
         }
         takeBack();
-        host.outgoing().termBegan();
+        outgoing.termBegan();
         passed(newTerm, index);
     }
 
     /** This server leads in the term that has begun. */
     void leads(long newTerm) {
-        if (newTerm == term) {
-            leading = newTerm;
-            proposals.begin(newTerm, committed.id());
-            transactor().decideElsewhere(null);
-            if (!host.availability().isAvailable()) {
+        if (newTerm == progress.term()) {
+            progress.setLeading(newTerm);
+            proposals.begin(newTerm, progress.committed().id());
+            writer.transactor().decideElsewhere(null);
+            if (!owner.isAvailable()) {
                 // Nobody has told this server anything since it was started: the whole cluster was down.
-                host.model().execution().change(log.ephemeral()::empty, "emptied ephemeral columns");
+                writer.execution().change(log.ephemeral()::empty, "emptied ephemeral columns");
             }
-            host.outgoing().takeAll().forEach(transaction -> host.model().transact(transaction, null));
+            outgoing.takeAll().forEach(transaction -> writer.served().model().transact(transaction, null));
         }
     }
 
     /** This server does not lead any more. What it executed may be committed by others or not: that is known when the next term begins. */
     void leadsNoMore() {
-        if (leading != NO_TERM) {
-            leading = NO_TERM;
-            host.incoming().forget();
-            transactor().decideElsewhere(host.outgoing());
+        if (progress.leads()) {
+            progress.setLeading(CommitProgress.NO_TERM);
+            incoming.forget();
+            writer.transactor().decideElsewhere(outgoing);
         }
     }
 
     /** Takes back what this server has executed and the others have not taken over, and has it decided anew. */
     private void takeBack() {
         proposals.clear();
-        if (transactor().gate().isEmpty()) {
-            log.rewind(committed);
+        if (writer.transactor().gate().isEmpty()) {
+            log.rewind(progress.committed());
             return;
         }
-        List<Batch.Executed> undone = transactor().takeBack();
-        log.rewind(committed);
-        host.outgoing().passFirst(writes(undone));
+        List<Batch.Executed> undone = writer.transactor().takeBack();
+        log.rewind(progress.committed());
+        outgoing.passFirst(writes(undone));
     }
 
     /** What this server's clients wanted to change by transactions that were taken back. What only read is executed anew. */
@@ -241,7 +218,7 @@ final class ClusterStateMachine {
                 if (one.isChange()) {
                     writes.add(transaction);
                 } else {
-                    host.model().transact(transaction, null);
+                    writer.served().model().transact(transaction, null);
                 }
             }
         }
@@ -256,33 +233,24 @@ final class ClusterStateMachine {
      */
     void replace(LoggedDatabase next, long entryTerm, long index, Runnable show) {
         proposals.clear();
-        List<PendingTransaction> unknown = writes(transactor().takeBack());
+        List<PendingTransaction> unknown = writes(writer.transactor().takeBack());
         begin(next, entryTerm, index);
         show.run();
-        answerLate();
-        unknown.addAll(host.outgoing().withdrawTold());
+        progress.runDue();
+        unknown.addAll(outgoing.withdrawTold());
         unknown.forEach(PendingTransaction::giveUp);
     }
 
     /** Shows new contents of the same schema, which differ from those before by some changes. */
     void show(Changes changes, ChangeDigest digest) {
-        transactor().replace(log.database(), committed.index());
-        transactor().gate().reset(committed.index());
-        host.served().replaced(committed.id(), changes, digest, true, true);
-    }
-
-    /** Does something once this copy has come to an index of the database's history. */
-    void whenAt(long index, Runnable action) {
-        if (index <= committed.index()) {
-            action.run();
-        } else {
-            later.computeIfAbsent(index, key -> new ArrayList<>()).add(action);
-        }
+        writer.transactor().replace(log.database(), progress.committed().index());
+        writer.transactor().gate().reset(progress.committed().index());
+        writer.served().replaced(progress.committed().id(), changes, digest, true, true);
     }
 
     /** Does something once all is committed that was executed here until now. */
     void whenSettled(Runnable action) {
-        whenAt(log.position().index(), action);
+        progress.whenAt(log.position().index(), action);
     }
 
     /** Hands over what the log did not take before. */
@@ -292,14 +260,10 @@ final class ClusterStateMachine {
 
     /** Whether everything that was executed here is committed. */
     boolean isSettled() {
-        return transactor().gate().isEmpty() && proposals.isEmpty();
+        return writer.transactor().gate().isEmpty() && proposals.isEmpty();
     }
 
     Database database() {
         return log.database();
-    }
-
-    EphemeralColumns ephemeral() {
-        return log.ephemeral();
     }
 }

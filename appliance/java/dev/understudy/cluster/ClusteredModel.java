@@ -2,7 +2,9 @@ package dev.understudy.cluster;
 
 import dev.understudy.engine.Database;
 import dev.understudy.raft.MemberStatus;
+import dev.understudy.raft.MemberSupervisor;
 import dev.understudy.schema.DatabaseSchema;
+import dev.understudy.schema.OvsdbException;
 import dev.understudy.transact.CommitListener;
 import dev.understudy.transact.Execution;
 import dev.understudy.transact.Journal;
@@ -13,6 +15,7 @@ import dev.understudy.value.UuidAtom;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -21,14 +24,18 @@ import java.util.function.Consumer;
  * others bring it there. Reads and monitors are served by each from its own copy.
  */
 final class ClusteredModel implements ServiceModel {
+    /** What outlasts a conversion, and answers for the database. */
+    record Parts(ClusterIdentity self, MemberSupervisor supervisor, ClusterMembership membership, ClusterAvailability availability, ClusterContacts contacts,
+            OutgoingTransactions outgoing, ClusterConversion conversion, ClusterCompaction compaction) {}
+
     private final DatabaseSchema schema;
-    private final ClusterHost host;
+    private final Parts parts;
     private final Execution execution;
 
-    ClusteredModel(Database database, ClusterHost host, Journal journal, CommitListener listener, Execution.Means means) {
+    ClusteredModel(Database database, Parts parts, Journal journal, CommitListener listener, Execution.Means means) {
         this.schema = database.schema();
-        this.host = host;
-        this.execution = new Execution(database, journal, listener, false, false, means, host.outgoing());
+        this.parts = parts;
+        this.execution = new Execution(database, journal, listener, false, false, means, parts.outgoing());
     }
 
     @Override
@@ -43,22 +50,22 @@ final class ClusteredModel implements ServiceModel {
 
     @Override
     public boolean isAvailable() {
-        return host.availability().isAvailable();
+        return parts.availability().isAvailable();
     }
 
     @Override
     public boolean isConnected() {
-        return host.availability().isConnected();
+        return parts.availability().isConnected();
     }
 
     @Override
     public boolean isSteady() {
-        return isAvailable() && host.contacts().isSteady();
+        return isAvailable() && parts.contacts().isSteady();
     }
 
     @Override
     public boolean isLeader() {
-        return host.leads();
+        return parts.availability().leads();
     }
 
     @Override
@@ -68,28 +75,28 @@ final class ClusteredModel implements ServiceModel {
 
     @Override
     public UuidAtom clusterId() {
-        return host.clusterId() == null ? UuidAtom.ZERO : host.clusterId();
+        return parts.membership().clusterId() == null ? UuidAtom.ZERO : parts.membership().clusterId();
     }
 
     @Override
     public UuidAtom serverId() {
-        return host.serverId();
+        return parts.self().file().header().serverId();
     }
 
     @Override
     public long index() {
-        return host.availability().index();
+        return parts.availability().index();
     }
 
     @Override
     public long lagEntries() {
-        return host.availability().lagEntries();
+        return parts.availability().lagEntries();
     }
 
     @Override
     public Map<String, Long> memory() {
         Map<String, Long> counts = new HashMap<>(execution.memory());
-        MemberStatus member = Clusters.status(host);
+        MemberStatus member = parts.contacts().status();
         if (member != null) {
             counts.put("raft-log", member.last() + 1 - member.first());
         }
@@ -102,23 +109,27 @@ final class ClusteredModel implements ServiceModel {
 
     @Override
     public CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema next, Consumer<ServedDatabase> installed) {
-        return host.conversion().convert(expected, next).thenAccept(installed);
+        return parts.conversion().convert(expected, next).thenAccept(installed);
     }
 
     @Override
     public void compact() {
-        host.compact();
+        try {
+            parts.compaction().compactAll().join();
+        } catch (CompletionException e) {
+            throw OvsdbException.io(schema.name() + ": compaction failed", String.valueOf(e.getCause().getMessage()));
+        }
     }
 
     @Override
     public String trouble() {
-        return host.availability().failure();
+        return parts.supervisor().failure();
     }
 
     @Override
     public void cancel(PendingTransaction transaction, Executor loop) {
         execution.cancel(transaction, () -> {
-            if (host.outgoing().withdraw(transaction)) {
+            if (parts.outgoing().withdraw(transaction)) {
                 transaction.client().canceled(transaction);
             }
         }, loop);

@@ -12,7 +12,6 @@ import dev.understudy.transact.LockTable;
 import dev.understudy.transact.ServedDatabase;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -20,6 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,9 +29,7 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
     private static final int TIMER_MAX_MS = 600_000;
     /** By how much a timer may grow at a time: members that learn of it late still go by the one before. */
     private static final int TIMER_MAX_GROWTH = 2;
-    /** How long another member may take to lead. */
-    private static final int TRANSFER_LIMIT_MS = 3_000;
-    /** The same when this server ends, or gives a database up: the others would find a leader without it, too. */
+    /** How long another member may take to lead when this server ends, or gives a database up: the others would find a leader without it, too. */
     private static final int LAST_TRANSFER_LIMIT_MS = 500;
     /** How often a server tries to ask for votes that cannot yet. */
     private static final int ELECTION_RETRY_MS = 20;
@@ -45,7 +43,7 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
     public Clusters(ClusterResources means, DatabaseOwner owner, LockTable locks, ScheduledExecutorService timer) {
         this.means = means;
         this.owner = owner;
-        this.locks = new ClusterLocks(locks, timer, () -> first());
+        this.locks = new ClusterLocks(locks, timer, this::first);
     }
 
     /**
@@ -65,20 +63,20 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         try {
             ClusterHost host = new ClusterHost(Path.of(file), means, owner, locks);
             try {
-                nameCheck.accept(host.name());
+                nameCheck.accept(host.self().database());
             } catch (AdministrationException e) {
                 host.close();
                 throw e;
             }
-            hosts.put(host.name(), host);
+            hosts.put(host.self().database(), host);
             adder.accept(host.served());
             try {
                 host.start();
             } catch (OvsdbException e) {
-                remover.accept(host.name());
+                remover.accept(host.self().database());
                 throw e;
             }
-            return host.name();
+            return host.self().database();
         } catch (OvsdbException e) {
             throw new AdministrationException(e.getMessage(), e);
         }
@@ -97,7 +95,7 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
     /** What this server has been to a cluster since it was started, oldest first. */
     public List<RoleChange> history(String name) {
         ClusterHost host = hosts.get(name);
-        return host == null ? List.of() : host.availability().history().all();
+        return host == null ? List.of() : host.history();
     }
 
     /** Finds out what {@link #gone} says, and how large the files are. Waits for the disk. */
@@ -111,15 +109,26 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         return host == null ? null : host.gone();
     }
 
+    /** The directory that holds a database; null when it is not one of these. */
+    public Path directory(String name) {
+        ClusterHost host = hosts.get(name);
+        return host == null ? null : host.directory();
+    }
+
+    /** The damaged files that repairs have kept, by database. Waits for the disk. */
+    public Map<String, List<Path>> quarantined() {
+        return hosts.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, host -> host.getValue().quarantined()));
+    }
+
     public boolean isOpen(Path file) {
-        return hosts.values().stream().anyMatch(host -> host.isOf(file));
+        return hosts.values().stream().anyMatch(host -> host.self().file().isOf(file));
     }
 
     /** Forgets a database, if it is one of these. Another server leads then, if one does so soon. */
     public void remove(String name) {
         ClusterHost host = hosts.remove(name);
         if (host != null) {
-            handOver(host, LAST_TRANSFER_LIMIT_MS);
+            host.handOver(LAST_TRANSFER_LIMIT_MS);
             host.close();
             locks.look();
         }
@@ -133,43 +142,24 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         return host;
     }
 
-    /** How a host stands as a member of its cluster; null when it is none yet. */
-    static MemberStatus status(ClusterHost host) {
-        try {
-            Member member = host.member();
-            return member == null || !host.membership().hasJoined() ? null : host.contacts().complete(member.status());
-        } catch (IOException | IllegalStateException e) {
-            return null;
-        }
-    }
-
     @Override
     public ClusterState state(String database) {
-        ClusterHost host = find(database);
-        ClusterMembership membership = host.membership();
-        ClusterState.Condition condition = host.availability().failure() != null ? ClusterState.Condition.FAILED
-                : membership.isLeaving() ? ClusterState.Condition.LEAVING
-                : !membership.hasJoined() ? ClusterState.Condition.JOINING
-                : host.availability().isConnected() ? ClusterState.Condition.MEMBER : ClusterState.Condition.DISCONNECTED;
-        MemberStatus status = status(host);
-        return new ClusterState(host.name(), host.clusterId(), host.serverId(), membership.address(), condition, membership.remotes(),
-                membership.electionTimerMs(), membership.nextElectionTimerMs(), host.contacts().disconnections(),
-                status == null ? MemberStatus.OUTSIDE : status, host.path(), host.sizeBytes());
+        return find(database).state();
     }
 
     @Override
     public List<ClusterState> states() {
-        return hosts.values().stream().map(host -> state(host.name())).toList();
+        return hosts.values().stream().map(ClusterHost::state).toList();
     }
 
     /** A member by its address or the beginning of its id, or null when there is no such member or several. */
     private static MemberStatus.Peer find(ClusterHost host, String server) {
-        MemberStatus status = status(host);
+        MemberStatus status = host.status();
         if (status == null) {
             return null;
         }
         List<MemberStatus.Peer> found = status.members().stream()
-                .filter(peer -> peer.address().equals(server) || server.length() >= 4 && peer.id().toString().startsWith(server)).toList();
+                .filter(peer -> peer.address().equals(server) || server.length() >= 4 && peer.id().startsWith(server)).toList();
         return found.size() == 1 ? found.getFirst() : null;
     }
 
@@ -178,19 +168,19 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         ClusterHost host = find(database);
         if (!host.membership().hasJoined()) {
             throw new AdministrationException("can't leave while join in progress");
-        } else if (host.availability().failure() != null && !isForced) {
+        } else if (host.supervisor().failure() != null && !isForced) {
             throw new AdministrationException("can't leave after failure");
         } else if (host.membership().isLeaving() && !isForced) {
             throw new AdministrationException("already in progress leaving cluster");
         }
-        MemberStatus status = status(host);
+        MemberStatus status = host.status();
         if (status != null && status.members().size() == 1) {
             throw new AdministrationException("can't leave: this is the only server of the cluster");
         }
         if (isForced) {
             host.membership().removed();
         } else {
-            host.membership().leave(() -> handOver(host, TRANSFER_LIMIT_MS));
+            host.membership().leave();
         }
     }
 
@@ -200,12 +190,12 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         MemberStatus.Peer peer = find(host, server);
         if (peer == null) {
             throw new AdministrationException("unknown server");
-        } else if (peer.id().equals(host.serverId())) {
+        } else if (peer.id().equals(host.self().id())) {
             leave(database, false);
             return "";
         }
         boolean leads = host.leads();
-        if (!host.membership().change(ClusterMessage.REMOVE, peer)) {
+        if (!host.membership().change(new MemberChange(ClusterMessage.REMOVE, peer.id(), peer.address()))) {
             throw new AdministrationException("failed to send removal request");
         }
         return leads ? "started removal" : "sent removal request to leader";
@@ -219,9 +209,9 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
             throw new AdministrationException("unknown server");
         } else if (!peer.votes()) {
             throw new AdministrationException("server does not vote");
-        } else if (peer.id().equals(host.leader())) {
+        } else if (peer.id().equals(host.supervisor().leader())) {
             throw new AdministrationException("server is the leader: have another one lead first (cluster/transfer-leadership)");
-        } else if (!host.membership().change(ClusterMessage.LISTEN, peer)) {
+        } else if (!host.membership().change(new MemberChange(ClusterMessage.LISTEN, peer.id(), peer.address()))) {
             throw new AdministrationException("the leader does not answer");
         }
     }
@@ -231,82 +221,65 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         ClusterHost host = find(database);
         if (!host.leads()) {
             throw new AdministrationException("election timer must be changed through leader.");
-        } else if (host.membership().nextElectionTimerMs() != 0) {
+        } else if (host.electionTimer().nextMs() != 0) {
             throw new AdministrationException("election timer change pending.");
-        } else if (timerMs == host.membership().electionTimerMs()) {
+        } else if (timerMs == host.electionTimer().ms()) {
             return "change election timer to current value.";
         } else if (timerMs < TIMER_MIN_MS || timerMs > TIMER_MAX_MS) {
             throw new AdministrationException("election timer must be between " + TIMER_MIN_MS + " and " + TIMER_MAX_MS + ", in msec.");
-        } else if (timerMs > TIMER_MAX_GROWTH * host.membership().electionTimerMs()) {
+        } else if (timerMs > TIMER_MAX_GROWTH * host.electionTimer().ms()) {
             throw new AdministrationException("election timer increase should not exceed the current value x " + TIMER_MAX_GROWTH + ".");
         }
-        host.membership().changeElectionTimer(timerMs);
+        host.electionTimer().propose(timerMs);
         return "change of election timer initiated.";
     }
 
     @Override
     public void setBacklogThreshold(String database, BacklogThreshold threshold) {
-        find(database).membership().setBacklogThreshold(threshold);
+        find(database).setBacklogThreshold(threshold);
     }
 
     @Override
     public void transferLeadership(String database, String server) {
         ClusterHost host = find(database);
-        if (!host.leads()) {
+        Member member = host.supervisor().member();
+        if (member == null || !host.leads()) {
             throw new AdministrationException("not leader");
         }
-        MemberStatus.Peer next = server == null ? nearest(host) : find(host, server);
+        MemberStatus.Peer next = server == null ? host.nearest() : find(host, server);
         if (next == null) {
             throw new AdministrationException("unknown server");
         }
         try {
-            host.member().transfer(next.id(), TRANSFER_LIMIT_MS);
+            member.transfer(next.id(), ClusterHost.TRANSFER_LIMIT_MS);
         } catch (IOException e) {
             // Where nobody was named, whoever leads now is right.
-            if (server != null || host.member().leads()) {
+            if (server != null || member.leads()) {
                 throw new AdministrationException(e.getMessage());
-            }
-        }
-    }
-
-    /** The other member that has most of the log, or null. */
-    private static MemberStatus.Peer nearest(ClusterHost host) {
-        MemberStatus status = status(host);
-        return status == null ? null : status.members().stream().filter(peer -> peer.votes() && !peer.id().equals(host.serverId()))
-                .max(Comparator.comparingLong(MemberStatus.Peer::matchIndex)).orElse(null);
-    }
-
-    private static void handOver(ClusterHost host, int limitMs) {
-        MemberStatus.Peer next = host.leads() ? nearest(host) : null;
-        if (next != null) {
-            try {
-                host.member().transfer(next.id(), limitMs);
-            } catch (IOException e) {
-                LOG.debug("{}: nobody took over: {}", host.name(), e.getMessage());
             }
         }
     }
 
     /** Has others lead wherever this server does, if they do so soon. */
     public void handOver() {
-        hosts.values().forEach(host -> handOver(host, LAST_TRANSFER_LIMIT_MS));
+        hosts.values().forEach(host -> host.handOver(LAST_TRANSFER_LIMIT_MS));
     }
 
     @Override
     public void testFailure(FailureTest test) {
-        Runnable transfer = () -> hosts.values().forEach(host -> handOver(host, TRANSFER_LIMIT_MS));
+        Runnable transfer = () -> hosts.values().forEach(host -> host.handOver(ClusterHost.TRANSFER_LIMIT_MS));
         switch (test) {
             case TRANSFER_LEADERSHIP -> transfer.run();
-            case FORCE_ELECTION -> hosts.values().stream().filter(host -> host.member() != null).forEach(Clusters::elect);
+            case FORCE_ELECTION -> hosts.values().stream().filter(host -> host.supervisor().member() != null).forEach(Clusters::elect);
             default -> test.engage(new FailureTest.Means(
-                    hosts.values().stream().mapToLong(host -> host.membership().electionTimerMs()).max().orElse(0), transfer));
+                    hosts.values().stream().mapToLong(host -> host.electionTimer().ms()).max().orElse(0), transfer));
         }
     }
 
     /** Has this server ask for votes, as soon as it has heard enough of the present leader, and again until it leads. */
     private static void elect(ClusterHost host) {
-        Member member = host.member();
-        long deadlineMs = host.nowMs() + TRANSFER_LIMIT_MS;
+        Member member = host.supervisor().member();
+        long deadlineMs = host.nowMs() + ClusterHost.TRANSFER_LIMIT_MS;
         try {
             while (!member.leads()) {
                 member.elect();
@@ -316,7 +289,7 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ELECTION_RETRY_MS));
             }
         } catch (IOException e) {
-            LOG.warn("{}: this server did not ask to be elected: {}", host.name(), e.getMessage());
+            LOG.warn("{}: this server did not ask to be elected: {}", host.self().database(), e.getMessage());
         }
     }
 

@@ -8,9 +8,9 @@ import dev.understudy.json.JsonToken;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.raft.Entry;
 import dev.understudy.raft.Member;
+import dev.understudy.raft.MemberSupervisor;
 import dev.understudy.transact.MessageId;
 import dev.understudy.transact.PendingTransaction;
-import dev.understudy.value.UuidAtom;
 import dev.understudy.wire.JsonRpcMessage;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -24,22 +24,28 @@ import java.util.concurrent.TimeUnit;
  * writer.
  */
 final class IncomingTransactions {
-    private final ClusterHost host;
+    private final ClusterWriter writer;
+    private final CommitProgress progress;
+    private final MemberSupervisor supervisor;
+    private final ClusterLocks locks;
     private final Map<String, Origin> origins = new HashMap<>();
 
     /** One start of one member. */
     private static final class Origin {
-        private final UuidAtom member;
+        private final String member;
         private final Map<Long, PendingTransaction> open = new HashMap<>();
         private long last;
 
-        Origin(UuidAtom member) {
+        Origin(String member) {
             this.member = member;
         }
     }
 
-    IncomingTransactions(ClusterHost host) {
-        this.host = host;
+    IncomingTransactions(ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor, ClusterLocks locks) {
+        this.writer = writer;
+        this.progress = progress;
+        this.supervisor = supervisor;
+        this.locks = locks;
     }
 
     /** Another member's client. */
@@ -64,7 +70,7 @@ final class IncomingTransactions {
         @Override
         public boolean holdsLock(String lock) {
             Long number = identity.locks().get(lock);
-            return number != null && host.locks().isHeldBy(name, number, lock);
+            return number != null && locks.isHeldBy(name, number, lock);
         }
 
         @Override
@@ -82,10 +88,10 @@ final class IncomingTransactions {
         public void answer(PendingTransaction transaction, byte[] text, int from, int to) {
             byte[] message = Arrays.copyOfRange(text, from, to);
             boolean isInLog = transaction.fate() == PendingTransaction.Fate.CHANGED;
-            host.onWriter(() -> {
+            writer.run(() -> {
                 origin.open.remove(serial);
                 if (!isInLog) {
-                    send(origin, serial, message, host.copy().leading());
+                    send(origin, serial, message, progress.leading());
                 }
             });
         }
@@ -105,40 +111,27 @@ final class IncomingTransactions {
 
     /** Tells a member what became of a transaction, until it has heard that or another term has begun, in which it asks again. */
     private void send(Origin origin, long serial, byte[] message, long term) {
-        Member member = host.member();
-        if (member == null || term == 0 || term != host.copy().leading()) {
+        Member member = supervisor.member();
+        if (member == null || term == 0 || term != progress.leading()) {
             return;
         }
         JsonWriter text = new JsonWriter(message.length + 64).beginObject().name(ClusterMessage.ANSWERS.word()).beginArray();
-        text.beginArray().value(serial).value(host.copy().committed().index()).raw(message).endArray().endArray().endObject();
+        text.beginArray().value(serial).value(progress.committed().index()).raw(message).endArray().endArray().endObject();
         member.ask(origin.member, text.toByteArray()).whenComplete((answer, failure) -> {
             if (failure != null) {
-                host.later(() -> send(origin, serial, message, term));
+                writer.later(() -> send(origin, serial, message, term));
             }
         });
     }
 
     /** Takes what another member sends; returns whether it was taken. The reader is at the object. */
     boolean take(JsonReader message) {
-        UuidAtom from = null;
-        String name = null;
-        message.beginObject();
-        while (message.nextMember()) {
-            switch (message.name()) {
-                case "from" -> from = UuidAtom.parse(message.readString());
-                case "origin" -> name = message.readString();
-                case "term" -> {
-                    if (message.readLong() != host.copy().leading()) {
-                        return false;
-                    }
-                }
-                default -> {
-                    UuidAtom member = from;
-                    Optional.ofNullable(host.member()).ifPresent(self -> self.hurry(member));
-                    takeAll(origins.computeIfAbsent(name, key -> new Origin(member)), name, message);
-                }
-            }
+        ForwardedBatch batch = ForwardedBatch.read(message);
+        if (batch == null || !progress.leads() || batch.term() != progress.leading()) {
+            return false;
         }
+        Optional.ofNullable(supervisor.member()).ifPresent(member -> member.hurry(batch.from()));
+        takeAll(origins.computeIfAbsent(batch.origin(), key -> new Origin(batch.from())), batch.origin(), batch.transactions());
         return true;
     }
 
@@ -149,7 +142,7 @@ final class IncomingTransactions {
             all.nextElement();
             long serial = all.readLong();
             all.nextElement();
-            long startNs = TimeUnit.MILLISECONDS.toNanos(host.nowMs() - all.readLong());
+            long startNs = TimeUnit.MILLISECONDS.toNanos(writer.nowMs() - all.readLong());
             all.nextElement();
             String role = all.readString();
             all.nextElement();
@@ -163,9 +156,9 @@ final class IncomingTransactions {
                 origin.last = serial;
                 MessageId id = new MessageId(request.text(), request.idFrom(), request.idTo());
                 Client client = new Client(origin, name, serial, identity);
-                PendingTransaction transaction = new PendingTransaction(client, host.served(), request, id, startNs);
+                PendingTransaction transaction = new PendingTransaction(client, writer.served(), request, id, startNs);
                 origin.open.put(serial, transaction);
-                host.model().transact(transaction, null);
+                writer.served().model().transact(transaction, null);
             }
         }
     }
@@ -179,12 +172,12 @@ final class IncomingTransactions {
     }
 
     private static Map<String, Long> readLocks(JsonReader reader) {
-        Map<String, Long> locks = new HashMap<>();
+        Map<String, Long> held = new HashMap<>();
         reader.beginObject();
         while (reader.nextMember()) {
-            locks.put(reader.name(), reader.readLong());
+            held.put(reader.name(), reader.readLong());
         }
-        return locks;
+        return held;
     }
 
     /** A client of another member has withdrawn a transaction. The reader is at the array. */
@@ -195,7 +188,7 @@ final class IncomingTransactions {
         which.nextElement();
         PendingTransaction transaction = origin == null ? null : origin.open.remove(which.readLong());
         if (transaction != null) {
-            host.model().cancel(transaction, null);
+            writer.served().model().cancel(transaction, null);
         }
     }
 
@@ -203,6 +196,6 @@ final class IncomingTransactions {
     void forget() {
         List<PendingTransaction> open = origins.values().stream().flatMap(origin -> origin.open.values().stream()).toList();
         origins.clear();
-        open.forEach(transaction -> host.model().cancel(transaction, null));
+        open.forEach(transaction -> writer.served().model().cancel(transaction, null));
     }
 }

@@ -1,83 +1,93 @@
 package dev.understudy.cluster;
 
-import dev.understudy.json.JsonReader;
 import dev.understudy.raft.FailureTest;
-import dev.understudy.raft.Member;
-import dev.understudy.raft.MemberStatus;
-import dev.understudy.value.UuidAtom;
+import dev.understudy.raft.MemberSet;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
-/** Adds and removes members, and takes their votes away, while this server leads. Any thread may call. */
+/** Carries out changes of members while this server leads, one at a time, by the rules of {@link MemberChange}. Thread-safe. */
 final class MemberChanges {
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
-    private final ClusterHost host;
+    /** What the leader can do. A method throws an {@link IOException} when this server does not lead any more. */
+    interface Leader {
+        String self();
+
+        MemberSet members() throws IOException;
+
+        /** Appends an entry, and returns who has it on disk once they are enough, or the time is up. */
+        Set<String> confirm(Predicate<Set<String>> isEnough) throws IOException;
+
+        /** Returns when the change is committed. */
+        void change(MemberSet next) throws IOException;
+
+        /** Hands the lead over in the background, and then asks the next leader for this server's removal. */
+        void leave();
+
+        /** Why a server that joins makes no progress; or null. */
+        String obstacle(String server);
+    }
+
+    private final String database;
+    private final Leader leader;
+    private final Executor threads;
     /** Those that are not finished. A server that joins asks again and again, through every member. */
-    private final Set<Change> open = ConcurrentHashMap.newKeySet();
+    private final Set<MemberChange> open = ConcurrentHashMap.newKeySet();
     /** Ratis refuses a change of members while another is under way, and nobody repeats a kick: so they take turns. */
     private final Lock turn = new ReentrantLock(true);
 
-    private record Change(ClusterMessage message, UuidAtom server, String address) {}
-
-    MemberChanges(ClusterHost host) {
-        this.host = host;
+    /** @param threads runs tasks that block */
+    MemberChanges(String database, Leader leader, Executor threads) {
+        this.database = database;
+        this.leader = leader;
+        this.threads = threads;
     }
 
-    /** Begins what a server asks for, and answers as {@link ClusterMessage#JOIN} says. The reader is at the array. */
-    CompletableFuture<byte[]> take(ClusterMessage message, JsonReader reader) {
-        List<String> words = new ArrayList<>();
-        reader.beginArray();
-        while (reader.nextElement()) {
-            words.add(reader.readString());
-        }
+    /** Begins a change, and answers as {@link ClusterMessage#JOIN} says. */
+    CompletableFuture<byte[]> take(MemberChange change) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        if (message == ClusterMessage.JOIN && !words.get(2).equals(host.name())) {
-            answer.complete(("it has a database \"" + host.name() + "\" and not \"" + words.get(2) + "\"").getBytes(StandardCharsets.UTF_8));
-        } else {
-            Change change = new Change(message, UuidAtom.parse(words.getFirst()), words.get(1));
-            Thread.ofVirtual().name("raft-members").start(() -> run(change, answer));
-        }
+        threads.execute(() -> {
+            try {
+                String refusal = open.contains(change) ? leader.obstacle(change.server()) : refusal(change);
+                boolean isNew = refusal == null && open.add(change);
+                answer.complete(refusal == null ? ClusterMessage.YES : refusal.getBytes(StandardCharsets.UTF_8));
+                if (isNew) {
+                    carryOutInTurn(change);
+                }
+            } catch (IOException | IllegalStateException e) {
+                // Once the request has been accepted, only the log can report that it came to nothing.
+                LOG.atLevel(answer.complete(ClusterMessage.NO) ? Level.DEBUG : Level.INFO)
+                        .log("{}: the request to {} {} was not carried out: {}", database, change.message().word(), change.address(), e.getMessage());
+            }
+        });
         return answer;
     }
 
-    private void run(Change change, CompletableFuture<byte[]> answer) {
-        try {
-            String obstacle = obstacle(change);
-            answer.complete(obstacle == null ? ClusterMessage.YES : obstacle.getBytes(StandardCharsets.UTF_8));
-            if (obstacle == null && open.add(change)) {
-                carryOutInTurn(change);
-            }
-        } catch (IOException | IllegalStateException e) {
-            answer.complete(ClusterMessage.NO);
-            LOG.debug("{}: the members stay as they are: {}", host.name(), e.getMessage());
-        }
-    }
-
-    private void carryOutInTurn(Change change) throws IOException {
+    private void carryOutInTurn(MemberChange change) throws IOException {
         turn.lock();
         try {
             // The changes before it may have left fewer members.
-            String obstacle = obstacle(change);
-            if (obstacle != null) {
-                LOG.warn("{}: the members stay as they are: {}", host.name(), obstacle);
-            } else if (change.message == ClusterMessage.JOIN) {
-                FailureTest.TRANSFER_LEADERSHIP_AFTER_STARTING_TO_ADD.strike();
-                member().add(change.server, change.address, true);
-            } else if (change.message == ClusterMessage.LISTEN) {
-                member().add(change.server, change.address, false);
+            String refusal = refusal(change);
+            MemberSet next = change.applyTo(leader.members());
+            if (refusal != null) {
+                LOG.warn("{}: the members stay as they are: {}", database, refusal);
+            } else if (!next.voters().containsKey(leader.self())) {
+                leader.leave();
             } else {
-                member().remove(change.server);
+                if (change.message() == ClusterMessage.JOIN) {
+                    FailureTest.TRANSFER_LEADERSHIP_AFTER_STARTING_TO_ADD.strike();
+                }
+                leader.change(next);
             }
         } finally {
             open.remove(change);
@@ -85,27 +95,14 @@ final class MemberChanges {
         }
     }
 
-    /**
-     * Why a server cannot lose its vote now; or null. A change is in force as soon as it is in the log. If no majority of the remaining voters answers, nothing
-     * is committed any more, and so the change cannot be taken back either.
-     */
-    private String obstacle(Change change) throws IOException {
-        if (change.message == ClusterMessage.JOIN) {
+    private String refusal(MemberChange change) throws IOException {
+        MemberSet present = leader.members();
+        MemberSet next = change.applyTo(present);
+        if (next.equals(present)) {
             return null;
+        } else if (change.message() != ClusterMessage.REMOVE && !next.voters().containsKey(leader.self())) {
+            return change.address() + " is the leader: have another one lead first (cluster/transfer-leadership)";
         }
-        Member member = member();
-        List<MemberStatus.Peer> voters = member.status().members().stream().filter(peer -> peer.votes() && !peer.id().equals(change.server)).toList();
-        List<MemberStatus.Peer> silent = host.contacts().silent(member, voters);
-        return silent.isEmpty() || 2 * silent.size() < voters.size() ? null
-                : "without " + change.address + " the cluster would have no majority: first start or kick "
-                        + silent.stream().map(MemberStatus.Peer::address).collect(Collectors.joining(", "));
-    }
-
-    private Member member() throws IOException {
-        Member member = host.member();
-        if (member == null) {
-            throw new IOException("this server is no member at the moment");
-        }
-        return member;
+        return change.refusal(present, leader.confirm(confirmed -> next.voters().isEmpty() || change.canCommit(present, confirmed)));
     }
 }

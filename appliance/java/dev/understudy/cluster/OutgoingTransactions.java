@@ -6,12 +6,12 @@ import dev.understudy.json.JsonWriter;
 import dev.understudy.raft.Entry;
 import dev.understudy.raft.FailureTest;
 import dev.understudy.raft.Member;
+import dev.understudy.raft.MemberSupervisor;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.transact.Execution;
 import dev.understudy.transact.PendingTransaction;
 import dev.understudy.transact.UnansweredTransactions;
-import dev.understudy.value.UuidAtom;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +25,10 @@ final class OutgoingTransactions implements Execution.Elsewhere {
     /** A message to the leader that is longer takes no further transaction. */
     private static final int MESSAGE_BYTES = 512 << 10;
 
-    private final ClusterHost host;
+    private final ClusterIdentity self;
+    private final ClusterWriter writer;
+    private final CommitProgress progress;
+    private final MemberSupervisor supervisor;
     private final UnansweredTransactions pending = new UnansweredTransactions();
     private long lastSerial;
     /** Up to which number the leader of this term has them. */
@@ -37,8 +40,11 @@ final class OutgoingTransactions implements Execution.Elsewhere {
     /** Tells that message from those that were given up. */
     private long attempt;
 
-    OutgoingTransactions(ClusterHost host) {
-        this.host = host;
+    OutgoingTransactions(ClusterIdentity self, ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor) {
+        this.self = self;
+        this.writer = writer;
+        this.progress = progress;
+        this.supervisor = supervisor;
     }
 
     /** What only reads, and what may not do more, is for this server. */
@@ -83,9 +89,10 @@ final class OutgoingTransactions implements Execution.Elsewhere {
             return false;
         }
         pending.take(serial);
-        UuidAtom leader = host.leader();
-        if (serial <= told && leader != null && host.member() != null) {
-            host.member().ask(leader, new JsonWriter().beginObject().name(ClusterMessage.CANCEL.word()).beginArray().value(host.origin()).value((long) serial)
+        String leader = supervisor.leader();
+        Member member = supervisor.member();
+        if (serial <= told && leader != null && member != null) {
+            member.ask(leader, new JsonWriter().beginObject().name(ClusterMessage.CANCEL.word()).beginArray().value(self.origin()).value((long) serial)
                     .endArray().endObject().toByteArray());
         }
         return true;
@@ -107,7 +114,7 @@ final class OutgoingTransactions implements Execution.Elsewhere {
 
     /** The log has an answer, perhaps for one of these. */
     void answered(Entry.Reply reply) {
-        if (reply.origin().equals(host.origin())) {
+        if (reply.origin().equals(self.origin())) {
             PendingTransaction transaction = pending.take(reply.serial());
             if (transaction != null) {
                 FailureTest.CRASH_AFTER_SENDING_EXECUTE_COMMAND_REQUEST.strike();
@@ -129,7 +136,7 @@ final class OutgoingTransactions implements Execution.Elsewhere {
             answers.nextElement();
             byte[] message = ClusterMessage.raw(answers);
             answers.nextElement();
-            host.copy().whenAt(index, () -> {
+            progress.whenAt(index, () -> {
                 PendingTransaction transaction = pending.take(serial);
                 if (transaction != null) {
                     transaction.client().answer(transaction, message, 0, message.length);
@@ -144,15 +151,15 @@ final class OutgoingTransactions implements Execution.Elsewhere {
         }
         isBusy = true;
         long thisAttempt = ++attempt;
-        UuidAtom leader = host.leader();
-        Member member = host.member();
-        if (leader == null || member == null || leader.equals(host.serverId()) || host.copy().isInDoubt()) {
-            host.later(() -> sendAgain(thisAttempt));
+        String leader = supervisor.leader();
+        Member member = supervisor.member();
+        if (leader == null || member == null || leader.equals(self.id()) || isInDoubt()) {
+            writer.later(() -> sendAgain(thisAttempt));
             return;
         }
-        long term = host.copy().term();
+        long term = progress.term();
         JsonWriter message = new JsonWriter(1024).beginObject().name(ClusterMessage.TRANSACTIONS.word()).beginObject();
-        message.name("from").value(host.serverId().toString()).name("origin").value(host.origin()).name("term").value(term).name("all").beginArray();
+        message.name("from").value(self.id()).name("origin").value(self.origin()).name("term").value(term).name("all").beginArray();
         long last = sent;
         for (Map.Entry<Long, PendingTransaction> one : pending.after(sent).entrySet()) {
             if (message.length() < MESSAGE_BYTES) {
@@ -163,15 +170,20 @@ final class OutgoingTransactions implements Execution.Elsewhere {
         long sentNow = last;
         told = Math.max(told, last);
         FailureTest.CRASH_BEFORE_SENDING_EXECUTE_COMMAND_REQUEST.strike();
-        member.ask(leader, message.endArray().endObject().endObject().toByteArray()).whenComplete((answer, failure) -> host.onWriter(() -> {
+        member.ask(leader, message.endArray().endObject().endObject().toByteArray()).whenComplete((answer, failure) -> writer.run(() -> {
             boolean isTaken = failure == null && answer.length > 0 && answer[0] == ClusterMessage.YES[0];
-            if (isTaken && term == host.copy().term()) {
+            if (isTaken && term == progress.term()) {
                 sent = Math.max(sent, sentNow);
                 sendAgain(thisAttempt);
             } else {
-                host.later(() -> sendAgain(thisAttempt));
+                writer.later(() -> sendAgain(thisAttempt));
             }
         }));
+    }
+
+    /** Whether it is not known yet what becomes of something that was executed here. */
+    private boolean isInDoubt() {
+        return !progress.leads() && !writer.transactor().gate().isEmpty();
     }
 
     private void sendAgain(long after) {
@@ -183,7 +195,7 @@ final class OutgoingTransactions implements Execution.Elsewhere {
 
     private void write(JsonWriter message, long serial, PendingTransaction transaction) {
         PendingTransaction.Identity identity = transaction.client().identity();
-        message.beginArray().value(serial).value(host.nowMs() - TimeUnit.NANOSECONDS.toMillis(transaction.startNs())).value(identity.role());
+        message.beginArray().value(serial).value(writer.nowMs() - TimeUnit.NANOSECONDS.toMillis(transaction.startNs())).value(identity.role());
         if (identity.name() == null) {
             message.nullValue();
         } else {

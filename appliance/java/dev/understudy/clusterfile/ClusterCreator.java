@@ -38,8 +38,9 @@ public final class ClusterCreator {
      * @param rows the rows
      * @param comment where they come from
      * @param dateMs the time, in ms since 1970
+     * @param reachedIndex the highest index that clients may have seen of the cluster that the rows come from; 0 when they come from none
      */
-    public record Contents(DatabaseSnapshot rows, String comment, long dateMs) {}
+    public record Contents(DatabaseSnapshot rows, String comment, long dateMs, long reachedIndex) {}
 
     /**
      * Makes the file of the first server of a cluster.
@@ -53,6 +54,7 @@ public final class ClusterCreator {
     public void create(Path file, DatabaseSchema schema, EphemeralColumns ephemeral, Contents contents, String localAddress, long electionTimerMs) {
         ClusterAddress.check(localAddress);
         UuidAtom server = newUuid();
+        long index = contents == null ? FIRST : FIRST + contents.reachedIndex();
         JsonWriter header = new JsonWriter(4096);
         writeUuid(header.beginObject(), "cluster_id", newUuid());
         header.name("local_address").value(localAddress);
@@ -61,7 +63,7 @@ public final class ClusterCreator {
         writeContents(header, ephemeral, contents);
         header.endArray();
         writeUuid(header, "prev_eid", newUuid());
-        header.name("prev_index").value(FIRST);
+        header.name("prev_index").value(index);
         header.name("prev_servers").beginObject().uuidName(server.high(), server.low()).value(localAddress).endObject();
         header.name("prev_term").value(FIRST);
         writeUuid(header, "server_id", server);
@@ -69,7 +71,7 @@ public final class ClusterCreator {
         records.add(header.endObject().toByteArray());
         if (electionTimerMs > 0) {
             JsonWriter timer = new JsonWriter().beginObject().name("election_timer").value(electionTimerMs);
-            records.add(timer.name("index").value(FIRST + 1).name("term").value(FIRST).endObject().toByteArray());
+            records.add(timer.name("index").value(index + 1).name("term").value(FIRST).endObject().toByteArray());
         }
         creator.create(file, records);
     }

@@ -21,13 +21,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.SortedMap;
 
 /**
  * The file by which a member of a cluster is named. It begins as Open vSwitch's programs or ours make it to begin or join a cluster; once the member has
  * begun it only says who that is, and the log and the database are in a directory beside it, "NAME.raft". Open vSwitch's server refuses it then: it would
- * take what the file began with for the whole database. Locked while this is open. Any thread; one at a time.
+ * take what the file began with for the whole database. Locked while this is open. Thread-safe.
  */
 public final class ClusterFile implements AutoCloseable {
     /** No file of a member lies deeper in its directory, and symbolic links may form a loop. */
@@ -40,14 +42,18 @@ public final class ClusterFile implements AutoCloseable {
     private static final String DIRECTORY_ENDING = ".raft";
     private static final String OTHER_DIRECTORY_ENDING = DIRECTORY_ENDING + ".d";
     private static final int ELECTION_TIMER_DEFAULT_MS = 1_000;
+    /** No cluster commits as many entries in a millisecond, so an index made of the date exceeds all that earlier clusters have reached. */
+    private static final long INDEXES_PER_MS = 1_000;
 
     private final String name;
     private final Path path;
     private final Disk disk;
     private final FileLocks.Held lock;
-    private ClusterHeader header;
+    private volatile ClusterHeader header;
+    /** As {@link ClusterCreator}'s or Open vSwitch's file has it; 0 for a new database, which no client has seen. */
+    private long knownIndex;
     /** The election timer that the file was made with, in ms. */
-    private long electionTimerMs = ELECTION_TIMER_DEFAULT_MS;
+    private volatile long electionTimerMs = ELECTION_TIMER_DEFAULT_MS;
 
     private ClusterFile(Path given, FileLocks locks, Disk disk) {
         this.name = given.toString();
@@ -75,6 +81,10 @@ public final class ClusterFile implements AutoCloseable {
         try (RecordFile file = RecordFile.open(path, EnumSet.of(FileKind.CLUSTERED))) {
             file.next();
             header = ClusterReader.header(file.text());
+            if (header.origin() instanceof ClusterHeader.Member(var servers, ClusterHeader.Snapshot snapshot) && snapshot != null
+                    && (snapshot.index() > 1 || snapshot.data().hasRows())) {
+                knownIndex = snapshot.index();
+            }
             if (header.origin() instanceof ClusterHeader.Beside beside) {
                 electionTimerMs = beside.electionTimerMs();
                 if (beside.left()) {
@@ -101,6 +111,16 @@ public final class ClusterFile implements AutoCloseable {
     /** The election timer that the cluster began with, or that this member was told of last, in ms. */
     public long electionTimerMs() {
         return electionTimerMs;
+    }
+
+    /**
+     * The index at which a new cluster's log begins. Clients reject a server whose index is below one that they have seen, and they may have seen any index for
+     * a database that has contents or comes from another cluster. An empty database begins at 1, so that a cluster created by mistake is rejected.
+     *
+     * @param dateMs the time, in ms since 1970
+     */
+    public long firstIndex(long dateMs) {
+        return knownIndex == 0 ? 1 : Math.max(knownIndex, dateMs * INDEXES_PER_MS);
     }
 
     /** Whether a path leads to the file. */
@@ -186,45 +206,86 @@ public final class ClusterFile implements AutoCloseable {
      * Says from now on that the member's log and database are in the directory beside the file.
      *
      * @param servers the servers of the cluster, their addresses by id
-     * @param left whether the server has left the cluster, for good
-     * @throws OvsdbException "I/O error" when that fails
+     * @throws OvsdbException "I/O error" when that fails, as all methods that save do
      */
-    public void save(UuidAtom clusterId, SortedMap<UuidAtom, String> servers, long newElectionTimerMs, boolean left) {
-        ClusterHeader next = new ClusterHeader(clusterId, header.serverId(), header.name(), header.localAddress(),
-                new ClusterHeader.Beside(servers, newElectionTimerMs, left));
+    public synchronized void saveMembers(UuidAtom clusterId, SortedMap<UuidAtom, String> servers) {
+        save(clusterId, header.serverId(), new ClusterHeader.Beside(servers, electionTimerMs, false));
+    }
+
+    /** Does nothing for a server that has not joined yet. */
+    public synchronized void saveElectionTimer(long timerMs) {
+        if (header.origin() instanceof ClusterHeader.Beside beside) {
+            save(header.clusterId(), header.serverId(), new ClusterHeader.Beside(beside.servers(), timerMs, beside.left()));
+            electionTimerMs = timerMs;
+            saveIdentity();
+        }
+    }
+
+    /** The server has left the cluster, for good. */
+    public synchronized void saveLeft() {
+        if (header.origin() instanceof ClusterHeader.Beside beside) {
+            save(header.clusterId(), header.serverId(), new ClusterHeader.Beside(beside.servers(), electionTimerMs, true));
+            saveIdentity();
+        }
+    }
+
+    /** Names a new server from now on, which has the same address and is to join through the given addresses. */
+    public synchronized void rejoin(UuidAtom clusterId, UuidAtom serverId, List<String> remoteAddresses) {
+        save(clusterId, serverId, new ClusterHeader.Joining(remoteAddresses));
+    }
+
+    /** Keeps a member's {@link IdentityCopy} up to date. A failure is only logged, since the member runs without the copy. */
+    public synchronized void saveIdentity() {
+        if (header.origin() instanceof ClusterHeader.Beside) {
+            IdentityCopy.save(directory(), record(header), disk);
+        }
+    }
+
+    private void save(UuidAtom clusterId, UuidAtom serverId, ClusterHeader.Origin origin) {
+        ClusterHeader next = new ClusterHeader(clusterId, serverId, header.name(), header.localAddress(), origin);
         if (next.equals(header)) {
             return;
         }
-        AppendBuffer record = new AppendBuffer(FileKind.CLUSTERED);
-        record.add(text(next, servers, newElectionTimerMs, left));
-        Path temporary = FilePaths.temporary(path);
         try {
-            disk.delete(temporary);
-            try (FileChannel channel = disk.open(temporary, EnumSet.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw----")))) {
-                new LogFile(disk, temporary, channel, 0, null).write(record.bytes(), record.length());
-                channel.force(true);
-            }
-            disk.rename(temporary, path);
-            disk.syncDirectory(FilePaths.directory(path));
+            replace(path, record(next), disk);
         } catch (IOException e) {
             throw IoErrors.of(name + ": write failed", e);
         }
         header = next;
-        electionTimerMs = newElectionTimerMs;
     }
 
-    private static byte[] text(ClusterHeader header, SortedMap<UuidAtom, String> servers, long electionTimerMs, boolean left) {
+    /** Replaces a file, durably; there is always the old one or the new one. */
+    static void replace(Path file, byte[] contents, Disk disk) throws IOException {
+        Path temporary = FilePaths.temporary(file);
+        disk.delete(temporary);
+        try (FileChannel channel = disk.open(temporary, EnumSet.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw----")))) {
+            new LogFile(disk, temporary, channel, 0, null).write(contents, contents.length);
+            channel.force(true);
+        }
+        disk.rename(temporary, file);
+        disk.syncDirectory(FilePaths.directory(file));
+    }
+
+    private static byte[] record(ClusterHeader header) {
         JsonWriter text = new JsonWriter().beginObject();
         text.name("cluster_id").value(header.clusterId().toString());
         text.name("local_address").value(header.localAddress());
         text.name("name").value(header.name());
-        text.name("prev_servers").beginObject();
-        servers.forEach((id, address) -> text.uuidName(id.high(), id.low()).value(address));
-        text.endObject();
-        text.name("server_id").value(header.serverId().toString());
-        text.name(EXTENSION).beginObject().name(ELECTION_TIMER).value(electionTimerMs).name(LEFT).value(left).endObject();
-        return text.endObject().toByteArray();
+        if (header.origin() instanceof ClusterHeader.Beside beside) {
+            text.name("prev_servers").beginObject();
+            beside.servers().forEach((id, address) -> text.uuidName(id.high(), id.low()).value(address));
+            text.endObject();
+            text.name("server_id").value(header.serverId().toString());
+            text.name(EXTENSION).beginObject().name(ELECTION_TIMER).value(beside.electionTimerMs()).name(LEFT).value(beside.left()).endObject();
+        } else {
+            text.name("remote_addresses").beginArray();
+            ((ClusterHeader.Joining) header.origin()).remoteAddresses().forEach(text::value);
+            text.endArray().name("server_id").value(header.serverId().toString());
+        }
+        AppendBuffer record = new AppendBuffer(FileKind.CLUSTERED);
+        record.add(text.endObject().toByteArray());
+        return Arrays.copyOf(record.bytes(), record.length());
     }
 
     @Override

@@ -12,10 +12,10 @@ final class ClusterReport {
 
     static String text(ClusterState state) {
         StringBuilder out = new StringBuilder();
-        out.append(name(state.serverId(), state.address())).append('\n');
+        out.append(name(state.serverId().toString(), state.address())).append('\n');
         out.append("Name: ").append(state.name()).append('\n');
-        out.append("Cluster ID: ").append(state.clusterId() == null ? "not yet known" : withId(state.clusterId())).append('\n');
-        out.append("Server ID: ").append(withId(state.serverId())).append('\n');
+        out.append("Cluster ID: ").append(state.clusterId() == null ? "not yet known" : withId(state.clusterId().toString())).append('\n');
+        out.append("Server ID: ").append(withId(state.serverId().toString())).append('\n');
         out.append("Address: ").append(state.address()).append('\n');
         out.append("Status: ").append(state.condition()).append('\n');
         if (!state.remotes().isEmpty()) {
@@ -46,11 +46,11 @@ final class ClusterReport {
     private static void appendConnections(StringBuilder out, ClusterState state) {
         out.append("Connections:");
         if (state.member() == MemberStatus.OUTSIDE) {
-            state.remotes().forEach(address -> out.append(" (->").append(name(UuidAtom.ZERO, address)).append(')'));
+            state.remotes().forEach(address -> out.append(" (->").append(name(UuidAtom.ZERO.toString(), address)).append(')'));
         }
         for (String arrow : new String[] {"->", "<-"}) {
             for (MemberStatus.Peer peer : state.member().members()) {
-                if (!peer.id().equals(state.serverId())) {
+                if (!peer.id().equals(state.serverId().toString())) {
                     boolean isConnected = peer.isConnected();
                     out.append(isConnected ? " " : " (").append(arrow).append(name(peer.id(), peer.address())).append(isConnected ? "" : ")");
                 }
@@ -71,7 +71,7 @@ final class ClusterReport {
 
     private static void append(StringBuilder out, MemberStatus.Peer peer, ClusterState state) {
         out.append("    ").append(name(peer.id(), peer.address())).append(" (").append(shown(peer.id())).append(" at ").append(peer.address()).append(')');
-        if (peer.id().equals(state.serverId())) {
+        if (peer.id().equals(state.serverId().toString())) {
             out.append(" (self)");
             if (state.member().role().equals("candidate")) {
                 out.append(" (voted for ").append(name(peer.id(), peer.address())).append(')');
@@ -89,21 +89,21 @@ final class ClusterReport {
         out.append('\n');
     }
 
-    private static String name(UuidAtom server, ClusterState state) {
-        return server == null ? "unknown" : server.equals(state.serverId()) ? "self" : state.member().members().stream()
+    private static String name(String server, ClusterState state) {
+        return server == null ? "unknown" : server.equals(state.serverId().toString()) ? "self" : state.member().members().stream()
                 .filter(peer -> peer.id().equals(server)).findFirst().map(peer -> name(server, peer.address())).orElse(shown(server));
     }
 
     /** A server with a UNIX socket is called by the file's name up to the first dot, others by the beginning of their id. */
-    private static String name(UuidAtom server, String address) {
+    private static String name(String server, String address) {
         return address.startsWith("unix:") ? address.substring(Math.max("unix:".length(), address.lastIndexOf('/') + 1)).split("\\.", 2)[0] : shown(server);
     }
 
-    private static String shown(UuidAtom id) {
-        return id.toString().substring(0, SHOWN_DIGITS);
+    private static String shown(String id) {
+        return id.substring(0, SHOWN_DIGITS);
     }
 
-    private static String withId(UuidAtom id) {
+    private static String withId(String id) {
         return shown(id) + " (" + id + ")";
     }
 }

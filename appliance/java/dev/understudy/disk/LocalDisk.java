@@ -13,20 +13,25 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Set;
 
-/** The file system of this machine. */
+/** The file system of this machine. {@link DiskWatch} tracks its operations. */
 public final class LocalDisk implements Disk {
+    /** As {@link FileChannel#open}, for code that needs no other {@link Disk}. */
+    public static FileChannel channel(Path path, OpenOption... options) throws IOException {
+        return new LocalDisk().open(path, Set.of(options));
+    }
+
     @Override
     public FileChannel open(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes) throws IOException {
         if (path.toString().isEmpty()) {
             // For Java it would be the directory that the program is in.
             throw new NoSuchFileException("");
         }
-        return FileChannel.open(path, options, attributes);
+        return new WatchedChannel(path, DiskWatch.call("open", path, () -> FileChannel.open(path, options, attributes)));
     }
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        DiskWatch.call("rename", to, () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
     }
 
     @Override
@@ -42,19 +47,19 @@ public final class LocalDisk implements Disk {
 
     private static void copy(Path existing, Path name) throws IOException {
         Files.copy(existing, name, StandardCopyOption.COPY_ATTRIBUTES);
-        try (FileChannel channel = FileChannel.open(name, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = channel(name, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
     }
 
     @Override
     public void delete(Path path) throws IOException {
-        Files.deleteIfExists(path);
+        DiskWatch.call("removal", path, () -> Files.deleteIfExists(path));
     }
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        try (FileChannel channel = channel(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }

@@ -34,6 +34,8 @@ public final class LogFile implements AutoCloseable {
     private volatile CutTail tail;
     /** Whether something worthless lies behind {@link #length}. */
     private boolean dirty;
+    /** Up to where the last successful sync reached. Guarded by this object, which also keeps {@link #cut} and {@link #sync} apart. */
+    private long synced;
 
     /**
      * @param length where the good records end
@@ -151,8 +153,11 @@ public final class LogFile implements AutoCloseable {
     /** Removes what was written behind a place. When that fails, it is still there. */
     public void cut(long end) throws IOException {
         clean();
-        channel.truncate(end);
-        length = end;
+        synchronized (this) {
+            channel.truncate(end);
+            length = end;
+            synced = Math.min(synced, end);
+        }
     }
 
     /** Copies bytes from one file to another. */
@@ -170,9 +175,31 @@ public final class LogFile implements AutoCloseable {
         }
     }
 
-    /** Returns when all that was written before the call outlives a power failure. Any thread; not the writer, because it takes long. */
+    /**
+     * Returns when all that was written before the call outlives a power failure. Any thread; not the writer, because it takes long.
+     *
+     * <p>Linux marks the pages of a failed sync clean, so that the next sync would succeed without them, also in the next process. They are therefore written
+     * again before the failure is thrown.
+     */
     public void sync() throws IOException {
-        channel.force(false);
+        long written = length;
+        try {
+            channel.force(false);
+        } catch (IOException failure) {
+            try {
+                rewriteUnsynced();
+            } catch (IOException e) {
+                failure.addSuppressed(e);
+            }
+            throw failure;
+        }
+        synchronized (this) {
+            synced = Math.min(written, length);
+        }
+    }
+
+    private synchronized void rewriteUnsynced() throws IOException {
+        transfer(channel, synced, length - synced, channel, synced);
     }
 
     @Override

@@ -10,6 +10,8 @@
  *   <li>A write adds all of its bytes or none. What a failed one left is removed before the next.
  *   <li>The end of a file that does not count is copied aside before anything is written in its place.
  *   <li>A file that is replaced is the old one or the new one, whole, whatever happens.
+ *   <li>Bytes whose sync has failed are written again before a later sync counts for them.
+ *   <li>An operation that hangs is reported by {@link dev.understudy.disk.DiskWatch}.
  * </ul>
  *
  * <p>Nothing here knows what the bytes mean.

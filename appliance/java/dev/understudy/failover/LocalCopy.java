@@ -46,6 +46,15 @@ public interface LocalCopy {
     /** Whether it can be written to again, after something had failed because it could not; true once. Any thread. */
     boolean hasRecovered();
 
+    /** Describes the stall of the copy's disk; null when there is none. Thread-safe. */
+    String stall();
+
+    /**
+     * Another server has named an epoch. While the disk is stalled the participant cannot act on it, because it must save it first. So if the epoch is later
+     * than the one that clients are served in, the copy turns them away at once. Thread-safe.
+     */
+    void heardOf(Epoch epoch);
+
     /** As {@link Effect.SaveFacts}: returns when the facts are on disk, or fails. */
     void save(PersistentFacts facts);
 }

@@ -32,6 +32,8 @@ public final class Participant {
     /** A server that was active in an earlier epoch while this one was already; or null. */
     private Epoch rival;
     private long rivalMs;
+    /** Whether an invariant was violated. No event is processed after that. */
+    private boolean isStopped;
     /** Whether it was active last, and becomes active again as soon as it is known that nobody else was. */
     private boolean isReturning;
     /** When it met the server that it is told to follow; never, as long as it has not. */
@@ -87,6 +89,10 @@ public final class Participant {
      * @return what to do, in this order
      */
     public List<Effect> step(Event event, long nowMs) {
+        if (isStopped) {
+            return self.take();
+        }
+        Epoch seen = self.seen();
         switch (event) {
             case Event.Connected(ServerId peer) -> connected.add(peer);
             case Event.Disconnected(ServerId peer) -> {
@@ -124,8 +130,20 @@ public final class Participant {
             goOn(nowMs);
         }
         self.saveCommitted(nowMs);
-        assert isSound() : role + " in " + self.register() + ", knows of " + self.seen();
+        checkInvariants(seen, nowMs);
         return self.take();
+    }
+
+    /** Always on. After a violation the effects of the step are dropped, so that it acknowledges nothing, and the next step reports the copy as broken. */
+    private void checkInvariants(Epoch seenBefore, long nowMs) {
+        if (!isSound() || seenBefore.isAfter(self.seen())) {
+            String violation = "an invariant is violated: " + role() + " in " + self.register() + ", epoch " + self.seen() + " after " + seenBefore
+                    + ", released " + self.released() + " of " + self.log.last().index();
+            isStopped = true;
+            self.take();
+            role = FollowingRole.broken(self, connected, violation, nowMs);
+            throw new IllegalStateException(violation);
+        }
     }
 
     /** What holds after every step. */

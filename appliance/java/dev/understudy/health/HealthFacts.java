@@ -14,10 +14,22 @@ import java.util.Set;
  * What a server knows of how it fares with one database: all that {@link HealthJudgement#of} goes by.
  *
  * @param part what it does for the database
+ * @param disk the state of the disk that holds it
  * @param deaf the remotes on which no client can connect although one should
  * @param isReachable whether there is any remote left, or none is wanted
  */
-public record HealthFacts(String database, Part part, List<DeafRemote> deaf, boolean isReachable) {
+public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote> deaf, boolean isReachable) {
+    /**
+     * The disk that holds a database.
+     *
+     * @param stall describes the operation that hangs; or null
+     * @param isSlow whether an operation was slow in the last seconds
+     * @param quarantined the damaged files that a repair has kept
+     */
+    public record Disk(String stall, boolean isSlow, List<Path> quarantined) {
+        public static final Disk HEALTHY = new Disk(null, false, List.of());
+    }
+
     /** What a server does for a database. */
     public sealed interface Part {}
 
@@ -41,9 +53,11 @@ public record HealthFacts(String database, Part part, List<DeafRemote> deaf, boo
      * @param isAvailable whether clients are let in
      * @param failure why it cannot go on, or null
      * @param remotes where it looks for its cluster; empty once it has joined
+     * @param obstacle why a join or a catch-up, of this server or of a follower, makes no progress; or null
      * @param gone its file or its directory, if that was removed or replaced while it runs; else null
      */
-    public record Member(DatabaseStatus status, ClusterState.Condition condition, boolean isAvailable, String failure, List<String> remotes, Path gone)
+    public record Member(DatabaseStatus status, ClusterState.Condition condition, boolean isAvailable, String failure, List<String> remotes, String obstacle,
+            Path gone)
             implements Part {}
 
     /**

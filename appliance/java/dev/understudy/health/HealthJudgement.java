@@ -43,6 +43,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
 
     public static HealthJudgement of(HealthFacts facts) {
         Judge judge = new Judge(facts.database());
+        judge.disk(facts.disk(), facts.part());
         boolean isServing = switch (facts.part()) {
             case HealthFacts.Copy copy -> judge.copy(copy);
             case HealthFacts.Member member -> judge.member(member);
@@ -50,14 +51,15 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         };
         judge.remotes(facts.deaf(), facts.isReachable());
         judge.findings.sort(Comparator.comparing(Finding::health).reversed());
-        boolean isFit = facts.part() instanceof HealthFacts.Copy copy && facts.isReachable() && isFit(copy.storage(), copy.status().roleStatus().isActive());
+        boolean isFit = facts.part() instanceof HealthFacts.Copy copy && facts.isReachable()
+                && isFit(copy.storage(), facts.disk(), copy.status().roleStatus().isActive());
         return new HealthJudgement(isServing && judge.findings.stream().noneMatch(finding -> finding.health() == Health.BROKEN), isFit, judge.backups,
                 judge.findings);
     }
 
     /** Whoever is active may go on for as long as its writes succeed; nobody else is to begin where they soon would not. */
-    private static boolean isFit(HealthFacts.Storage storage, boolean isActive) {
-        return storage.failure() == null && !storage.isGone() && (isActive || storage.hasRoom());
+    private static boolean isFit(HealthFacts.Storage storage, HealthFacts.Disk disk, boolean isActive) {
+        return storage.failure() == null && !storage.isGone() && disk.stall() == null && (isActive || storage.hasRoom() && !disk.isSlow());
     }
 
     /** Collects what there is to say of one database. */
@@ -74,10 +76,30 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             findings.add(new Finding(subject, health, reason, remedy));
         }
 
+        void disk(HealthFacts.Disk disk, HealthFacts.Part part) {
+            if (disk.stall() != null) {
+                add("disk", Health.BROKEN, disk.stall(), promotion(part) + "check the disk: dmesg; iostat -x 1");
+            }
+            if (!disk.quarantined().isEmpty()) {
+                String files = disk.quarantined().stream().map(Path::toString).collect(Collectors.joining(" "));
+                add("repair", Health.GOOD, "this server has repaired itself, and has kept its damaged files",
+                        "find the cause, then remove them: rm -r " + files);
+            }
+        }
+
+        /** The advice to promote a backup, where only a person can do that; else empty. */
+        private String promotion(HealthFacts.Part part) {
+            if (!(part instanceof HealthFacts.Copy copy) || copy.mode() != FailoverMode.MANUAL || !copy.status().roleStatus().isActive()) {
+                return "";
+            }
+            return copy.status().peers().stream().filter(peer -> !isOther(peer) && peer.inSync()).findFirst()
+                    .map(peer -> "make " + peer.id() + " the active server, there: understudy promote " + database + "; ").orElse("");
+        }
+
         // ---- a copy in a file ----
 
         boolean copy(HealthFacts.Copy copy) {
-            storage(copy.storage());
+            storage(copy.storage(), promotion(copy));
             RoleStatus roleStatus = copy.status().roleStatus();
             if (roleStatus.isActive()) {
                 active(copy, roleStatus);
@@ -101,11 +123,12 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
         }
 
-        private void storage(HealthFacts.Storage storage) {
+        private void storage(HealthFacts.Storage storage, String promotion) {
             String rewrite = "write it anew: ovs-appctl ovsdb-server/compact " + database;
             if (storage.failure() != null) {
-                add("file", Health.BROKEN, storage.failure(),
-                        storage.needsRewriting() ? rewrite : "see whether the disk is full or read-only: df -h " + storage.path().getParent());
+                add("file", Health.BROKEN, storage.failure(), promotion + (storage.needsRewriting()
+                        ? "the server rewrites the file as soon as the disk works; check the disk: dmesg"
+                        : "see whether the disk is full or read-only: df -h " + storage.path().getParent()));
             }
             if (storage.isGone()) {
                 // Not broken: nobody shall be led to end this server, which has the only copy.
@@ -274,6 +297,9 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                         add("members", Health.DEGRADED, "no word from " + String.join(", ", silent), look);
                     }
                 }
+            }
+            if (member.obstacle() != null) {
+                add("progress", Health.DEGRADED, member.obstacle(), "check the network and the disks of both servers: ovs-appctl cluster/status " + database);
             }
             if (member.gone() != null) {
                 add("place", Health.DEGRADED, member.gone() + " was removed or replaced, and this server cannot be a member again when it ends",

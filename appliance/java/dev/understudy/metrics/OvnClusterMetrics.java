@@ -75,7 +75,7 @@ final class OvnClusterMetrics {
             this.lineage = roleStatus.last().lineage().toString();
             MemberStatus member = cluster == null ? null : cluster.member();
             this.firstIndex = member == null ? firstIndex : member.first();
-            this.voted = member == null ? roleStatus.epoch().active().name() : member.vote() == null ? "" : shortened(member.vote().toString());
+            this.voted = member == null ? roleStatus.epoch().active().name() : member.vote() == null ? "" : shortened(member.vote());
             this.electionTimerMs = cluster != null ? cluster.electionTimerMs() : server.group() == null ? 0 : GroupView.SUSPICION_LIMIT_MS;
         }
 

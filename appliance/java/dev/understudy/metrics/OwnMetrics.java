@@ -26,7 +26,10 @@ final class OwnMetrics {
 
     void add(Scrape to) {
         Observation observation = server.observation();
-        observation.databases().forEach(database -> add(database, to));
+        for (ObservedDatabase database : observation.databases()) {
+            add(database, to);
+            to.add("understudy_disk_wait_seconds", observation.diskWaitMs(database.name()) / 1e3, DATABASE, database.name());
+        }
         for (CopyStatus copy : CopyStatus.all(server)) {
             to.add("understudy_role", 1, DATABASE, copy.database(), "role", copy.role());
             to.add("understudy_ready", copy.isReady(), DATABASE, copy.database());

@@ -3,7 +3,9 @@ package dev.understudy.pair;
 import dev.understudy.configuration.Durability;
 import dev.understudy.configuration.ServerOptions;
 import dev.understudy.disk.CutTail;
+import dev.understudy.disk.DiskWatch;
 import dev.understudy.disk.FileLocks;
+import dev.understudy.disk.FilePaths;
 import dev.understudy.disk.LocalDisk;
 import dev.understudy.engine.Conversion;
 import dev.understudy.engine.Database;
@@ -47,6 +49,8 @@ import java.util.function.LongSupplier;
 public final class DatabaseHost implements AutoCloseable {
     /** How often it is looked whether the file is to be compacted. */
     private static final int COMPACTION_LOOK_SECONDS = 5;
+    /** How often a file whose sync has failed is checked for whether it can be written again. */
+    private static final int REWRITE_CHECK_MS = 1_000;
     /** How often it is looked whether files that keep what was put aside are old. */
     private static final int KEPT_LOOK_MINUTES = 60;
     /** How long a conversion or compaction waits for the end of another compaction before it looks again. */
@@ -59,6 +63,7 @@ public final class DatabaseHost implements AutoCloseable {
     private static final int CLOSE_LIMIT_SECONDS = 5;
 
     private final Path path;
+    private final Path directory;
     private final DatabaseFile file;
     private volatile ServedDatabase served;
     private volatile ActiveBackup model;
@@ -88,6 +93,7 @@ public final class DatabaseHost implements AutoCloseable {
     private DatabaseHost(Path path, ServerOptions options, FileLocks locks, WorkerThreads threads, LongSupplier clockMs, Runnable onCompacted,
             DatabaseOwner owner) {
         this.path = path;
+        this.directory = FilePaths.directory(FilePaths.followLinks(path));
         this.onCompacted = onCompacted;
         this.owner = owner;
         this.options = options;
@@ -111,6 +117,7 @@ public final class DatabaseHost implements AutoCloseable {
         }
         every(COMPACTION_LOOK_SECONDS * 1_000, this::compactIfDue);
         if (options.tape().isLive()) {
+            looks.add(threads.timer().scheduleWithFixedDelay(this::rewriteIfFailed, REWRITE_CHECK_MS, REWRITE_CHECK_MS, TimeUnit.MILLISECONDS));
             Runnable tidying = () -> file.tidyKept(options.tape().dateMs());
             looks.add(threads.timer().scheduleWithFixedDelay(() -> threads.administration().execute(tidying), 1, KEPT_LOOK_MINUTES, TimeUnit.MINUTES));
         }
@@ -134,6 +141,7 @@ public final class DatabaseHost implements AutoCloseable {
 
     /** Makes what serves the database as the file has it now. */
     private void serve(History history) {
+        facts.setSchema(file.database().schema().text());
         served = new ServedDatabase(file.database().schema(), history, threads.encoders());
         Journal journal = new FileJournal(file, syncer, uuids, options.tape()::dateMs, served.timings().write());
         model = new ActiveBackup(file.database(), this, journal, served,
@@ -196,6 +204,26 @@ public final class DatabaseHost implements AutoCloseable {
 
     public Path path() {
         return path;
+    }
+
+    /** The directory that holds the file. */
+    public Path directory() {
+        return directory;
+    }
+
+    /** Describes the stall of the file's disk; null when there is none. */
+    String stall() {
+        return DiskWatch.stall(directory);
+    }
+
+    /** Whether the disk is healthy enough for this server to take over from another one. Probes the disk. */
+    CompletableFuture<Boolean> canTakeOver() {
+        return DiskWatch.probe(directory).thenApply(fault -> fault == null && failure() == null && !isGone && hasRoom);
+    }
+
+    /** Disconnects the clients, so that they look for another server. */
+    void dismissClients(String reason) {
+        owner.dismissClients(reason);
     }
 
     /** The position before the oldest record. Any thread. */
@@ -279,6 +307,17 @@ public final class DatabaseHost implements AutoCloseable {
     private void compactIfDue() {
         if (!closed && !isRewriting() && policy.isDue(clockMs.getAsLong(), file.recordsSinceCompaction(), file.sizeBytes(), file.baseBytes())) {
             compactNow(DatabaseFile.History.KEPT);
+        }
+    }
+
+    /** After a failed sync the file counts as durable again only once it has been rewritten. The probe spares a disk that still fails. */
+    private void rewriteIfFailed() {
+        if (file.needsRewriting()) {
+            DiskWatch.probe(directory).thenAccept(fault -> model.execute(() -> {
+                if (fault == null && !closed && !isRewriting() && file.needsRewriting()) {
+                    compactNow(DatabaseFile.History.KEPT);
+                }
+            }, null));
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Who is active, where software outside appoints a server ({@link FailoverMode#EXTERNAL}) and a program keeps the registers: refuses an appointment by
@@ -57,7 +58,7 @@ final class ExternalFailover implements SharedRegisters {
     }
 
     @Override
-    public void watch(Participation participation) {
+    public void watch(Participation participation, Supplier<CompletableFuture<Boolean>> canTakeOver) {
         // Whoever appoints watches.
     }
 

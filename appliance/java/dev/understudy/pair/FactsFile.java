@@ -8,6 +8,7 @@ import dev.understudy.failover.PersistentFactsText;
 import dev.understudy.failover.RoleChange;
 import dev.understudy.json.JsonException;
 import dev.understudy.json.JsonReader;
+import dev.understudy.json.JsonText;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.record.Position;
 import dev.understudy.record.PositionText;
@@ -19,7 +20,7 @@ import java.util.List;
 
 /**
  * What a server remembers of a database beside its log, in a file beside the database file: its own name, the facts of the failover protocol, and which
- * roles it had. A JSON object that is replaced as a whole. Any thread.
+ * roles it had. A JSON object that is replaced as a whole. Thread-safe; only the methods that save wait for the disk.
  */
 public final class FactsFile {
     /** What the file's name ends with, behind that of the database file. */
@@ -34,14 +35,18 @@ public final class FactsFile {
      */
     public record Stopped(Position position, String schema) {}
 
+    /** Held while the file is written. Taken before this object's lock, which guards the fields. */
+    private final Object saving = new Object();
     private final SmallFile file;
     private final ArrayDeque<RoleChange> history = new ArrayDeque<>();
     private String server;
     private String key;
     private PersistentFacts facts;
     private volatile boolean mirror;
-    private boolean wasMirror;
+    private volatile boolean wasMirror;
     private Stopped stopped;
+    /** The schema of the database, from which {@link BackupRepair} makes a new file; or null. */
+    private byte[] schema;
     private boolean closed;
 
     private FactsFile(SmallFile file) {
@@ -74,6 +79,7 @@ public final class FactsFile {
                         wasMirror = reader.readBoolean();
                         mirror = wasMirror;
                     }
+                    case "schema" -> schema = JsonText.canonical(reader);
                     case "stopped" -> readStopped(reader);
                     case "history" -> readHistory(reader);
                     default -> reader.skipValue();
@@ -87,16 +93,16 @@ public final class FactsFile {
 
     private void readStopped(JsonReader reader) {
         Position position = null;
-        String schema = "";
+        String sum = "";
         reader.beginObject();
         while (reader.nextMember()) {
             switch (reader.name()) {
                 case "position" -> position = PositionText.read(reader);
-                case "schema" -> schema = reader.readString();
+                case "schema" -> sum = reader.readString();
                 default -> reader.skipValue();
             }
         }
-        stopped = position == null ? null : new Stopped(position, schema);
+        stopped = position == null ? null : new Stopped(position, sum);
     }
 
     private void readHistory(JsonReader reader) {
@@ -174,9 +180,21 @@ public final class FactsFile {
      *
      * @throws OvsdbException "I/O error" when that cannot be done
      */
-    public synchronized void save(Stopped now) {
-        stopped = now;
+    public void save(Stopped now) {
+        synchronized (this) {
+            stopped = now;
+        }
         save();
+    }
+
+    /** The text of the database's schema when the file was last saved; or null. */
+    synchronized byte[] schema() {
+        return schema;
+    }
+
+    /** Takes note of the database's schema. It is written with the next save. */
+    synchronized void setSchema(byte[] text) {
+        schema = text;
     }
 
     /** Whether this server was active when it last had a role. */
@@ -200,8 +218,10 @@ public final class FactsFile {
      *
      * @throws OvsdbException "I/O error" when that cannot be done
      */
-    public synchronized void save(PersistentFacts present) {
-        facts = present;
+    public void save(PersistentFacts present) {
+        synchronized (this) {
+            facts = present;
+        }
         save();
     }
 
@@ -210,10 +230,9 @@ public final class FactsFile {
      *
      * @throws OvsdbException "I/O error" when that cannot be written down
      */
-    public synchronized void forget() {
-        if (facts != null) {
-            facts = null;
-            save();
+    public void forget() {
+        if (facts() != null) {
+            save((PersistentFacts) null);
         }
     }
 
@@ -222,17 +241,26 @@ public final class FactsFile {
      *
      * @throws OvsdbException "I/O error" when that cannot be done
      */
-    public synchronized void save(RoleChange change) {
-        RoleChange last = history.peekLast();
-        if (last == null || !last.role().equals(change.role()) || !last.epoch().equals(change.epoch())) {
-            add(change);
+    public void save(RoleChange change) {
+        if (addIfNew(change)) {
             save();
         }
     }
 
+    private synchronized boolean addIfNew(RoleChange change) {
+        RoleChange last = history.peekLast();
+        boolean isNew = last == null || !last.role().equals(change.role()) || !last.epoch().equals(change.epoch());
+        if (isNew) {
+            add(change);
+        }
+        return isNew;
+    }
+
     /** Writes nothing more, and returns when nothing is being written. */
-    synchronized void close() {
-        closed = true;
+    void close() {
+        synchronized (saving) {
+            closed = true;
+        }
     }
 
     /**
@@ -240,10 +268,18 @@ public final class FactsFile {
      *
      * @throws OvsdbException "I/O error" when that cannot be done
      */
-    public synchronized void save() {
-        if (closed) {
-            throw new OvsdbException(ErrorTag.IO_ERROR, file.path() + ": closed");
+    public void save() {
+        synchronized (saving) {
+            if (closed) {
+                throw new OvsdbException(ErrorTag.IO_ERROR, file.path() + ": closed");
+            }
+            boolean isMirror = mirror;
+            file.replace(text(isMirror));
+            wasMirror = isMirror;
         }
+    }
+
+    private synchronized byte[] text(boolean isMirror) {
         JsonWriter writer = new JsonWriter();
         writer.beginObject();
         if (server != null) {
@@ -255,7 +291,9 @@ public final class FactsFile {
         if (facts != null) {
             PersistentFactsText.write(writer.name("facts"), facts);
         }
-        boolean isMirror = mirror;
+        if (facts != null && schema != null) {
+            writer.name("schema").raw(schema);
+        }
         if (isMirror) {
             writer.name("mirror").value(true);
         }
@@ -272,7 +310,6 @@ public final class FactsFile {
             writer.endObject();
         }
         writer.endArray().endObject().put('\n');
-        file.replace(writer.toByteArray());
-        wasMirror = isMirror;
+        return writer.toByteArray();
     }
 }

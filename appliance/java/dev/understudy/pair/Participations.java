@@ -5,6 +5,7 @@ import dev.understudy.configuration.CommitPolicies;
 import dev.understudy.configuration.FailoverMode;
 import dev.understudy.configuration.PairSettings;
 import dev.understudy.configuration.ServerOptions;
+import dev.understudy.disk.DiskWatch;
 import dev.understudy.engine.UuidSource;
 import dev.understudy.failover.ClientService;
 import dev.understudy.failover.Epoch;
@@ -89,6 +90,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     /** Null where each server keeps its registers for itself. */
     private volatile SharedRegisters registers;
     private volatile boolean closed;
+    private final Runnable stopListening;
 
     /**
      * @param instance what distinguishes this process from all others
@@ -107,6 +109,10 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         threads.timer().scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
         this.overview = new PairingOverview(hosts, this::pair, states, this::group, peers::troubled);
         this.pairing = new PeersAdministration(peers, hosts::keySet, this::promote, overview::complete);
+        this.stopListening = DiskWatch.listen(() -> {
+            peers.announce();
+            group.changed();
+        });
     }
 
     private static long nowMs() {
@@ -123,7 +129,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     public void join(Tls tls, Function<MemberAddress, List<String>> remotes, BiConsumer<String, List<String>> follow) {
         group = GroupMembership.join(options.failover(), options.tls(), tls, remotes, this::reports,
                 (database, active) -> threads.administration().execute(() -> follow.accept(database, active)));
-        registers = SharedRegisters.of(options.failover(), group.view());
+        registers = SharedRegisters.of(options.failover(), options.repairsItself(), group.view());
     }
 
     /** As {@link dev.understudy.server.Administration#takePart}. */
@@ -181,7 +187,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         PairSettings pair = pair(database);
         String role = registers == null && !pair.backup() ? "standalone" : pair.replica() ? "replica" : "backup";
         return host == null || closed ? null : new Kept(host.position(), host.served().schema(), role,
-                pair.isPartial() || host.facts().isMirror(), host.storage().failure(), all.get(database));
+                pair.isPartial() || host.facts().isMirror(), Optional.ofNullable(host.storage().failure()).orElseGet(host::stall), all.get(database));
     }
 
     @Override
@@ -270,7 +276,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
             participation.begin(host.copy(), remembered, participant -> registers == null ? new OwnRegister(participant::register)
                     : registers.store(participation.database()));
             if (registers != null && all.containsValue(participation)) {
-                registers.watch(participation);
+                registers.watch(participation, host::canTakeOver);
             }
         }, threads.administration()).exceptionally(failure -> {
             LOG.error("{}: cannot take part in replication", participation.database(), failure);
@@ -518,6 +524,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     @Override
     public void close() {
         closed = true;
+        stopListening.run();
         peers.close();
         all.keySet().forEach(this::remove);
         if (registers != null) {

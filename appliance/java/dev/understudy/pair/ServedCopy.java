@@ -408,6 +408,31 @@ final class ServedCopy implements LocalCopy {
         host.facts().save(facts);
     }
 
+    @Override
+    public String stall() {
+        return host.stall();
+    }
+
+    @Override
+    public void heardOf(Epoch epoch) {
+        if (isSupersededBy(epoch) && stall() != null) {
+            onWriter(false, () -> {
+                if (isSupersededBy(epoch)) {
+                    String reason = "the disk is stalled, and " + epoch.active() + " is active now";
+                    LOG.warn("{}: turning clients away: {}", host.served().name(), reason);
+                    host.serveNow(new ClientService.Refusing(epoch, reason, true));
+                    host.dismissClients(reason);
+                }
+            });
+        }
+    }
+
+    private boolean isSupersededBy(Epoch epoch) {
+        ClientService service = host.model().service();
+        return service instanceof ClientService.Active active && epoch.isAfter(active.epoch())
+                || service instanceof ClientService.Refusing refusing && epoch.isAfter(refusing.epoch());
+    }
+
     // ---- for the rewriting of the file, on the writer ----
 
     /** Whether the file is being cut or replaced, or is about to be. Any thread. */

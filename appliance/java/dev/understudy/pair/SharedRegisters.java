@@ -11,6 +11,7 @@ import dev.understudy.peering.Participation;
 import dev.understudy.peering.RequestOutcome;
 import dev.understudy.vote.VoterTrouble;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The registers that several servers ask, where there is such a thing, and what this server does because of them. Any thread may call; nothing waits but
@@ -22,9 +23,9 @@ interface SharedRegisters extends AutoCloseable {
      *
      * @throws AdministrationException when this server cannot vote with such voters
      */
-    static SharedRegisters of(FailoverSettings settings, GroupView group) {
+    static SharedRegisters of(FailoverSettings settings, boolean repairsItself, GroupView group) {
         if (settings.mode() == FailoverMode.VOTE) {
-            return VotedFailover.open(settings, group);
+            return VotedFailover.open(settings, repairsItself, group);
         }
         return settings.registerProgram() == null ? null : new ExternalFailover(settings.registerProgram(), group);
     }
@@ -50,8 +51,12 @@ interface SharedRegisters extends AutoCloseable {
         return null;
     }
 
-    /** This server takes part in a database from now on. */
-    void watch(Participation participation);
+    /**
+     * This server takes part in a database from now on.
+     *
+     * @param canTakeOver probes whether its disk is healthy enough to replace an active server whose disk is not
+     */
+    void watch(Participation participation, Supplier<CompletableFuture<Boolean>> canTakeOver);
 
     /** A database is not served any more. */
     void forget(String database);

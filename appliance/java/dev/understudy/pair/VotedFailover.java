@@ -12,6 +12,7 @@ import dev.understudy.failover.Timeouts;
 import dev.understudy.group.DatabaseReport;
 import dev.understudy.group.GroupListener;
 import dev.understudy.group.GroupView;
+import dev.understudy.group.Health;
 import dev.understudy.group.Member;
 import dev.understudy.group.MemberAddress;
 import dev.understudy.group.Presence;
@@ -34,7 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Who is active, where the voters decide it ({@link FailoverMode#VOTE}): gives each database its register, and watches over the active server as far as
@@ -42,6 +45,8 @@ import java.util.function.Consumer;
  */
 final class VotedFailover implements SharedRegisters {
     private static final Duration ANSWER_LIMIT = Duration.ofMillis(Succession.ANSWER_LIMIT_MS);
+    /** For how long the result of a probe of this server's disk counts. */
+    private static final long PROBE_VALID_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final VotedRegisters registers;
     private final GroupView group;
@@ -75,14 +80,15 @@ final class VotedFailover implements SharedRegisters {
      *
      * @throws AdministrationException when the settings do not allow it
      */
-    static VotedFailover open(FailoverSettings settings, GroupView group) {
+    static VotedFailover open(FailoverSettings settings, boolean repairsItself, GroupView group) {
         List<Voter> members = new ArrayList<>();
         for (MemberAddress member : settings.group().members()) {
             members.add(new Voter(member.name(), member.host(), member.port() + FailoverSettings.VOTE_PORT_OFFSET));
         }
         try {
             Electorate electorate = Electorate.of(settings.serverName(), members, List.copyOf(settings.voters()));
-            return new VotedFailover(VotedRegisters.prepare(VoteSettings.of(electorate, settings.voteDirectory(), settings.group().secret())), group);
+            VoteSettings vote = VoteSettings.of(electorate, settings.voteDirectory(), settings.group().secret(), repairsItself);
+            return new VotedFailover(VotedRegisters.prepare(vote), group);
         } catch (IOException | IllegalArgumentException e) {
             throw new AdministrationException("this server cannot vote: " + e.getMessage());
         }
@@ -119,9 +125,9 @@ final class VotedFailover implements SharedRegisters {
 
     /** Promotes this server's copy from now on when its turn has come. */
     @Override
-    public void watch(Participation participation) {
+    public void watch(Participation participation, Supplier<CompletableFuture<Boolean>> canTakeOver) {
         String database = participation.database();
-        watches.put(database, registers.watch(database, VotedRegisters.PAUSE_MS, new View(participation)));
+        watches.put(database, registers.watch(database, VotedRegisters.PAUSE_MS, new View(participation, canTakeOver)));
     }
 
     @Override
@@ -147,8 +153,13 @@ final class VotedFailover implements SharedRegisters {
     private final class View implements SuccessionEnvironment {
         private final Participation participation;
         private final ReportedCopies copies;
+        private final Supplier<CompletableFuture<Boolean>> canTakeOver;
+        /** The last probe of this server's disk, or null, and when it began. */
+        private CompletableFuture<Boolean> probe;
+        private long probedAtNs;
 
-        View(Participation participation) {
+        View(Participation participation, Supplier<CompletableFuture<Boolean>> canTakeOver) {
+            this.canTakeOver = canTakeOver;
             this.participation = participation;
             this.copies = new ReportedCopies(group, participation.database());
         }
@@ -179,17 +190,30 @@ final class VotedFailover implements SharedRegisters {
                 return SuccessionView.Active.PRESENT;
             }
             return switch (member.presence()) {
-                case PRESENT -> hasResigned(member.publication().report(participation.database()), epoch)
-                        ? SuccessionView.Active.RESIGNED : SuccessionView.Active.PRESENT;
+                case PRESENT -> sightOf(member.publication().report(participation.database()), epoch);
                 case UNSEEN -> SuccessionView.Active.SILENT;
                 case SUSPECTED -> causes.get(name) == Suspicion.Cause.SILENT ? SuccessionView.Active.SILENT : SuccessionView.Active.GONE;
                 case LEFT -> SuccessionView.Active.GONE;
             };
         }
 
-        private static boolean hasResigned(DatabaseReport report, long epoch) {
-            return report != null && report.epoch() >= epoch && report.role() != DatabaseReport.Role.ACTIVE
-                    && report.role() != DatabaseReport.Role.PROMOTING;
+        private SuccessionView.Active sightOf(DatabaseReport report, long epoch) {
+            if (report == null || report.epoch() < epoch) {
+                return SuccessionView.Active.PRESENT;
+            } else if (!report.isFit() && report.health() == Health.BROKEN && isDiskHealthy()) {
+                return SuccessionView.Active.UNFIT;
+            }
+            boolean isActive = report.role() == DatabaseReport.Role.ACTIVE || report.role() == DatabaseReport.Role.PROMOTING;
+            return isActive ? SuccessionView.Active.PRESENT : SuccessionView.Active.RESIGNED;
+        }
+
+        /** False until a recent probe has passed. */
+        private boolean isDiskHealthy() {
+            if (probe == null || probe.isDone() && System.nanoTime() - probedAtNs > PROBE_VALID_NS) {
+                probedAtNs = System.nanoTime();
+                probe = canTakeOver.get();
+            }
+            return probe.getNow(false);
         }
 
         @Override

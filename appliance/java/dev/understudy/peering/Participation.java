@@ -163,6 +163,9 @@ public final class Participation implements CopyEvents {
 
     /** Has the participant told of something. */
     public void tell(Event event) {
+        if (copy != null && event instanceof Event.Received received) {
+            copy.heardOf(received.message().epoch());
+        }
         post(() -> step(event));
     }
 

@@ -1,5 +1,7 @@
 package dev.understudy.raft;
 
+import java.util.Optional;
+import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetrics;
@@ -10,6 +12,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.metrics.LeaderElectionMetrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * When a member asked to be elected last since its start, why, and when it was elected. Ratis tells only who leads. But a member that asks votes for itself
@@ -19,11 +22,11 @@ import org.slf4j.LoggerFactory;
 final class ElectionHistory {
     /** A time that never was, in ms since 1970. */
     private static final long NEVER = 0;
-    private static final int NAME_CHARACTERS = 4;
-    private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final MetricRegistryInfo counters;
     private final VoteFile vote;
+    /** Silent for voters, whose elections would be taken for those of a cluster. */
+    private final Logger log;
     private long startedAtMs = NEVER;
     private long wonAtMs = NEVER;
     private boolean isTransfer;
@@ -36,7 +39,8 @@ final class ElectionHistory {
     /** For which term the log says that this member asked to be elected. */
     private long candidateTerm;
 
-    ElectionHistory(RaftGroupMemberId member, VoteFile vote) {
+    ElectionHistory(RaftGroupMemberId member, VoteFile vote, LogKind kind) {
+        this.log = kind == LogKind.DATABASE ? LoggerFactory.getLogger("raft") : NOPLogger.NOP_LOGGER;
         this.counters = new MetricRegistryInfo(member.toString(), RatisMetrics.RATIS_APPLICATION_NAME_METRICS,
                 LeaderElectionMetrics.RATIS_LEADER_ELECTION_METRICS, LeaderElectionMetrics.RATIS_LEADER_ELECTION_METRICS_DESC);
         this.vote = vote;
@@ -50,10 +54,10 @@ final class ElectionHistory {
         if (isSelf) {
             starts(term);
             int members = division.getRaftConf().getCurrentPeers().size();
-            LOG.info("term {}: elected leader by {}+ of {} servers", term, members / 2 + 1, members);
+            log.info("term {}: elected leader by {}+ of {} servers", term, members / 2 + 1, members);
             wonAtMs = System.currentTimeMillis();
         } else if (term != ledTerm || !newLeader.equals(leader)) {
-            LOG.info("server {} is leader for term {}", newLeader.toString().substring(0, NAME_CHARACTERS), term);
+            log.info("server {} is leader for term {}", Member.shortName(newLeader.toString()), term);
         }
         leader = newLeader;
         ledTerm = term;
@@ -73,9 +77,9 @@ final class ElectionHistory {
 
     private void starts(long term) {
         if (term > candidateTerm && countTimeouts() == timeouts) {
-            LOG.info("term {}: starting election", term);
+            log.info("term {}: starting election", term);
         } else if (term > candidateTerm) {
-            LOG.info("term {}: {} ms timeout expired, starting election", term, Math.max(0, System.currentTimeMillis() - heardAtMs));
+            log.info("term {}: {} ms timeout expired, starting election", term, Math.max(0, System.currentTimeMillis() - heardAtMs));
         }
         candidateTerm = Math.max(candidateTerm, term);
     }
@@ -88,9 +92,17 @@ final class ElectionHistory {
         }
     }
 
+    /** The member is about to stand for want of a leader, without Ratis' timer. */
+    void countTimeout() {
+        timeoutCounter().ifPresent(LongCounter::inc);
+    }
+
     private long countTimeouts() {
-        return MetricRegistries.global().get(counters)
-                .map(all -> all.counter(LeaderElectionMetrics.LEADER_ELECTION_TIMEOUT_COUNT_METRIC).getCount()).orElse(0L);
+        return timeoutCounter().map(LongCounter::getCount).orElse(0L);
+    }
+
+    private Optional<LongCounter> timeoutCounter() {
+        return MetricRegistries.global().get(counters).map(all -> all.counter(LeaderElectionMetrics.LEADER_ELECTION_TIMEOUT_COUNT_METRIC));
     }
 
     /** @param votedForItself whether the member voted for itself last */

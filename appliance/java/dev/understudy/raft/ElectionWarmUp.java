@@ -61,12 +61,12 @@ public final class ElectionWarmUp implements Callable<Void> {
         Semaphore steps = new Semaphore(0);
         try (Member founder = start(directory, 1, steps); Member joiner = start(directory, 2, steps)) {
             await(steps, 1);
-            founder.add(joiner.settings().self(), joiner.settings().address(), true);
+            founder.change(founder.members().with(joiner.settings().self(), joiner.settings().address(), true));
             for (int term = 0; term < TERMS && !isEnded; term++) {
                 Member next = founder.leads() ? joiner : founder;
                 (next == joiner ? founder : joiner).transfer(next.settings().self(), STEP_LIMIT_MS);
                 await(steps, 1);
-                next.propose(Member.pieces(new Entry.ElectionTimer(next.term(), ELECTION_TIMER_MS)).getFirst());
+                next.propose(next.term(), new Entry.ElectionTimer(next.term(), ELECTION_TIMER_MS).encode());
                 await(steps, 2);
             }
         } finally {
@@ -93,7 +93,7 @@ public final class ElectionWarmUp implements Callable<Void> {
     private static Member start(Path directory, int number, Semaphore steps) throws IOException {
         boolean founds = number == 1;
         return new Member(new MemberSettings(UuidAtom.of(1, 0), UuidAtom.of(0, number), "unix:" + number + ".socket", directory,
-                directory.resolve(Integer.toString(number)), false, founds, ELECTION_TIMER_MS, null), new Listener(founds, steps), 0);
+                directory.resolve(Integer.toString(number)), false, founds, ELECTION_TIMER_MS, null), new Listener(founds, steps), Member.NOTHING_TOLD);
     }
 
     private static void await(Semaphore steps, int count) throws IOException, InterruptedException {

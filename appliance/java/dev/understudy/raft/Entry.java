@@ -52,6 +52,11 @@ public sealed interface Entry {
         }
     }
 
+    /** An entry that never counts, in any release. Its commit shows who can commit. */
+    static Entry barrier() {
+        return new Transactions(0, UuidAtom.ZERO, UuidAtom.ZERO, List.of(), new byte[0], 0, 0);
+    }
+
     /** The text for the log. */
     default byte[] encode() {
         JsonWriter writer = new JsonWriter(256).beginObject().name("term").value(term());

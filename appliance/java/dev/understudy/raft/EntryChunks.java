@@ -8,7 +8,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
  * Puts entries together of the pieces in which they are in the log: what is large would otherwise keep the members from hearing of each other while it is on
- * its way, and each would need buffers of that size. One leader writes all pieces of an entry; those of an entry that it could not finish are dropped.
+ * its way, and each would need buffers of that size. Pieces are joined only within one term, so those of two leaders never are.
  */
 final class EntryChunks {
     /** How long a piece may be. */
@@ -20,6 +20,7 @@ final class EntryChunks {
     private static final byte LAST = 'L';
 
     private ByteArrayOutputStream begun;
+    private long begunTerm;
 
     /** The pieces of an entry. */
     static List<ByteString> split(byte[] entry) {
@@ -34,8 +35,8 @@ final class EntryChunks {
         return chunks;
     }
 
-    /** Adds a piece; returns the entry that it completes, or null. */
-    byte[] add(ByteString chunk) {
+    /** Adds a piece that is in the log under a term; returns the entry that it completes, or null. */
+    byte[] add(long term, ByteString chunk) {
         byte kind = chunk.byteAt(0);
         byte[] text = chunk.substring(1).toByteArray();
         if (kind == WHOLE) {
@@ -43,8 +44,11 @@ final class EntryChunks {
             return text;
         } else if (kind == FIRST) {
             begun = new ByteArrayOutputStream(2 * LIMIT_BYTES);
-        } else if (begun == null) {
-            throw new IllegalStateException("the log has the end of an entry that has no beginning");
+            begunTerm = term;
+        } else if (begun == null || term != begunTerm) {
+            // A leader of an earlier release that lost the lead and regained it could append the rest of an old entry.
+            begun = null;
+            return null;
         }
         begun.writeBytes(text);
         if (kind != LAST) {

@@ -1,5 +1,6 @@
 package dev.understudy.raft;
 
+import dev.understudy.rpc.RefusedCallException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,6 +17,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -41,6 +43,8 @@ final class LeaderAppender extends LogAppenderBase {
     /** So long a write waits at most when the member is needed meanwhile. */
     private static final long GATHER_LIMIT_NS = TimeUnit.MILLISECONDS.toNanos(16);
     private static final int RETRY_MS = 100;
+    /** Each attempt reads and sends the whole snapshot. */
+    private static final int SNAPSHOT_RETRY_MS = 1_000;
     private static final int COMPACTION_LOOK_MS = 20;
     private static final int MISMATCH_PAUSE_MS = 10;
     private static final int HEARTBEAT_LOOK_MS = 50;
@@ -50,6 +54,10 @@ final class LeaderAppender extends LogAppenderBase {
     private final RatisLeader leader;
     private final MemberLog log;
     private final CatchUps catchUps;
+    private final Proposer proposer;
+    private final Obstacles obstacles;
+    private final Runnable checkSnapshot;
+    private final String id;
     private final AtomicLong calls = new AtomicLong();
     private volatile Thread thread;
     private volatile boolean isStopped;
@@ -70,6 +78,10 @@ final class LeaderAppender extends LogAppenderBase {
         this.leader = member.asLeader();
         this.log = member.log();
         this.catchUps = member.catchUps();
+        this.proposer = member.proposer();
+        this.obstacles = member.obstacles();
+        this.checkSnapshot = member::checkSnapshot;
+        this.id = follower.getId().toString();
     }
 
     @Override
@@ -113,11 +125,19 @@ final class LeaderAppender extends LogAppenderBase {
 
     @Override
     public void run() throws InterruptedException {
+        if (!isJoining() && getServer().getRaftConf().getPeer(getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) == null) {
+            // A leader that is elected during a removal completes it, but keeps the appender; the same id could then never be added. This drops it.
+            getLeaderState().restart(this);
+            return;
+        }
         thread = Thread.currentThread();
+        leader.add(this);
         transport.threads().execute(this::beat);
         try {
             serve();
         } finally {
+            leader.remove(this);
+            obstacles.clear(id);
             catchUps.setBehind(this, false);
         }
     }
@@ -130,6 +150,7 @@ final class LeaderAppender extends LogAppenderBase {
                 if (answers) {
                     RAFT_LOG.debug("{} does not take the log: {}", getFollowerId(), e.toString());
                 }
+                noteFailure(e);
                 answers = false;
                 catchUps.setBehind(this, false);
                 Thread.sleep(RETRY_MS);
@@ -142,12 +163,36 @@ final class LeaderAppender extends LogAppenderBase {
         }
     }
 
+    /** A member that is merely down is no obstacle: the status reports it as silent. */
+    private void noteFailure(IOException failure) {
+        if (failure instanceof RefusedCallException || isJoining()) {
+            obstacles.failed(id, describe("the log", Member.rootMessage(failure)));
+        } else {
+            obstacles.clear(id);
+        }
+    }
+
+    private String describe(String what, String reason) {
+        return "server " + Member.shortName(id) + " at " + getFollower().getPeer().getAddress() + " does not take " + what + ": " + reason;
+    }
+
+    /** Ratis gives a join up when the server has not responded for a while, so one that is stuck must not count as responding. */
+    private void noteResponse() {
+        if (!isJoining() || obstacles.of(id) == null) {
+            getFollower().updateLastRpcResponseTime();
+        }
+    }
+
+    private boolean isJoining() {
+        return getLeaderState().isFollowerBootstrapping(getFollower());
+    }
+
     private void step() throws IOException, InterruptedException {
         long lingerNs = lingersUntilNs - System.nanoTime();
         if (answers && shouldInstallSnapshot() != null) {
             catchUps.setBehind(this, true);
             awaitCompaction();
-            install(getServer().getStateMachine().getLatestSnapshot());
+            installOrWait();
         } else if (answers && hasAppendEntries()) {
             append(entries());
         } else if (lingerNs > 0) {
@@ -193,7 +238,7 @@ final class LeaderAppender extends LogAppenderBase {
     private void append(List<LogEntryProto> entries) throws IOException, InterruptedException {
         long next = getFollower().getNextIndex();
         TermIndex previous = getPrevious(next);
-        if (previous == null && !entries.isEmpty()) {
+        if (previous == null && !entries.isEmpty() && next > RaftLog.LEAST_VALID_LOG_INDEX) {
             throw new IOException("entry " + (next - 1) + " has just been removed");
         }
         told = log.getLastCommittedIndex();
@@ -202,6 +247,9 @@ final class LeaderAppender extends LogAppenderBase {
         isMismatched = reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY;
         if (isMismatched) {
             getFollower().setNextIndex(getNextIndexForInconsistency(entries.isEmpty() ? RaftLog.INVALID_LOG_INDEX : next, reply.getNextIndex()));
+            if (wasMismatched && !entries.isEmpty() && getFollower().getNextIndex() >= next) {
+                obstacles.failed(id, describe("the log", "its log does not continue at entry " + next));
+            }
             Thread.sleep(wasMismatched ? MISMATCH_PAUSE_MS : 0);
         } else if (entries.isEmpty()) {
             // Without entries an answer says nothing of the disk, but for what the member has committed.
@@ -238,10 +286,11 @@ final class LeaderAppender extends LogAppenderBase {
 
     private void matches(long index) {
         if (getFollower().updateMatchIndex(index)) {
+            obstacles.clear(id);
             if (index > log.getLastCommittedIndex()) {
                 leader.commit();
             }
-            if (getLeaderState().isFollowerBootstrapping(getFollower()) || leader.isHandingOver()) {
+            if (isJoining() || proposer.isHandingOver()) {
                 getLeaderState().onFollowerSuccessAppendEntries(getFollower());
             }
         }
@@ -257,6 +306,20 @@ final class LeaderAppender extends LogAppenderBase {
             case SUCCESS, INCONSISTENCY -> reply;
             case NOT_LEADER, UNRECOGNIZED -> throw refusal(reply.getResult(), reply.getTerm());
         };
+    }
+
+    private void installOrWait() throws IOException, InterruptedException {
+        try {
+            install(getServer().getStateMachine().getLatestSnapshot());
+            obstacles.clear(id);
+        } catch (RefusedCallException | IllegalStateException e) {
+            // Ratis throws the second when it cannot read the snapshot.
+            obstacles.failed(id, describe("the snapshot", Member.rootMessage(e)));
+            needsBeats = true;
+            checkSnapshot.run();
+            Thread.sleep(SNAPSHOT_RETRY_MS);
+            needsBeats = false;
+        }
     }
 
     private void install(SnapshotInfo snapshot) throws IOException {
@@ -291,7 +354,7 @@ final class LeaderAppender extends LogAppenderBase {
         needsBeats = true;
         try {
             T reply = call.get();
-            getFollower().updateLastRpcResponseTime();
+            noteResponse();
             answers = true;
             return reply;
         } finally {
@@ -307,7 +370,7 @@ final class LeaderAppender extends LogAppenderBase {
                 try {
                     getFollower().updateLastRpcSendTime(true);
                     send(List.of(), null);
-                    getFollower().updateLastRpcResponseTime();
+                    noteResponse();
                 } catch (IOException | IllegalStateException e) {
                     RAFT_LOG.debug("{} does not answer a heartbeat: {}", getFollowerId(), e.toString());
                 }

@@ -62,14 +62,14 @@ final class LeaderWatch {
         return false;
     }
 
-    private static void replace(RaftServer.Division division, RaftPeerId leader, long term) throws InterruptedException {
+    private void replace(RaftServer.Division division, RaftPeerId leader, long term) throws InterruptedException {
         List<RaftPeerId> candidates = division.getRaftConf().getCurrentPeers().stream().map(RaftPeer::getId).filter(id -> !id.equals(leader))
                 .sorted(Comparator.comparing(RaftPeerId::toString)).toList();
-        RatisInternals.forgetLeader(division, term);
+        member.internals().forgetLeader(term);
         Thread.sleep(PROBE_PAUSE_MS);
         for (int turn = 0; turn < ROUNDS * candidates.size() && division.getInfo().getCurrentTerm() == term; turn++) {
             if (candidates.get(turn % candidates.size()).equals(division.getId())) {
-                RatisInternals.stand(division, term);
+                member.internals().stand(term, member.elections()::countTimeout);
             }
             Thread.sleep(TURN_MS);
         }

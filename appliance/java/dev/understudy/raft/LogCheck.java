@@ -1,5 +1,6 @@
 package dev.understudy.raft;
 
+import dev.understudy.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -46,13 +47,13 @@ final class LogCheck {
         for (LogSegment segment : segments) {
             read(segment);
             if (next == 0 ? segment.first() > snapshot.getIndex() + 1 : segment.first() != next) {
-                throw MemberFiles.damage(segment.file(), "the entries before it are missing, from " + Math.max(next, snapshot.getIndex() + 1) + " on");
+                throw new DamagedFileException(segment.file(), "the entries before it are missing, from " + Math.max(next, snapshot.getIndex() + 1) + " on");
             }
             next = segment.next();
         }
         long last = Math.max(next - 1, snapshot.getIndex());
         if (last < synced) {
-            throw MemberFiles.damage(segments.isEmpty() ? directory : segments.getLast().file(),
+            throw new DamagedFileException(segments.isEmpty() ? directory : segments.getLast().file(),
                     "ends with entry " + last + ", but there was more, up to " + synced + " at least");
         }
         return segments;
@@ -71,9 +72,9 @@ final class LogCheck {
         boolean isTorn = written > end;
         // When a segment is closed, all of it was synced; before it has entries, its header was.
         if (segment.isOpen() ? isTorn && (end == 0 || segment.next() <= synced || isFollowedLate(text, end, written, segment.next())) : !segment.isClosed()) {
-            throw MemberFiles.damage(segment.file(), "damaged at offset " + end + ", which no power cut does");
+            throw new DamagedFileException(segment.file(), "damaged at offset " + end + ", which no power cut does");
         } else if (mends && isTorn) {
-            try (FileChannel channel = FileChannel.open(segment.file(), StandardOpenOption.WRITE)) {
+            try (FileChannel channel = LocalDisk.channel(segment.file(), StandardOpenOption.WRITE)) {
                 channel.truncate(end);
                 channel.force(true);
             }

@@ -1,7 +1,6 @@
 package dev.understudy.raft;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -10,6 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
@@ -32,13 +33,15 @@ final class LogDelivery {
     /** Guards what follows. */
     private final ReentrantLock lock = new ReentrantLock();
     private final EntryChunks chunks = new EntryChunks();
-    private volatile long delivered;
+    private final LogKind kind;
+    private volatile long delivered = RaftLog.INVALID_LOG_INDEX;
     private long term;
-    /** Why nothing more is told; or null. */
-    private RuntimeException end;
+    /** Whether nothing more is told. The updater still passes the entries, or Ratis would wait for it for ever when it closes. */
+    private volatile boolean isEnded;
 
     /** @param leadsFrom given the first entry of a term; says whether this member leads from there on */
-    LogDelivery(MemberLog log, LogListener listener, long told, Predicate<LogEntryProto> leadsFrom) {
+    LogDelivery(LogKind kind, MemberLog log, LogListener listener, long told, Predicate<LogEntryProto> leadsFrom) {
+        this.kind = kind;
         this.log = log;
         this.listener = listener;
         this.told = told;
@@ -84,7 +87,7 @@ final class LogDelivery {
             try {
                 deliverShortOnes(committed);
             } catch (RuntimeException e) {
-                end = e;
+                fail(e);
             } finally {
                 lock.unlock();
             }
@@ -95,7 +98,7 @@ final class LogDelivery {
     }
 
     private void deliverShortOnes(long committed) {
-        while (delivered < committed && end == null && listener.isIdle()) {
+        while (delivered < committed && !isEnded && listener.isIdle()) {
             LogEntryProto entry = log.recent(delivered + 1);
             if (entry == null || log.changesMembers(entry) || entry.getSerializedSize() > HERE_LIMIT_BYTES || chunks.hasBegun()) {
                 return;
@@ -105,8 +108,10 @@ final class LogDelivery {
     }
 
     private void tell(LogEntryProto entry) {
+        log.checkReleasable(entry, term);
         if (entry.hasStateMachineLogEntry()) {
-            byte[] whole = chunks.add(entry.getStateMachineLogEntry().getLogData());
+            ByteString data = entry.getStateMachineLogEntry().getLogData();
+            byte[] whole = kind == LogKind.DATABASE ? chunks.add(entry.getTerm(), data) : data.toByteArray();
             if (whole != null && entry.getIndex() > told) {
                 listener.committed(entry.getTerm(), entry.getIndex(), whole);
             }
@@ -136,16 +141,13 @@ final class LogDelivery {
     void pass(long index) {
         lock.lock();
         try {
-            if (end != null) {
-                throw end;
-            }
             // None when a snapshot has just replaced it, which is told next.
-            LogEntryProto entry = index == delivered + 1 ? log.entry(index) : null;
+            LogEntryProto entry = !isEnded && index == delivered + 1 ? log.entry(index) : null;
             if (entry != null) {
                 tell(entry);
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (IOException | RuntimeException e) {
+            fail(e);
         } finally {
             lock.unlock();
         }
@@ -155,25 +157,35 @@ final class LogDelivery {
     void restore(Path file, TermIndex last) throws IOException {
         lock.lock();
         try {
-            if (last.getIndex() > delivered) {
+            if (!isEnded && last.getIndex() > delivered) {
                 chunks.drop();
                 if (last.getIndex() > told) {
                     listener.restored(file, last.getTerm(), last.getIndex());
                 }
                 delivered = last.getIndex();
                 // Else a later change of members would be taken for the beginning of the snapshot's term.
-                term = last.equals(RatisStateMachine.BEGINNING) ? term : last.getTerm();
+                term = last.equals(SnapshotStore.BEGINNING) ? term : last.getTerm();
             }
         } finally {
             lock.unlock();
         }
     }
 
+    private void fail(Exception cause) {
+        end();
+        listener.failed(Member.rootMessage(cause));
+    }
+
+    /** Tells nothing after the entry that is being told. Does not block. */
+    void end() {
+        isEnded = true;
+    }
+
     /** Returns when the listener is told nothing any more. */
     void close() {
         lock.lock();
         try {
-            end = new IllegalStateException("the member has ended");
+            end();
         } finally {
             lock.unlock();
         }

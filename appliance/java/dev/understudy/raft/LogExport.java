@@ -73,9 +73,27 @@ public final class LogExport {
         Path directory = directory(file, header);
         if (header.origin() instanceof ClusterHeader.Beside beside && !isInUse(directory.resolve("in_use.lock"))) {
             boolean isAlone = beside.servers().size() == 1;
-            MemberFiles.verify(directory, new MemberSettings(header.clusterId(), header.serverId(), header.localAddress(), directory, directory.getParent(),
-                    true, isAlone, beside.electionTimerMs(), null));
+            try {
+                MemberFiles.verify(directory, new MemberSettings(header.clusterId(), header.serverId(), header.localAddress(), directory, directory.getParent(),
+                        true, isAlone, beside.electionTimerMs(), null));
+            } catch (DamagedFileException e) {
+                throw new IOException(e.withAdvice(), e);
+            }
         }
+    }
+
+    /** An index that no entry of the member's log exceeds. The names of its files tell where each begins, and an entry takes more than a byte. */
+    public static long indexBound(Path file, ClusterHeader header) throws IOException {
+        Path directory = directory(file, header);
+        long bound = 0;
+        for (LogSegment segment : LogSegment.in(directory.resolve("current"))) {
+            bound = Math.max(bound, segment.first() + Files.size(segment.file()));
+        }
+        for (Path snapshot : MemberFiles.list(directory.resolve("sm"))) {
+            Matcher name = SNAPSHOT.matcher(snapshot.getFileName().toString());
+            bound = name.matches() ? Math.max(bound, Long.parseLong(name.group(2))) : bound;
+        }
+        return bound;
     }
 
     private static boolean isInUse(Path lock) throws IOException {
@@ -92,7 +110,7 @@ public final class LogExport {
         Matcher name = SNAPSHOT.matcher(snapshot.getFileName().toString());
         name.matches();
         long first = Long.parseLong(name.group(2)) + 1;
-        try (ClusterLogWriter out = new ClusterLogWriter(target, member, servers(), snapshot, Long.parseLong(name.group(1)))) {
+        try (ClusterLogWriter out = new ClusterLogWriter(target, member, servers(), snapshot, Math.max(1, Long.parseLong(name.group(1))))) {
             writer = out;
             for (LogSegment segment : LogSegment.in(directory.resolve("current"))) {
                 // The end of the last one may be on its way to the disk.
@@ -107,10 +125,10 @@ public final class LogExport {
 
     /** Without it the log of a server that has just been compacted would look as if it had never been in a cluster. */
     private void writeTerm() throws IOException {
-        RaftStorageMetadata vote = new VoteFile(directory).read();
+        RaftStorageMetadata vote = new VoteFile(directory, LogKind.DATABASE).read();
         // Whoever saves what is left of a damaged member can do without.
         if (vote != null) {
-            writer.writeTerm(vote.getTerm(), VoteFile.member(vote));
+            writer.writeTerm(vote.getTerm(), UuidAtom.parse(vote.getVotedFor().toString()));
         }
     }
 
@@ -145,7 +163,7 @@ public final class LogExport {
         if (proto.getIndex() < first || !proto.hasStateMachineLogEntry()) {
             return;
         }
-        byte[] text = chunks.add(proto.getStateMachineLogEntry().getLogData());
+        byte[] text = chunks.add(proto.getTerm(), proto.getStateMachineLogEntry().getLogData());
         Entry entry = text == null ? null : Entry.decode(text);
         try {
             if (entry != null && entry.follows(proto.getTerm(), writer.id())) {

@@ -1,5 +1,7 @@
 package dev.understudy.raft;
 
+import dev.understudy.disk.LocalDisk;
+import dev.understudy.disk.LogFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -49,15 +51,25 @@ final class LogFiles implements Closeable {
         if (!segments.isEmpty() && segments.getLast().next() <= snapshot + 1) {
             clear();
         } else if (!segments.isEmpty() && segments.getLast().isOpen()) {
+            rewriteUnsynced(segments.getLast());
             openLast();
         }
         MemberFiles.sync(directory);
         synced.raise(segments.isEmpty() ? snapshot : segments.getLast().next() - 1);
     }
 
+    /** Writes again what the mark does not cover. Its sync may have failed, and Linux marks such pages clean: another sync alone would prove nothing. */
+    private void rewriteUnsynced(LogSegment last) throws IOException {
+        long first = Math.clamp(synced.index() + 1, last.first(), last.next());
+        int offset = first == last.first() ? 0 : last.offset(first);
+        try (FileChannel channel = LocalDisk.channel(last.file(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            LogFile.transfer(channel, offset, channel.size() - offset, channel, offset);
+        }
+    }
+
     /** Syncs it, too: a process that was killed may have left entries that are not on the disk yet. */
     private void openLast() throws IOException {
-        writer = FileChannel.open(segments.getLast().file(), StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+        writer = LocalDisk.channel(segments.getLast().file(), StandardOpenOption.WRITE, StandardOpenOption.CREATE);
         write(LogFormat.header(), 0);
         writer.force(false);
         writerBytes = writer.size();
@@ -194,7 +206,7 @@ final class LogFiles implements Closeable {
         reader.seek(read.offset(index));
         LogFormat.Found found = reader.read(text) == text.length ? LogFormat.read(text, 0) : null;
         if (found == null || found.entry().getIndex() != index) {
-            throw MemberFiles.damage(read.file(), "damaged at offset " + read.offset(index));
+            throw new DamagedFileException(read.file(), "damaged at offset " + read.offset(index));
         }
         return found.entry();
     }

@@ -1,6 +1,5 @@
 package dev.understudy.raft;
 
-import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedMap;
@@ -45,13 +44,19 @@ public interface LogListener {
     void leaderChanged();
 
     /** The members are others now; their addresses by id. */
-    void membersChanged(SortedMap<UuidAtom, String> members);
+    void membersChanged(SortedMap<String, String> members);
 
     /** Another member, or a server that wants to be one, says something; returns the answer, which may come later. */
     CompletableFuture<byte[]> asked(byte[] message);
 
-    /** This member is not one any more: the others have removed it. */
-    void removed();
+    /** Ratis has stopped this member because it has no vote, which need not be committed yet. It is to be restarted; nothing has failed. */
+    void needsRestart();
+
+    /** The snapshot that another member needs is damaged, and is to be replaced by a compaction. */
+    void snapshotDamaged();
+
+    /** An invariant of the commit path is violated. This member must neither serve nor return. */
+    void violated(String invariant);
 
     /** This member cannot go on. */
     void failed(String reason);

@@ -1,18 +1,26 @@
 package dev.understudy.raft;
 
+import dev.understudy.disk.DiskWatch;
 import dev.understudy.disk.FileIdentity;
 import dev.understudy.disk.PrivateDirectory;
 import dev.understudy.record.Pace;
 import dev.understudy.rpc.Address;
 import dev.understudy.rpc.QuietGrpc;
-import dev.understudy.value.UuidAtom;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.AccessibleObject;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -25,24 +33,32 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This server's part in a cluster. Any thread may call, unless it says otherwise. */
+/** This server's part in a replicated log: that of a cluster, or that of the voters of a group. Thread-safe, unless a method says otherwise. */
 public final class Member implements AutoCloseable {
+    /** What {@link #propose} returns for an entry that will never be in the log. */
+    public static final long NOT_TAKEN = -1;
+    /** For a listener that knows nothing of the log yet. */
+    public static final long NOTHING_TOLD = -1;
+
     private static final Logger LOG = LoggerFactory.getLogger("raft");
-    private static final int SNAPSHOT_LIMIT_MS = 60_000;
-    private static final long UPDATER_PAUSE_NS = 1_000_000;
+    private static final int SHORT_NAME_CHARACTERS = 4;
+    private static final int UUID_CHARACTERS = 36;
+    private static final long POLL_NS = 1_000_000;
+    /** How long the others have for a probe of their disks, with the way there and back. */
+    private static final int PROBE_LIMIT_MS = 3 * DiskWatch.SLOW_MS / 2;
     /** Before the lead changes hands the members get what was gathered for them, while writes still go on. */
     private static final long CATCH_UP_NS = 5_000_000;
 
@@ -56,13 +72,18 @@ public final class Member implements AutoCloseable {
     private final LogDelivery delivery;
     /** Stands for the whole directory: it is the one file there that is never replaced. */
     private final FileIdentity mark;
-    private final RatisStateMachine machine;
+    private final LogListener listener;
+    private final SnapshotStore snapshots;
     private final RatisTransport transport;
     private final MemberWatchdog vitals = new MemberWatchdog();
     private final CatchUps catchUps = new CatchUps();
     private final RaftServer server;
+    private final Obstacles obstacles = new Obstacles();
+    private final RatisInternals internals;
+    private final Proposer proposer;
     private final RatisLeader asLeader;
     private final MemberMessages messages;
+    private volatile long electionTimerMs;
     /** Null until it has started. */
     private volatile RaftServer.Division division;
 
@@ -74,43 +95,52 @@ public final class Member implements AutoCloseable {
     /**
      * Begins to take part, or goes on with it. The others can connect as soon as the address is there.
      *
-     * @param told the last entry of the log of which the listener knows already; 0 when it knows nothing
-     * @throws IOException when the directory cannot be used, or the log that is there
+     * @param told the last entry of the log of which the listener knows already, or {@link #NOTHING_TOLD}
+     * @throws IOException when the directory cannot be used; a {@link DamagedFileException} when the log in it is damaged
      */
     public Member(MemberSettings settings, LogListener listener, long told) throws IOException {
         this.settings = settings;
         this.group = settings.group();
-        this.self = RaftPeerId.valueOf(settings.self().toString());
-        VoteFile vote = new VoteFile(settings.groupDirectory());
-        this.elections = new ElectionHistory(RaftGroupMemberId.valueOf(self, group), vote);
+        this.self = RaftPeerId.valueOf(settings.self());
+        this.listener = listener;
+        this.electionTimerMs = settings.electionTimerMs();
         QuietGrpc.settle();
+        Map<RatisAccess, AccessibleObject> accesses = RatisAccess.resolveAll(Member.class.getClassLoader());
+        VoteFile vote = new VoteFile(settings.groupDirectory(), settings.kind());
+        this.elections = new ElectionHistory(RaftGroupMemberId.valueOf(self, group), vote, settings.kind());
         // A member that cannot go on ends, and not the process.
         ExitUtils.disableSystemExit();
         PrivateDirectory.make(settings.directory());
         RaftProperties properties = RatisSettings.properties(settings);
         LogOutline outline = new LogOutline();
         LogFiles files = MemberFiles.open(settings.groupDirectory(), settings, outline);
-        this.log = new MemberLog(RaftGroupMemberId.valueOf(self, group), properties, outline, files, vote, listener::failed);
-        this.delivery = new LogDelivery(log, listener, told, first -> asLeader().leadsFrom(first));
+        this.log = new MemberLog(RaftGroupMemberId.valueOf(self, group), properties, outline, files, vote, listener::failed, listener::violated);
+        this.delivery = new LogDelivery(settings.kind(), log, listener, told, first -> asLeader().leadsFrom(first));
         this.mark = FileIdentity.of(settings.groupDirectory().resolve(SyncedMark.FILE));
-        this.machine = new RatisStateMachine(listener, delivery, elections, settings.isSsl());
+        this.snapshots = new SnapshotStore(settings.groupDirectory());
+        RatisStateMachine machine = new RatisStateMachine(settings, listener, delivery, snapshots, elections);
         this.transport = new RatisTransport(settings, this, new MemberResponder(this, listener));
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
-                .setGroup(settings.founds() ? RaftGroup.valueOf(group, peer(settings.self(), settings.address())) : RaftGroup.valueOf(group))
-                .setStateMachineRegistry(id -> machine)
+                .setGroup(RaftGroup.valueOf(group, MemberSet.peers(settings.founders())))
+                .setStateMachineRegistry(id -> {
+                    RatisSettings.prepareDivision(properties);
+                    return machine;
+                })
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setProperties(properties)
                 .setParameters(transport.parameters())
                 .build();
         this.messages = new MemberMessages(group, transport);
         RaftServer.Division starting = server.getDivision(group);
-        this.asLeader = new RatisLeader(starting, log, delivery);
+        this.internals = new RatisInternals(accesses, starting);
+        this.proposer = new Proposer(starting, log);
+        this.asLeader = new RatisLeader(starting, internals, log, delivery);
         try {
             log.onProposed(asLeader::proposed);
-            RatisInternals.useLog(starting, log);
-            RatisInternals.start(server, starting);
-            RatisInternals.shortenPaths(starting, delivery.signal());
+            internals.install(log);
+            server.start();
+            internals.useSignal(delivery.signal());
             division = starting;
         } catch (IOException | RuntimeException e) {
             close();
@@ -127,12 +157,13 @@ public final class Member implements AutoCloseable {
         return root.getMessage() == null ? root.toString() : root.getMessage();
     }
 
-    static RaftPeer peer(UuidAtom id, String address) {
-        return RaftPeer.newBuilder().setId(id.toString()).setAddress(new Address(address).target()).build();
+    /** How log lines name a member: by the beginning of its UUID, or by its whole name. */
+    public static String shortName(String id) {
+        return id.length() == UUID_CHARACTERS ? id.substring(0, SHORT_NAME_CHARACTERS) : id;
     }
 
-    static UuidAtom id(RaftPeerId peer) {
-        return peer == null ? null : UuidAtom.parse(peer.toString());
+    static String id(RaftPeerId peer) {
+        return peer == null ? null : peer.toString();
     }
 
     RaftServer.Division division() throws IOException {
@@ -163,6 +194,22 @@ public final class Member implements AutoCloseable {
         return catchUps;
     }
 
+    Proposer proposer() {
+        return proposer;
+    }
+
+    RatisInternals internals() {
+        return internals;
+    }
+
+    SnapshotStore snapshots() {
+        return snapshots;
+    }
+
+    Obstacles obstacles() {
+        return obstacles;
+    }
+
     MemberSettings settings() {
         return settings;
     }
@@ -172,31 +219,80 @@ public final class Member implements AutoCloseable {
     }
 
     /** Has another election timer from now on, in ms. */
-    public void setElectionTimer(long timerMs) throws IOException {
-        RatisInternals.setElectionTimer(server, division(), timerMs);
-    }
-
-    /** Cuts an entry into the pieces that are proposed one by one. */
-    public static List<ByteString> pieces(Entry entry) {
-        return EntryChunks.split(entry.encode());
+    public void setElectionTimer(long timerMs) {
+        if (timerMs == electionTimerMs) {
+            return;
+        }
+        electionTimerMs = timerMs;
+        RaftProperties properties = server.getProperties();
+        RatisSettings.setTimes(properties, timerMs, false);
+        internals.setTimeouts(RaftServerConfigKeys.Rpc.timeoutMin(properties), RaftServerConfigKeys.Rpc.timeoutMax(properties));
+        asLeader.wakeAppenders();
     }
 
     /**
-     * Adds a piece of an entry to the log, if this member leads. One thread at a time, in order.
+     * Adds an entry to the log, if this member leads in a term.
      *
-     * @return false when it was not taken: then it will never be in the log
+     * @return its index, or {@link #NOT_TAKEN}
      */
-    public boolean propose(ByteString piece) {
+    public long propose(long term, byte[] entry) {
         try {
-            return asLeader.propose(piece);
+            long index = proposer.propose(term, settings.kind() == LogKind.DATABASE ? EntryChunks.split(entry)
+                    : List.of(UnsafeByteOperations.unsafeWrap(entry)));
+            asLeader.wakeAppenders();
+            return index;
         } catch (RuntimeException closing) {
             LOG.debug("an entry was not taken: {}", closing.getMessage());
-            return false;
+            return NOT_TAKEN;
+        }
+    }
+
+    /**
+     * Finds out who can commit right now: adds an entry, and waits until enough members have it on their disks. Only the leader can.
+     *
+     * @return the members that have it, this one included; too few if the time has run out
+     */
+    public Set<String> confirm(byte[] entry, Predicate<Set<String>> isEnough, long limitMs) throws IOException {
+        hurryAll();
+        long index = propose(term(), entry);
+        if (index == NOT_TAKEN) {
+            throw new IOException("this server does not lead");
+        }
+        return poll(() -> {
+            Set<String> holders = new HashSet<>(asLeader.holders(index));
+            if (log.getFlushIndex() >= index) {
+                holders.add(settings.self());
+            }
+            return holders;
+        }, isEnough, limitMs);
+    }
+
+    private static Set<String> poll(Supplier<Set<String>> members, Predicate<Set<String>> isEnough, long limitMs) {
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
+        Set<String> found = members.get();
+        while (!isEnough.test(found) && System.nanoTime() - endNs < 0) {
+            LockSupport.parkNanos(POLL_NS);
+            found = members.get();
+        }
+        return found;
+    }
+
+    /** Whether the other voters make a majority with healthy disks. Has them probe those, and blocks meanwhile. */
+    boolean isDispensable() throws IOException {
+        MemberSet members = members();
+        Set<String> healthy = ConcurrentHashMap.newKeySet();
+        try (MemberClient others = new MemberClient(settings)) {
+            members.without(settings.self()).voters().forEach((id, address) -> transport.threads().execute(() -> {
+                if (others.isHealthy(address)) {
+                    healthy.add(id);
+                }
+            }));
+            return members.isMajority(poll(() -> Set.copyOf(healthy), members::isMajority, PROBE_LIMIT_MS));
         }
     }
 
     /** Who leads, as far as this member knows; or null. */
-    public UuidAtom leader() {
+    public String leader() {
         try {
             return id(division().getInfo().getLeaderId());
         } catch (IOException e) {
@@ -218,14 +314,10 @@ public final class Member implements AutoCloseable {
         return Math.max(0, log.getLastCommittedIndex() - delivery.delivered());
     }
 
-    /** Whether the newest set of members that this one knows of has it. */
-    public boolean isListed() {
-        try {
-            RaftConfiguration members = division().getRaftConf();
-            return members.getPeer(self, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
-        } catch (IOException e) {
-            return false;
-        }
+    /** The newest set of members that this one knows of. During a change, the set that it leads to. */
+    public MemberSet members() throws IOException {
+        RaftConfiguration members = division().getRaftConf();
+        return MemberSet.of(members.getCurrentPeers(), members.getCurrentPeers(RaftPeerRole.LISTENER), settings.isSsl());
     }
 
     /** The number of the newest set of members that this one knows of: later ones have greater numbers. */
@@ -234,23 +326,23 @@ public final class Member implements AutoCloseable {
     }
 
     /** Whether a server that was a member is none any more, by a set of members that is agreed on and not older than the newest that it knows of. */
-    public boolean hasRemoved(UuidAtom server, long newestKnown) {
+    public boolean hasRemoved(String server, long newestKnown) {
         try {
             // Asked first: what is committed by then stays as it is.
             long committed = log.getLastCommittedIndex();
             RaftConfiguration members = division().getRaftConf();
             return members.getLogEntryIndex() >= newestKnown && members.getLogEntryIndex() <= committed
-                    && members.getPeer(RaftPeerId.valueOf(server.toString()), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) == null;
+                    && members.getPeer(RaftPeerId.valueOf(server), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) == null;
         } catch (IOException e) {
             return false;
         }
     }
 
     /** Says something to another member; the answer may come on any thread. */
-    public CompletableFuture<byte[]> ask(UuidAtom member, byte[] message) {
+    public CompletableFuture<byte[]> ask(String member, byte[] message) {
         try {
             RaftConfiguration members = division().getRaftConf();
-            RaftPeer peer = members.getPeer(RaftPeerId.valueOf(member.toString()), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+            RaftPeer peer = members.getPeer(RaftPeerId.valueOf(member), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
             return peer == null ? CompletableFuture.failedFuture(new IOException(member + " is not a member")) : messages.ask(peer.getAddress(), message);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
@@ -258,13 +350,17 @@ public final class Member implements AutoCloseable {
     }
 
     /** The same for whoever is at an address, which may be no member yet. */
-    public CompletableFuture<byte[]> ask(String address, byte[] message) {
+    public CompletableFuture<byte[]> askAt(String address, byte[] message) {
         return messages.ask(new Address(address).target(), message);
     }
 
     /** Clients of another member wait for what is committed next, so it is to hear of that at once. */
-    public void hurry(UuidAtom member) {
-        transport.hurry(RaftPeerId.valueOf(member.toString()));
+    public void hurry(String member) {
+        transport.hurry(RaftPeerId.valueOf(member));
+    }
+
+    private void hurryAll() throws IOException {
+        members().voters().keySet().forEach(this::hurry);
     }
 
     public void setBacklogThreshold(BacklogThreshold threshold) {
@@ -284,63 +380,58 @@ public final class Member implements AutoCloseable {
     public void compact(long term, long index, Pace pace, SnapshotWriter writer) throws IOException {
         CompletableFuture<Void> compaction = catchUps.beginCompaction();
         try {
-            machine.write(TermIndex.valueOf(term, index), pace, writer);
-            useSnapshot(index);
+            if (snapshots.write(TermIndex.valueOf(term, index), pace, writer)) {
+                purge(index);
+            }
         } finally {
             compaction.complete(null);
         }
     }
 
-    private void useSnapshot(long index) throws IOException {
-        // Ratis takes no snapshot of entries that its updater has not passed.
+    private void purge(long index) throws IOException {
+        // Ratis' updater has to pass each entry before it goes.
         DivisionInfo info = division().getInfo();
         while (info.getLastAppliedIndex() < index && info.isAlive()) {
             delivery.wakeUpdater();
-            LockSupport.parkNanos(UPDATER_PAUSE_NS);
+            LockSupport.parkNanos(POLL_NS);
         }
-        RaftClientReply reply = server.snapshotManagement(
-                SnapshotManagementRequest.newCreate(client, self, group, calls.incrementAndGet(), SNAPSHOT_LIMIT_MS, 1));
-        if (!reply.isSuccess()) {
-            throw new IOException(reply.getException());
+        try {
+            log.purge(index);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 
-    /** Changes who is a member; only the leader can. Waits until the members have agreed. */
-    private void change(List<RaftPeer> members, List<RaftPeer> listeners) throws IOException {
-        SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(members)
-                .setListenersInNewConf(listeners).build();
+    /** Another member could not take the latest snapshot; has that replaced if it is damaged. */
+    void checkSnapshot() {
+        if (catchUps.compaction().isDone() && !snapshots.isWhole()) {
+            LOG.warn("{}: is damaged; writing another snapshot", snapshots.latest().getFile().getPath());
+            listener.snapshotDamaged();
+        }
+    }
+
+    /** Why the log makes no progress to this member, or from it to others; or null. */
+    public String obstacle() {
+        return obstacles.all();
+    }
+
+    /** Why the log makes no progress from this member to one other; or null. */
+    public String obstacle(String member) {
+        return obstacles.of(member);
+    }
+
+    /** Changes who is a member. Only the leader can, and it must remain a voter. Waits until new members have the database and the change is committed. */
+    public void change(MemberSet next) throws IOException {
+        if (!next.voters().containsKey(settings.self())) {
+            // Ratis would close the member with the division's lock held, and before the others know that the change is committed.
+            throw new IOException("a leader does not remove itself");
+        }
+        SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(MemberSet.peers(next.voters()))
+                .setListenersInNewConf(MemberSet.peers(next.listeners())).build();
         RaftClientReply reply = server.setConfiguration(new SetConfigurationRequest(client, self, group, calls.incrementAndGet(), arguments));
         if (!reply.isSuccess()) {
             throw new IOException(reply.getException() == null ? "refused" : reply.getException().getMessage(), reply.getException());
         }
-    }
-
-    /**
-     * Takes a server in, in the place of one that had its address. Only the leader can. Waits until the new one has the database and the members have agreed.
-     *
-     * @param votes whether it is to have a voice; else it only gets the database
-     */
-    public void add(UuidAtom server, String address, boolean votes) throws IOException {
-        RaftPeer peer = peer(server, address);
-        List<RaftPeer> members = others(RaftPeerRole.FOLLOWER, peer);
-        List<RaftPeer> listeners = others(RaftPeerRole.LISTENER, peer);
-        (votes ? members : listeners).add(peer);
-        change(members, listeners);
-    }
-
-    private List<RaftPeer> others(RaftPeerRole role, RaftPeer but) throws IOException {
-        return new ArrayList<>(division().getRaftConf().getAllPeers(role).stream()
-                .filter(one -> !one.getId().equals(but.getId()) && !one.getAddress().equals(but.getAddress())).toList());
-    }
-
-    /** Removes a member. Only the leader can; waits until the others have agreed. */
-    public void remove(UuidAtom server) throws IOException {
-        RaftPeerId id = RaftPeerId.valueOf(server.toString());
-        List<RaftPeer> members = new ArrayList<>(division().getRaftConf().getAllPeers(RaftPeerRole.FOLLOWER));
-        List<RaftPeer> listeners = new ArrayList<>(division().getRaftConf().getAllPeers(RaftPeerRole.LISTENER));
-        members.removeIf(one -> one.getId().equals(id));
-        listeners.removeIf(one -> one.getId().equals(id));
-        change(members, listeners);
     }
 
     /**
@@ -349,14 +440,19 @@ public final class Member implements AutoCloseable {
      * @param limitMs how long that may take, in ms
      * @throws IOException when it does not within that time, or this member does not lead
      */
-    public void transfer(UuidAtom next, long limitMs) throws IOException {
-        division().getRaftConf().getAllPeers().forEach(peer -> transport.hurry(peer.getId()));
+    public void transfer(String next, long limitMs) throws IOException {
+        hurryAll();
         LockSupport.parkNanos(CATCH_UP_NS);
-        RaftClientReply reply = server.transferLeadership(new TransferLeadershipRequest(client, self, group, calls.incrementAndGet(),
-                RaftPeerId.valueOf(next.toString()), limitMs));
+        RaftClientReply reply = proposer.handingOver(() -> server.transferLeadership(
+                new TransferLeadershipRequest(client, self, group, calls.incrementAndGet(), RaftPeerId.valueOf(next), limitMs)));
         if (!reply.isSuccess()) {
             throw new IOException(reply.getException() == null ? "refused" : reply.getException().getMessage(), reply.getException());
         }
+    }
+
+    /** Has a leader become a follower soon. */
+    void stepDown() throws IOException {
+        server.transferLeadershipAsync(new TransferLeadershipRequest(client, self, group, calls.incrementAndGet(), null, PROBE_LIMIT_MS));
     }
 
     /** Whether this member leads, as far as it knows now. */
@@ -383,9 +479,10 @@ public final class Member implements AutoCloseable {
     }
 
     /** What is wrong with this member for good, though nobody has ended it; or null. One thread at a time, every now and then. */
-    public String trouble() {
+    String trouble() {
         try {
             elections.look(division().getInfo());
+            vitals.enforceTimeouts(this);
             String trouble = vitals.trouble(server, division(), delivery);
             String obstacle = trouble == null ? null : MemberFiles.obstacle(settings.directory());
             return obstacle == null ? trouble : trouble + ": " + obstacle;
@@ -404,16 +501,25 @@ public final class Member implements AutoCloseable {
         return MemberStatus.of(this);
     }
 
+    /** Cuts this member off from the others at once, without the disk or a lock of Ratis. They take it for dead, and elect another leader if it led. */
+    void disconnect() {
+        delivery.end();
+        log.end();
+        transport.close();
+    }
+
     /** Returns when the log is closed and the address is free. */
     @Override
     public void close() {
-        RatisClosing.run(() -> {
-            try (log; transport) {
+        disconnect();
+        // On a thread that is never interrupted, as that would leave the log half closed.
+        CompletableFuture.runAsync(() -> {
+            try (log) {
                 server.close();
             } catch (IOException | RuntimeException e) {
                 LOG.debug("while closing the log: {}", e.getMessage());
             }
-        }, division);
+        }, task -> Thread.ofPlatform().daemon().name("raft-close").start(task)).join();
         delivery.close();
     }
 }

@@ -1,11 +1,13 @@
 package dev.understudy.raft;
 
 import dev.understudy.disk.IoErrors;
-import dev.understudy.value.UuidAtom;
+import dev.understudy.disk.LocalDisk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -37,8 +39,6 @@ import org.slf4j.LoggerFactory;
  * leaves on a full disk: then it puts an empty file in the place of one that it cannot write.
  */
 final class MemberFiles {
-    private static final String ADVICE = " (to replace this server, remove the database file and its directory, and use \"ovsdb-tool join-cluster\" with the "
-            + "same address; if there is no other, \"ovsdb-tool recover-cluster\" begins another cluster with what can be read)";
     private static final String SNAPSHOTS = "sm";
     private static final int PROBE_BYTES = 64 << 10;
     /** More than the terms that may have passed since the last entry of the log was written. */
@@ -62,7 +62,7 @@ final class MemberFiles {
      *
      * @param directory that of the member's cluster; may be missing when the member is new
      * @param outline is given the entries of the log
-     * @throws IOException when something is missing or damaged; it names the file, and says how the member is replaced
+     * @throws DamagedFileException when something is missing or damaged
      */
     static LogFiles open(Path directory, MemberSettings settings, LogOutline outline) throws IOException {
         Files.createDirectories(directory);
@@ -75,14 +75,10 @@ final class MemberFiles {
         new MemberFiles(directory, settings, false).check(new LogOutline());
     }
 
-    static IOException damage(Path file, String what) {
-        return new IOException(file + ": " + what + ADVICE);
-    }
-
     /** Replaces a small file; there is always the old one or the new one, whole. */
     static void replace(Path file, String text) throws IOException {
         Path next = unfinished(file);
-        try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING)) {
+        try (FileChannel channel = LocalDisk.channel(next, StandardOpenOption.WRITE, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING)) {
             ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
@@ -113,12 +109,13 @@ final class MemberFiles {
     }
 
     static void sync(Path fileOrDirectory) throws IOException {
-        try (FileChannel channel = FileChannel.open(fileOrDirectory, StandardOpenOption.READ)) {
+        try (FileChannel channel = LocalDisk.channel(fileOrDirectory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
     private List<LogSegment> check(LogOutline outline) throws IOException {
+        requireAccess();
         if (mends) {
             sweep();
         }
@@ -128,17 +125,33 @@ final class MemberFiles {
         List<LogSegment> segments;
         try {
             segments = new LogCheck(outline, synced, mends).read(directory.resolve("current"), snapshot);
-        } catch (IOException e) {
-            throw unusable.isEmpty() ? e : damage(unusable.getFirst(), "is damaged, and the log has not all that is in it");
+        } catch (DamagedFileException e) {
+            throw unusable.isEmpty() ? e : new DamagedFileException(unusable.getFirst(), "is damaged, and the log has not all that is in it");
         }
         for (Path file : unusable) {
             drop(file, "is damaged, or was not finished");
         }
         TermIndex last = outline.termIndex(outline.next() - 1);
-        checkVote(new VoteFile(directory), Math.max(snapshot.getTerm(), last == null ? 0 : last.getTerm()));
+        checkVote(new VoteFile(directory, settings.kind()), Math.max(snapshot.getTerm(), last == null ? 0 : last.getTerm()));
         checkMembers(directory.resolve("current").resolve("raft-meta.conf"),
                 outline.configurations().stream().collect(Collectors.toMap(LogEntryProto::getIndex, LogEntryProto::getConfigurationEntry)));
         return segments;
+    }
+
+    /** A file that this user may not read must not be taken for a damaged or missing one. */
+    private void requireAccess() throws IOException {
+        if (Files.notExists(directory)) {
+            return;
+        }
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path path : all.toList()) {
+                if (!Files.isReadable(path)) {
+                    throw new AccessDeniedException(path.toString());
+                }
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
     /** Does without a file, since the log has what is in it. */
@@ -158,20 +171,12 @@ final class MemberFiles {
             if (name.startsWith(SNAPSHOTS + ".tmp") && !Files.exists(snapshots)) {
                 Files.move(path, snapshots, StandardCopyOption.ATOMIC_MOVE);
             } else if (name.equals("tmp") || name.startsWith(SNAPSHOTS + ".tmp")) {
-                remove(path);
+                FileUtils.deleteFully(path);
             }
         }
         for (Path file : list(snapshots)) {
             if (file.toString().endsWith(UNFINISHED)) {
                 Files.deleteIfExists(file);
-            }
-        }
-    }
-
-    private static void remove(Path path) throws IOException {
-        try (Stream<Path> files = Files.walk(path)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
             }
         }
     }
@@ -231,8 +236,8 @@ final class MemberFiles {
                 chosen = snapshot.last;
             }
         }
-        if (chosen == null && settings.wasMember()) {
-            throw unusable.isEmpty() ? damage(snapshots, "has no snapshot") : damage(unusable.getFirst(), "is damaged");
+        if (chosen == null && settings.wasMember() && settings.kind() == LogKind.DATABASE) {
+            throw unusable.isEmpty() ? new DamagedFileException(snapshots, "has no snapshot") : new DamagedFileException(unusable.getFirst(), "is damaged");
         }
         return chosen == null ? NOTHING : chosen;
     }
@@ -241,30 +246,33 @@ final class MemberFiles {
     private void checkVote(VoteFile file, long lastTerm) throws IOException {
         if (!Files.exists(file.path())) {
             if (settings.wasMember() || lastTerm > 0) {
-                throw damage(file.path(), "is missing");
+                throw new DamagedFileException(file.path(), "is missing");
             }
             return;
         }
         RaftStorageMetadata vote = file.read();
         if (mends && (vote == null || vote.getTerm() < lastTerm)) {
             long term = lastTerm + TERMS_LEAP;
-            replace(file.path(), VoteFile.text(RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(settings.self().toString()))));
+            replace(file.path(), VoteFile.text(RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(settings.self()))));
             LOG.warn("{}: is damaged, or older than the log: this server goes on with term {}, as it cannot have voted in that", file.path(), term);
+        } else if (mends) {
+            // The last sync of the vote may have failed.
+            file.save(vote);
         }
     }
 
     /**
-     * Who the members are. One that is alone knows that without the file.
+     * Who the members are. A founder knows that without the file.
      *
      * @param logged what the log says of that, by the indexes of the entries
      */
     private void checkMembers(Path file, Map<Long, RaftConfigurationProto> logged) throws IOException {
         boolean isMissing = !Files.exists(file);
-        if (isMissing && (settings.founds() || !settings.wasMember()) || !isMissing && isConfiguration(Files.readAllBytes(file), logged)) {
+        if (isMissing && (!settings.founders().isEmpty() || !settings.wasMember()) || !isMissing && isConfiguration(Files.readAllBytes(file), logged)) {
             return;
         }
         if (logged.isEmpty()) {
-            throw damage(file, isMissing ? "is missing" : "is damaged");
+            throw new DamagedFileException(file, isMissing ? "is missing" : "is damaged");
         }
         drop(file, isMissing ? "is missing" : "is damaged");
     }
@@ -273,8 +281,8 @@ final class MemberFiles {
         try {
             LogEntryProto entry = LogEntryProto.parseFrom(text);
             RaftConfigurationProto configuration = entry.getConfigurationEntry();
-            List<UuidAtom> members = configuration.getPeersList().stream().map(peer -> UuidAtom.parse(peer.getId().toStringUtf8())).toList();
-            return !members.isEmpty() && !members.contains(null) && (!settings.founds() || members.contains(settings.self()))
+            List<String> members = configuration.getPeersList().stream().map(peer -> peer.getId().toStringUtf8()).toList();
+            return !members.isEmpty() && members.stream().allMatch(settings.kind()::isMemberId) && (!settings.isAlone() || members.contains(settings.self()))
                     && logged.getOrDefault(entry.getIndex(), configuration).equals(configuration);
         } catch (InvalidProtocolBufferException e) {
             return false;

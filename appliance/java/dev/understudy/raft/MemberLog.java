@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -37,6 +38,9 @@ final class MemberLog extends RaftLogBase {
     private final LogFiles files;
     private final VoteFile vote;
     private final Consumer<String> onFailure;
+    private final Consumer<String> onViolation;
+    /** The highest commit index that was seen. */
+    private final AtomicLong committed = new AtomicLong(INVALID_LOG_INDEX);
     private volatile Consumer<LogEntryProto> onProposed;
     /** The last entries, with all that are not on the disk yet. */
     private final List<LogEntryProto> recent = new ArrayList<>();
@@ -51,13 +55,18 @@ final class MemberLog extends RaftLogBase {
     /** Why the files are not touched any more; or null. */
     private volatile IOException end;
 
-    /** @param onFailure told the reason when the files cannot be used */
-    MemberLog(RaftGroupMemberId member, RaftProperties properties, LogOutline outline, LogFiles files, VoteFile vote, Consumer<String> onFailure) {
+    /**
+     * @param onFailure told the reason when the files cannot be used
+     * @param onViolation told which invariant is violated
+     */
+    MemberLog(RaftGroupMemberId member, RaftProperties properties, LogOutline outline, LogFiles files, VoteFile vote, Consumer<String> onFailure,
+            Consumer<String> onViolation) {
         super(member, () -> INVALID_LOG_INDEX, properties);
         this.outline = outline;
         this.files = files;
         this.vote = vote;
         this.onFailure = onFailure;
+        this.onViolation = onViolation;
     }
 
     @Override
@@ -113,7 +122,8 @@ final class MemberLog extends RaftLogBase {
             saved = configuration.getConfigurationEntry();
             return configuration;
         }
-        TermIndex place = outline.termIndex(index);
+        // Once the log has ended, the updater must get past a gap too, or Ratis would never close.
+        TermIndex place = end != null && outline.termIndex(index) == null ? new LogPlace(Long.MAX_VALUE, index) : outline.termIndex(index);
         return place == null ? null
                 : LogEntryProto.newBuilder().setTerm(place.getTerm()).setIndex(index).setMetadataEntry(MetadataProto.getDefaultInstance()).build();
     }
@@ -160,8 +170,11 @@ final class MemberLog extends RaftLogBase {
     // ---- adding ----
 
     private synchronized void add(LogEntryProto entry) {
+        TermIndex last = getLastEntryTermIndex();
         if (entry.getIndex() != outline.next()) {
-            throw new IllegalStateException("entry " + entry.getIndex() + " does not follow entry " + (outline.next() - 1));
+            throw violation("entry " + entry.getIndex() + " does not follow entry " + (outline.next() - 1));
+        } else if (last != null && entry.getTerm() < last.getTerm()) {
+            throw violation("the term goes back from " + last.getTerm() + " to " + entry.getTerm() + " at entry " + entry.getIndex());
         }
         outline.add(entry);
         recent.add(entry);
@@ -242,7 +255,7 @@ final class MemberLog extends RaftLogBase {
     protected CompletableFuture<Long> truncateImpl(long index) {
         if (index < getNextIndex()) {
             if (index <= getLastCommittedIndex()) {
-                throw new IllegalStateException("entry " + index + " is committed, and another one comes in its place");
+                throw violation("entry " + index + " is committed, and another one comes in its place");
             }
             remove(() -> {
                 boolean isWritten = index <= flushed;
@@ -269,6 +282,15 @@ final class MemberLog extends RaftLogBase {
         }
         outline.dropBefore(index);
         flushed = Math.max(flushed, index - 1);
+    }
+
+    /** Forgets all entries. {@link #flushed} never drops below what is committed meanwhile. */
+    private synchronized void restartAfter(long snapshot) {
+        recent.clear();
+        recentBytes = 0;
+        outline.cut(0);
+        outline.dropBefore(snapshot + 1);
+        flushed = snapshot;
     }
 
     @Override
@@ -300,8 +322,7 @@ final class MemberLog extends RaftLogBase {
         remove(() -> {
             files.syncSnapshot();
             if (!contains(offered) || flushed < snapshot) {
-                forgetFrom(0);
-                forgetBefore(snapshot + 1);
+                restartAfter(snapshot);
                 files.clear();
             }
         });
@@ -316,6 +337,32 @@ final class MemberLog extends RaftLogBase {
                 throw new UncheckedIOException(e);
             }
         }
+    }
+
+    // ---- invariants, which are always checked ----
+
+    /**
+     * Checks an entry that is about to be applied.
+     *
+     * @param appliedTerm the term of the entry before it
+     */
+    void checkReleasable(LogEntryProto entry, long appliedTerm) {
+        long before = committed.get();
+        long now = getLastCommittedIndex();
+        committed.accumulateAndGet(now, Math::max);
+        if (now < before) {
+            throw violation("the commit index falls from " + before + " to " + now);
+        } else if (entry.getIndex() > now || entry.getIndex() > flushed) {
+            throw violation("entry " + entry.getIndex() + " is released, but the log is committed up to " + now + " and durable up to " + flushed);
+        } else if (entry.getTerm() < appliedTerm) {
+            throw violation("the term goes back from " + appliedTerm + " to " + entry.getTerm() + " at entry " + entry.getIndex());
+        }
+    }
+
+    private IllegalStateException violation(String invariant) {
+        end = new IOException(invariant);
+        onViolation.accept(invariant);
+        return new IllegalStateException(invariant);
     }
 
     // ---- the rest ----
@@ -355,9 +402,16 @@ final class MemberLog extends RaftLogBase {
         return NO_METRICS;
     }
 
+    /** Refuses all further changes. Does not block. */
+    void end() {
+        if (end == null) {
+            end = new IOException("the log is closed");
+        }
+    }
+
     @Override
     public void close() throws IOException {
-        end = new IOException("the log is closed");
+        end();
         synchronized (disk) {
             try (files) {
                 if (isOpened()) {

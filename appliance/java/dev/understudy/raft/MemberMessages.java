@@ -60,15 +60,22 @@ final class MemberMessages {
         return question.answer;
     }
 
-    private byte[] call(String target, byte[] message) throws IOException {
-        RaftClientRequestProto request = RaftClientRequestProto.newBuilder().setRpcRequest(header(client, group, target).setCallId(calls.incrementAndGet()))
-                .setStaleRead(StaleReadRequestTypeProto.getDefaultInstance())
+    static RaftClientRequestProto request(RaftRpcRequestProto.Builder header, byte[] message) {
+        return RaftClientRequestProto.newBuilder().setRpcRequest(header).setStaleRead(StaleReadRequestTypeProto.getDefaultInstance())
                 .setMessage(ClientMessageEntryProto.newBuilder().setContent(UnsafeByteOperations.unsafeWrap(message))).build();
-        RaftClientReplyProto reply = RaftClientReplyProto.parseFrom(transport.caller(target).call(Call.MESSAGE, request.toByteArray()));
+    }
+
+    static byte[] answer(byte[] text) throws IOException {
+        RaftClientReplyProto reply = RaftClientReplyProto.parseFrom(text);
         if (!reply.getRpcReply().getSuccess()) {
             throw new IOException("refused");
         }
         return reply.getMessage().getContent().toByteArray();
+    }
+
+    private byte[] call(String target, byte[] message) throws IOException {
+        byte[] request = request(header(client, group, target).setCallId(calls.incrementAndGet()), message).toByteArray();
+        return answer(transport.caller(target).call(Call.MESSAGE, request));
     }
 
     /** What waits to be sent to one member. */

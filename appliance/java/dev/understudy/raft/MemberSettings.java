@@ -5,30 +5,45 @@ import dev.understudy.rpc.Caller;
 import dev.understudy.rpc.Credentials;
 import dev.understudy.value.UuidAtom;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.UUID;
 import org.apache.ratis.protocol.RaftGroupId;
 
 /**
  * Who a member is and how it takes part.
  *
+ * @param kind what the log holds
  * @param cluster the id of the cluster
  * @param self the id of the member
  * @param address where the others reach it: {@code tcp:HOST:PORT}, {@code ssl:HOST:PORT} or {@code unix:FILE}
  * @param runDirectory what relative names of UNIX sockets are relative to
  * @param directory where its log and its snapshots are; made when it is missing
  * @param wasMember whether it has taken part before, so that its directory must have all that it told the others
- * @param founds whether it begins the cluster, and is the only member until others join
+ * @param founders the members until the log names others, their addresses by id; empty for a server that joins
+ * @param firstIndex the index of the snapshot with which a founder begins the log
  * @param electionTimerMs without a word from the leader, another one is elected within this time, in ms
  * @param credentials what it shows the others over TLS; null for no TLS
  */
-public record MemberSettings(UuidAtom cluster, UuidAtom self, String address, Path runDirectory, Path directory, boolean wasMember,
-        boolean founds, long electionTimerMs, Credentials credentials) {
+public record MemberSettings(LogKind kind, UuidAtom cluster, String self, String address, Path runDirectory, Path directory, boolean wasMember,
+        Map<String, String> founders, long firstIndex, long electionTimerMs, Credentials credentials) {
+    /** @param founds whether this member of a database's cluster begins that cluster, at index 1 */
+    public MemberSettings(UuidAtom cluster, UuidAtom self, String address, Path runDirectory, Path directory, boolean wasMember, boolean founds,
+            long electionTimerMs, Credentials credentials) {
+        this(LogKind.DATABASE, cluster, self.toString(), address, runDirectory, directory, wasMember, founds ? Map.of(self.toString(), address) : Map.of(), 1,
+                electionTimerMs, credentials);
+    }
+
+    /** Whether it is the only member until others join. */
+    boolean isAlone() {
+        return founders.size() == 1;
+    }
+
     RaftGroupId group() {
         return RaftGroupId.valueOf(new UUID(cluster.high(), cluster.low()));
     }
 
     /** Where Ratis keeps what it has of this cluster. */
-    Path groupDirectory() {
+    public Path groupDirectory() {
         return directory.resolve(cluster.toString());
     }
 

@@ -1,7 +1,6 @@
 package dev.understudy.raft;
 
 import dev.understudy.rpc.Address;
-import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +28,7 @@ import org.apache.ratis.statemachine.SnapshotInfo;
  * @param election the last one in which this member asked to be elected; null when there was none since its start
  * @param members everybody, this member too
  */
-public record MemberStatus(String role, long term, UuidAtom leader, UuidAtom vote, long first, long last, long committed, long applied, Election election,
+public record MemberStatus(String role, long term, String leader, String vote, long first, long last, long committed, long applied, Election election,
         List<Peer> members) {
     /** Of a server that is no member yet. */
     public static final MemberStatus OUTSIDE = new MemberStatus("follower", 0, null, null, 1, 0, 0, 0, null, List.of());
@@ -44,7 +43,7 @@ public record MemberStatus(String role, long term, UuidAtom leader, UuidAtom vot
      * @param silentMs how long ago it was heard of last; -1 when that is not known here
      * @param isConnected whether it answers, as far as is known here
      */
-    public record Peer(UuidAtom id, String address, boolean votes, long nextIndex, long matchIndex, long lagMs, long silentMs, boolean isConnected) {}
+    public record Peer(String id, String address, boolean votes, long nextIndex, long matchIndex, long lagMs, long silentMs, boolean isConnected) {}
 
     /**
      * An election in which a member asked for the votes of the others.
@@ -64,7 +63,7 @@ public record MemberStatus(String role, long term, UuidAtom leader, UuidAtom vot
         RaftServer.Division division = member.division();
         DivisionInfo info = division.getInfo();
         RaftLog log = division.getRaftLog();
-        UuidAtom vote = VoteFile.member(log.loadMetadata());
+        String vote = VoteFile.member(log.loadMetadata());
         long last = log.getNextIndex() - 1;
         // The log before the last snapshot is removed a file at a time.
         SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
@@ -75,18 +74,18 @@ public record MemberStatus(String role, long term, UuidAtom leader, UuidAtom vot
     }
 
     private static List<Peer> peers(Member member, RaftServer.Division division, DivisionInfo info) {
-        Map<UuidAtom, Long> silent = new HashMap<>();
-        List<UuidAtom> followers = new ArrayList<>();
+        Map<String, Long> silent = new HashMap<>();
+        List<String> followers = new ArrayList<>();
         RoleInfoProto role = info.getRoleInfoProto();
         for (ServerRpcProto follower : role.getLeaderInfo().getFollowerInfoList()) {
-            UuidAtom id = UuidAtom.parse(follower.getId().getId().toStringUtf8());
+            String id = follower.getId().getId().toStringUtf8();
             followers.add(id);
             silent.put(id, follower.getLastRpcElapsedTimeMs());
         }
         if (role.hasFollowerInfo()) {
             ServerRpcProto leader = role.getFollowerInfo().getLeaderInfo();
             if (!leader.getId().getId().isEmpty()) {
-                silent.put(UuidAtom.parse(leader.getId().getId().toStringUtf8()), leader.getLastRpcElapsedTimeMs());
+                silent.put(leader.getId().getId().toStringUtf8(), leader.getLastRpcElapsedTimeMs());
             }
         }
         long[] next = info.isLeader() ? info.getFollowerNextIndices() : new long[0];
@@ -94,7 +93,7 @@ public record MemberStatus(String role, long term, UuidAtom leader, UuidAtom vot
         List<Peer> peers = new ArrayList<>();
         for (RaftPeerRole kind : new RaftPeerRole[] {RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER}) {
             for (RaftPeer peer : division.getRaftConf().getAllPeers(kind)) {
-                UuidAtom id = Member.id(peer.getId());
+                String id = Member.id(peer.getId());
                 int place = followers.indexOf(id);
                 long end = info.isLeader() && id.equals(member.settings().self()) ? division.getRaftLog().getNextIndex() : -1;
                 peers.add(new Peer(id, Address.text(member.settings().isSsl(), peer.getAddress()), kind == RaftPeerRole.FOLLOWER,

@@ -1,21 +1,30 @@
 package dev.understudy.raft;
 
+import java.io.IOException;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Finds out from outside whether a member lives. After an error Ratis closes one, or lets the thread end that would ask for votes, and tells nobody. Used by
- * one thread, again and again.
+ * Finds out from outside whether a member lives. After an error Ratis closes one, or lets the thread end that would ask for votes, and tells nobody. It also
+ * enforces the timeouts that Ratis may oversleep. Used by one thread, again and again.
  */
 final class MemberWatchdog {
     /** How many times in a row the same must be wrong: roles change, and an entry may just have come. */
     private static final int CONFIRMATIONS = 5;
 
+    /** After how many of its longest timeouts Ratis has overslept one. */
+    private static final int OVERSLEPT_FACTOR = 2;
+
     private String trouble;
     private int confirmations;
+    /** How many times in a row a timeout was overslept. One time may be a pause of this process. */
+    private int oversleeps;
     /** The thread of the role that was found last; or null. Going through all threads takes longer than all else here. */
     private Thread worker;
 
@@ -25,6 +34,32 @@ final class MemberWatchdog {
         confirmations = Objects.equals(found, trouble) ? confirmations + 1 : 1;
         trouble = found;
         return confirmations >= CONFIRMATIONS ? found : null;
+    }
+
+    /**
+     * Ratis finishes a wait that began under a longer election timer, and a leader does not check its majority while a server joins. Does what Ratis should
+     * have
+     * done by now.
+     */
+    void enforceTimeouts(Member member) throws IOException {
+        RaftServer.Division division = member.division();
+        long limitMs = (long) OVERSLEPT_FACTOR * division.properties().maxRpcTimeoutMs();
+        long term = division.getInfo().getCurrentTerm();
+        RoleInfoProto role = division.getInfo().getRoleInfoProto();
+        Set<String> heard = new HashSet<>(Set.of(member.settings().self()));
+        role.getLeaderInfo().getFollowerInfoList().stream().filter(follower -> follower.getLastRpcElapsedTimeMs() < limitMs)
+                .forEach(follower -> heard.add(follower.getId().getId().toStringUtf8()));
+        MemberSet members = member.members();
+        boolean isAlone = role.hasLeaderInfo() && role.getRoleElapsedTimeMs() > limitMs && !members.isMajority(heard);
+        boolean isLeaderless = role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs() > limitMs
+                && members.voters().containsKey(member.settings().self());
+        oversleeps = isAlone || isLeaderless ? oversleeps + 1 : 0;
+        if (oversleeps > 1 && isAlone) {
+            member.stepDown();
+        } else if (oversleeps > 1) {
+            member.internals().forgetLeader(term);
+            member.internals().stand(term, member.elections()::countTimeout);
+        }
     }
 
     private String find(RaftServer server, RaftServer.Division division, LogDelivery delivery) {

@@ -7,7 +7,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * The transactions that this member has executed as the leader and that are not committed yet, on their way into the log. Few entries are on their way at a
@@ -21,8 +20,8 @@ public final class Proposals {
     private final Runnable tryLater;
     /** The positions after the entries that are on their way, oldest first. */
     private final ArrayDeque<Position> underway = new ArrayDeque<>();
-    /** What is left of the last of those to be handed over. */
-    private final ArrayDeque<ByteString> pieces = new ArrayDeque<>();
+    /** The last of those, until the log has taken it; else null. */
+    private byte[] unsent;
     private final ByteArrayOutputStream records = new ByteArrayOutputStream();
     private List<Entry.Reply> replies = new ArrayList<>();
     private long term;
@@ -48,7 +47,7 @@ public final class Proposals {
     /** Forgets everything: it will never be committed. */
     public void clear() {
         underway.clear();
-        pieces.clear();
+        unsent = null;
         records.reset();
         replies = new ArrayList<>();
     }
@@ -71,18 +70,16 @@ public final class Proposals {
     public void send() {
         while (true) {
             Member log = member.get();
-            while (!pieces.isEmpty()) {
-                if (log == null || !log.propose(pieces.getFirst())) {
-                    tryLater.run();
-                    return;
-                }
-                pieces.removeFirst();
+            if (unsent != null && (log == null || log.propose(term, unsent) == Member.NOT_TAKEN)) {
+                tryLater.run();
+                return;
             }
+            unsent = null;
             if (records.size() == 0 || underway.size() >= UNDERWAY_LIMIT_ENTRIES) {
                 return;
             }
             byte[] text = records.toByteArray();
-            pieces.addAll(Member.pieces(new Entry.Transactions(term, before, after.id(), replies, text, 0, text.length)));
+            unsent = new Entry.Transactions(term, before, after.id(), replies, text, 0, text.length).encode();
             underway.add(after);
             before = after.id();
             records.reset();

@@ -1,6 +1,5 @@
 package dev.understudy.raft;
 
-import dev.understudy.value.UuidAtom;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,8 +28,16 @@ abstract class QuietListener implements LogListener {
     public void leaderChanged() {}
 
     @Override
-    public void membersChanged(SortedMap<UuidAtom, String> members) {}
+    public void membersChanged(SortedMap<String, String> members) {}
 
     @Override
-    public void removed() {}
+    public void needsRestart() {}
+
+    @Override
+    public void snapshotDamaged() {}
+
+    @Override
+    public void violated(String invariant) {
+        failed(invariant);
+    }
 }

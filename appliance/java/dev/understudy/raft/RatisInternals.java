@@ -1,182 +1,151 @@
 package dev.understudy.raft;
 
-import java.io.IOException;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import javax.management.ObjectName;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.server.metrics.LeaderElectionMetrics;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.ForwardingExecutorService;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.JavaUtils;
-import org.apache.ratis.util.JmxRegister;
 import org.apache.ratis.util.TimeDuration;
-import org.apache.ratis.util.function.CheckedConsumer;
 
-/**
- * All that reaches into a member of Ratis where that has no interface. It changes when things happen and on which thread, and never what is decided. The names
- * are those of the version in pom.xml; with another one the tests of clusters fail if they differ.
- */
+/** Uses the private parts of one member of Ratis that {@link RatisAccess} lists. That changes when things happen and on which thread, never what is decided. */
 final class RatisInternals {
-    private RatisInternals() {}
+    private final Map<RatisAccess, AccessibleObject> accesses;
+    private final RaftServer.Division division;
+    private final Object state;
+    private final Object role;
+    /** Calls by reflection go through the JVM's native code, which is too slow for each entry. */
+    private final MethodHandle getLeader;
+    private final MethodHandle updateCommit;
 
-    /** Has a member that has not started yet use a log of ours. Ratis opens it when the state machine has found its snapshot. */
-    static void useLog(RaftServer.Division division, MemberLog log) {
-        Object state = call(division, "getState");
-        put(state, "log", JavaUtils.memoize(() -> JavaUtils.callAsUnchecked(() -> {
+    /** @param accesses from {@link RatisAccess#resolveAll} */
+    RatisInternals(Map<RatisAccess, AccessibleObject> accesses, RaftServer.Division division) {
+        this.accesses = accesses;
+        this.division = division;
+        this.state = call(RatisAccess.GET_STATE, division);
+        this.role = call(RatisAccess.GET_ROLE, division);
+        this.getLeader = handle(RatisAccess.GET_LEADER);
+        this.updateCommit = handle(RatisAccess.UPDATE_COMMIT);
+    }
+
+    /** Prepares a member that has not started yet. Ratis opens the log when the state machine has found its snapshot. */
+    void install(MemberLog log) {
+        put(RatisAccess.LOG, state, JavaUtils.memoize(() -> JavaUtils.callAsUnchecked(() -> {
             SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
-            Method setMembers = method("ServerState", "setRaftConf", LogEntryProto.class);
-            log.open(snapshot == null ? RaftLog.INVALID_LOG_INDEX : snapshot.getIndex(), entry -> invoke(setMembers, state, entry));
+            log.open(snapshot == null ? RaftLog.INVALID_LOG_INDEX : snapshot.getIndex(), entry -> call(RatisAccess.SET_MEMBERS, state, entry));
             return log;
         })));
+        put(RatisAccess.EXECUTOR, division, new FollowersExecutor(division.getInfo(), (ExecutorService) get(RatisAccess.EXECUTOR, division)));
     }
 
-    /** Starts a server without its bean for JMX. Nobody asks that, and the JDK's server of beans takes a tenth of a second to start. */
-    static void start(RaftServer server, RaftServer.Division division) throws IOException {
-        Object bean = get(division, "jmxAdapter");
-        Field name = JavaUtils.callAsUnchecked(() -> field(JmxRegister.class, "registeredName"));
-        JavaUtils.runAsUnchecked(() -> name.set(bean, ObjectName.WILDCARD));
-        try {
-            server.start();
-        } finally {
-            JavaUtils.runAsUnchecked(() -> name.set(bean, null));
-        }
-    }
-
-    /** Saves hand-overs between threads for each entry, and a wait that now and then lasts 100 ms. */
-    static void shortenPaths(RaftServer.Division division, AwaitForSignal commits) {
-        put(division, "serverExecutor", new FollowersExecutor(division.getInfo(), (ExecutorService) get(division, "serverExecutor")));
-        Object updater = updater(division);
-        AwaitForSignal before = (AwaitForSignal) get(updater, "awaitForSignal");
-        put(updater, "awaitForSignal", commits);
+    /** Has the updater of a member that has started wait for another signal. */
+    void useSignal(AwaitForSignal commits) {
+        Object updater = call(RatisAccess.GET_UPDATER, state);
+        AwaitForSignal before = (AwaitForSignal) get(RatisAccess.UPDATER_SIGNAL, updater);
+        put(RatisAccess.UPDATER_SIGNAL, updater, commits);
         before.signal();
     }
 
-    /** Ends the thread that applies entries, after the one that it is at. */
-    static void stopApplying(RaftServer.Division division) {
-        call(updater(division), "stop");
+    /** Null when this member does not lead. */
+    private Object leader() {
+        return division.getInfo().isLeader() ? ((Optional<?>) invoke(getLeader, role)).orElse(null) : null;
     }
 
-    private static Object updater(RaftServer.Division division) {
-        return call(call(division, "getState"), "getStateMachineUpdater");
-    }
-
-    static Object role(RaftServer.Division division) {
-        return call(division, "getRole");
-    }
-
-    /** Ratis reads the times by which a member tells that there is no leader only when the member begins. */
-    static void setElectionTimer(RaftServer server, RaftServer.Division division, long electionTimerMs) {
-        RaftProperties properties = server.getProperties();
-        TimeDuration before = division.properties().maxRpcTimeout();
-        RatisSettings.setTimes(properties, electionTimerMs, false);
-        TimeDuration min = RaftServerConfigKeys.Rpc.timeoutMin(properties);
-        TimeDuration max = RaftServerConfigKeys.Rpc.timeoutMax(properties);
-        // The least is never more than the most, whoever looks meanwhile.
-        boolean isLonger = max.compareTo(before) > 0;
-        put(division.properties(), isLonger ? "rpcTimeoutMax" : "rpcTimeoutMin", isLonger ? max : min);
-        put(division.properties(), isLonger ? "rpcTimeoutMin" : "rpcTimeoutMax", isLonger ? min : max);
-        // When the process stood still for longer than this, others may lead by now.
-        TimeDuration pause = RaftServerConfigKeys.LeaderElection.leaderStepDownWaitTime(properties);
-        put(division, "leaderStepDownWaitTime", pause);
-        put(get(server, "pauseMonitor"), "handler", (CheckedConsumer<TimeDuration, IOException>) extra ->
-                call(server, "handleJvmPause", extra, RaftServerConfigKeys.closeThreshold(properties), pause));
-        waitAnew(division);
-    }
-
-    /**
-     * Ends the waits that began with the times before: that of a leader until it speaks again, and that of a follower until it misses the leader. Roles change
-     * with the same lock held.
-     */
-    private static void waitAnew(RaftServer.Division division) {
+    /** Has a leader find out what is committed. */
+    void updateCommit() {
         synchronized (division) {
-            Object role = role(division);
-            if (division.getInfo().isLeader()) {
-                call(call(role, "getLeaderStateNonNull"), "notifySenders");
-            } else if (division.getInfo().isFollower()) {
-                call(role, "shutdownFollowerState");
-                call(role, "startFollowerState", division, "another election timer");
+            Object leader = leader();
+            if (leader != null) {
+                invoke(updateCommit, leader);
             }
         }
+    }
+
+    /** Tells a leader that an entry is applied, which may be the first of its term. */
+    void checkReady(LogEntryProto entry) {
+        Object leader = leader();
+        if (leader != null) {
+            call(RatisAccess.CHECK_READY, leader, entry);
+        }
+    }
+
+    /** Changes after what silence a follower stands for election. A wait that has begun keeps its length. */
+    void setTimeouts(TimeDuration min, TimeDuration max) {
+        // The least is never more than the most, whichever thread looks meanwhile.
+        boolean isLonger = max.compareTo(division.properties().maxRpcTimeout()) > 0;
+        put(isLonger ? RatisAccess.TIMEOUT_MAX : RatisAccess.TIMEOUT_MIN, division.properties(), isLonger ? max : min);
+        put(isLonger ? RatisAccess.TIMEOUT_MIN : RatisAccess.TIMEOUT_MAX, division.properties(), isLonger ? min : max);
     }
 
     /** Has a follower know of no leader in a term until it hears from one, so that it would vote for another. */
-    static void forgetLeader(RaftServer.Division division, long term) {
+    void forgetLeader(long term) {
         synchronized (division) {
-            if (isFollower(division.getInfo(), term)) {
-                call(call(division, "getState"), "setLeader", null, "its port is closed");
+            if (isFollower(term)) {
+                call(RatisAccess.SET_LEADER, state, null, "the leader is gone");
             }
         }
     }
 
-    /** Has a follower that knows of no leader in a term do what it does when its election timer has run out. */
-    static void stand(RaftServer.Division division, long term) {
+    /**
+     * Has a follower that knows of no leader in a term do what it does when its election timer has run out.
+     *
+     * @param before run if it does so
+     */
+    void stand(long term, Runnable before) {
         synchronized (division) {
-            if (isFollower(division.getInfo(), term) && division.getInfo().getLeaderId() == null && isIdle(division)) {
-                ((LeaderElectionMetrics) call(division, "getLeaderElectionMetrics")).onLeaderElectionTimeout();
-                call(division, "changeToCandidate", false);
+            // Nothing of the last leader may still be on its way to the disk.
+            if (isFollower(term) && division.getInfo().getLeaderId() == null
+                    && division.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp() <= 0) {
+                before.run();
+                call(RatisAccess.STAND, division, false);
             }
         }
     }
 
-    private static boolean isFollower(DivisionInfo member, long term) {
+    private boolean isFollower(long term) {
+        DivisionInfo member = division.getInfo();
         return member.isFollower() && member.getCurrentTerm() == term && member.getLifeCycleState().isRunning();
     }
 
-    /** Whether nothing of the last leader is still being written. */
-    private static boolean isIdle(RaftServer.Division division) {
-        return division.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp() <= 0;
+    private Object get(RatisAccess field, Object holder) {
+        return JavaUtils.callAsUnchecked(() -> ((Field) accesses.get(field)).get(holder));
     }
 
-    private static Field field(Class<?> type, String name) throws NoSuchFieldException {
-        Field field = type.getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
+    private void put(RatisAccess field, Object holder, Object value) {
+        JavaUtils.runAsUnchecked(() -> ((Field) accesses.get(field)).set(holder, value));
     }
 
-    private static Object get(Object holder, String name) {
-        return JavaUtils.callAsUnchecked(() -> field(holder.getClass(), name).get(holder));
-    }
-
-    private static void put(Object holder, String name, Object value) {
-        JavaUtils.runAsUnchecked(() -> field(holder.getClass(), name).set(holder, value));
-    }
-
-    private static Object call(Object holder, String name, Object... arguments) {
-        return invoke(method(holder, name, arguments.length), holder, arguments);
-    }
-
-    private static Object invoke(Method method, Object holder, Object... arguments) {
+    private Object call(RatisAccess method, Object holder, Object... arguments) {
         try {
-            return method.invoke(holder, arguments);
+            return ((Method) accesses.get(method)).invoke(holder, arguments);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    /** A method of a class that is Ratis' own. */
-    static Method method(String type, String name, Class<?>... parameters) {
-        Method method = JavaUtils.callAsUnchecked(() -> Class.forName("org.apache.ratis.server.impl." + type).getDeclaredMethod(name, parameters));
-        method.setAccessible(true);
-        return method;
+    private MethodHandle handle(RatisAccess method) {
+        return JavaUtils.callAsUnchecked(() -> MethodHandles.lookup().unreflect((Method) accesses.get(method))).asType(MethodType.genericMethodType(1));
     }
 
-    private static Method method(Object holder, String name, int parameters) {
-        for (Method method : holder.getClass().getDeclaredMethods()) {
-            if (method.getName().equals(name) && method.getParameterCount() == parameters) {
-                method.setAccessible(true);
-                return method;
-            }
+    private static Object invoke(MethodHandle method, Object holder) {
+        try {
+            return (Object) method.invokeExact(holder);
+        } catch (RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new IllegalStateException(e);
         }
-        throw new NoSuchMethodError(name);
     }
 
     /** A follower has only its short answers made here, which the thread that has synced the log can do itself. A leader waits here for other members. */

@@ -50,6 +50,7 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
     private final Map<String, Caller> callers = new ConcurrentHashMap<>();
     private final Map<RaftPeerId, Long> hurriedUntilNs = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("raft-call").factory());
+    private volatile boolean isClosed;
 
     /** Ratis makes one of these from its name, and asks it for the transport. */
     public static final class Type implements RpcType {
@@ -105,12 +106,20 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
 
     @Override
     public void addRaftPeers(Collection<RaftPeer> peers) {
-        peers.forEach(peer -> targets.put(peer.getId(), peer.getAddress()));
+        // The addresses of voters are configured, and may have changed since the log has named them.
+        Map<String, String> configured = settings.kind() == LogKind.REGISTERS ? settings.founders() : Map.of();
+        for (RaftPeer peer : peers) {
+            targets.put(peer.getId(), configured.get(peer.getId().toString()) instanceof String address ? new Address(address).target() : peer.getAddress());
+        }
     }
 
     /** Whoever is at an address, as the log writes it. */
     Caller caller(String target) {
-        return callers.computeIfAbsent(target, key -> settings.caller(Address.text(settings.isSsl(), key)));
+        Caller caller = callers.computeIfAbsent(target, key -> settings.caller(Address.text(settings.isSsl(), key)));
+        if (isClosed) {
+            caller.close();
+        }
+        return caller;
     }
 
     Caller caller(RaftPeerId member) throws IOException {
@@ -180,6 +189,7 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
 
     @Override
     public void close() {
+        isClosed = true;
         port.close();
         callers.values().forEach(Caller::close);
     }

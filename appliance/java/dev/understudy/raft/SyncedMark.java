@@ -1,5 +1,6 @@
 package dev.understudy.raft;
 
+import dev.understudy.disk.LocalDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,7 +46,7 @@ final class SyncedMark implements Closeable {
                 return index;
             }
         }
-        throw MemberFiles.damage(file, "is damaged");
+        throw new DamagedFileException(file, "is damaged");
     }
 
     /** Goes on with the mark in a member's directory, or begins one. */
@@ -55,7 +56,7 @@ final class SyncedMark implements Closeable {
         if (index == UNKNOWN) {
             MemberFiles.replace(file, text(index));
         }
-        return new SyncedMark(FileChannel.open(file, StandardOpenOption.WRITE), index);
+        return new SyncedMark(LocalDisk.channel(file, StandardOpenOption.WRITE), index);
     }
 
     private static String text(long index) {
@@ -67,6 +68,11 @@ final class SyncedMark implements Closeable {
     /** All at once, and always as long: so it is never torn. */
     private void write() throws IOException {
         channel.write(ByteBuffer.wrap(text(index).getBytes(StandardCharsets.ISO_8859_1)), 0);
+    }
+
+    /** The last entry that is known to be synced. */
+    long index() {
+        return index;
     }
 
     /** The log is synced up to an entry. */

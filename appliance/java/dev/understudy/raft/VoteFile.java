@@ -1,6 +1,6 @@
 package dev.understudy.raft;
 
-import dev.understudy.value.UuidAtom;
+import dev.understudy.disk.LocalDisk;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -15,19 +15,21 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 
 /**
  * The term that a member has come to, and for whom it has voted in it. The file is overwritten in place with one sector, which a disk writes whole or not at
- * all. So an election waits for one short sync, and a vote needs no free space. Any thread may call.
+ * all. So an election waits for one short sync, and a vote needs no free space. Thread-safe; only a save waits for the disk.
  */
 final class VoteFile {
-    /** More than any vote takes, also with the comments that Ratis writes. Empty lines fill the rest. */
-    private static final int LENGTH_BYTES = 128;
+    /** One sector: more than any vote takes, also with the comments that Ratis writes. Empty lines fill the rest. */
+    private static final int LENGTH_BYTES = 512;
 
     private final Path file;
+    private final LogKind kind;
     /** Null until the file is read. */
-    private RaftStorageMetadata vote;
-    private long savedAtMs;
+    private volatile RaftStorageMetadata vote;
+    private volatile long savedAtMs;
 
     /** @param directory that of the member's cluster */
-    VoteFile(Path directory) {
+    VoteFile(Path directory, LogKind kind) {
+        this.kind = kind;
         this.file = directory.resolve("current").resolve("raft-meta");
     }
 
@@ -42,26 +44,29 @@ final class VoteFile {
         state.load(new StringReader(text));
         String term = state.getProperty("term", "");
         String member = state.getProperty("votedFor", "?");
-        return text.endsWith("\n") && term.matches("\\d{1,18}") && (member.isEmpty() || UuidAtom.parse(member) != null)
+        return text.endsWith("\n") && term.matches("\\d{1,18}") && (member.isEmpty() || kind.isMemberId(member))
                 ? RaftStorageMetadata.valueOf(Long.parseLong(term), RaftPeerId.valueOf(member)) : null;
     }
 
     /** Null when it is for nobody. */
-    static UuidAtom member(RaftStorageMetadata vote) {
-        return UuidAtom.parse(vote.getVotedFor().toString());
+    static String member(RaftStorageMetadata vote) {
+        String id = vote.getVotedFor().toString();
+        return id.isEmpty() ? null : id;
     }
 
     /** What was saved last. */
-    synchronized RaftStorageMetadata get() throws IOException {
-        vote = vote == null ? read() : vote;
+    RaftStorageMetadata get() throws IOException {
         if (vote == null) {
-            throw MemberFiles.damage(file, "is damaged");
+            vote = read();
+        }
+        if (vote == null) {
+            throw new DamagedFileException(file, "is damaged");
         }
         return vote;
     }
 
     /** When that was, in ms since 1970; 0 when it was before this member's start. */
-    synchronized long savedAtMs() {
+    long savedAtMs() {
         return savedAtMs;
     }
 
@@ -70,9 +75,10 @@ final class VoteFile {
         return text + "\n".repeat(LENGTH_BYTES - text.length());
     }
 
+    /** The saved term never goes back. Ratis' candidate saves without the division's lock, so an older term can come late; it is skipped. */
     synchronized void save(RaftStorageMetadata next) throws IOException {
-        if (!next.equals(vote)) {
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        if (vote == null || !next.equals(vote) && next.getTerm() >= vote.getTerm()) {
+            try (FileChannel channel = LocalDisk.channel(file, StandardOpenOption.WRITE)) {
                 if (channel.write(ByteBuffer.wrap(text(next).getBytes(StandardCharsets.ISO_8859_1))) < LENGTH_BYTES) {
                     throw new IOException(file + ": was written in part");
                 }

@@ -6,6 +6,9 @@
  * dev.understudy.raft.LogListener} of every entry that is committed, in order, whoever proposed it. What an entry means is {@link dev.understudy.raft.Entry}:
  * records of transactions, of the same text and with the same positions as in a standalone file.
  *
+ * <p>The voters of a group keep their registers in the same kind of log ({@link dev.understudy.raft.LogKind}). {@link dev.understudy.raft.MemberSupervisor}
+ * restarts either kind of member, and applies the policy for stalled disks. {@link dev.understudy.raft.RatisAccess} lists what is used of Ratis' private parts.
+ *
  * <p>What the rest relies on:
  * <ul>
  * <li>An entry counts only if it was committed in the term for which it was written, and follows the position that it was executed on. Every member finds

@@ -12,8 +12,12 @@ public enum Call {
     ELECTION('E', 3_000, "RaftServerProtocolService/startLeaderElection"),
     /** An answer to a message beside the log. */
     MESSAGE('M', 3_000, "RaftClientProtocolService/unordered"),
-    /** The id of its cluster. */
-    CLUSTER('C', 3_000, "AdminProtocolService/groupList");
+    /** The id of its cluster. A request with a timeout also asks it to probe its disk, which earlier releases skip. */
+    CLUSTER('C', 3_000, "AdminProtocolService/groupList"),
+    /** Its leader, its members and the extent of its log. Between voters only. */
+    INFO('I', 3_000, "AdminProtocolService/groupInfo"),
+    /** To change the members. Between voters only. */
+    CONFIGURATION('F', 5_000, "AdminProtocolService/setConfiguration");
 
     /** Transactions that members pass on are as large as clients make them. */
     static final int LIMIT_BYTES = 512 << 20;

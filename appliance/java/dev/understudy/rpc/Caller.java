@@ -1,6 +1,7 @@
 package dev.understudy.rpc;
 
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
@@ -61,7 +62,7 @@ public final class Caller implements Closeable {
             answer = exchange(link, call, request, meanwhile);
         }
         if (answer.kind() != Link.ANSWER) {
-            throw new IOException(new String(answer.body(), StandardCharsets.UTF_8));
+            throw new RefusedCallException(new String(answer.body(), StandardCharsets.UTF_8));
         }
         return answer.body();
     }
@@ -131,7 +132,8 @@ public final class Caller implements Closeable {
                 return link;
             }
         } catch (SSLHandshakeException e) {
-            if (REFUSING.add(address)) {
+            // A server that stops meanwhile ends the connection without an alert.
+            if (!(e.getCause() instanceof EOFException) && REFUSING.add(address)) {
                 LOG.warn("{} and this server do not accept each other as members: {}", address.text(), e.getMessage());
             }
             throw giveUp(link, e);

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /** Calls a member of the first version. Any thread may call, and waits. */
 final class GrpcCaller {
     /** Of these the other side takes one request, and answers only when it knows that no more come. */
-    private static final Set<Call> UNARY = EnumSet.of(Call.VOTE, Call.ELECTION, Call.CLUSTER);
+    private static final Set<Call> UNARY = EnumSet.of(Call.VOTE, Call.ELECTION, Call.CLUSTER, Call.INFO, Call.CONFIGURATION);
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final UnixAddress file;

@@ -23,9 +23,15 @@ import org.apache.ratis.thirdparty.io.netty.channel.local.LocalAddress;
 import org.apache.ratis.thirdparty.io.netty.channel.local.LocalServerChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioDomainSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2ConnectionHandler;
 
 /** Answers members of the first version, on connections that the {@link Port} has accepted. */
 final class GrpcPort {
+    /** With these bytes HTTP/2 and TLS begin. */
+    private static final int HTTP2_FIRST_BYTE = 'P';
+    private static final int TLS_FIRST_BYTE = 0x16;
+    private static final int HTTP2_PREFACE_BYTES = 24;
+
     private final Responder responder;
     private final EventLoopGroup loop = Grpc.newLoop();
     /** Listens nowhere. */
@@ -43,17 +49,48 @@ final class GrpcPort {
         server = builder.build().start();
     }
 
-    /** @param first the byte that was read from the connection already */
-    void adopt(SocketChannel connection, byte first) throws IOException {
+    /** Whether a connection that begins with a byte can be that of a member of an earlier release. */
+    static boolean accepts(int first, boolean hasTls) {
+        return first == (hasTls ? TLS_FIRST_BYTE : HTTP2_FIRST_BYTE);
+    }
+
+    /**
+     * Serves a connection. It stays subject to the limits of the port, which may close it.
+     *
+     * @param first the byte that was read from the connection already
+     * @param onGreeted called once the handshake is over
+     * @param onClosed called when the connection has ended
+     */
+    void adopt(Link link, byte first, Runnable onGreeted, Runnable onClosed) throws IOException {
+        SocketChannel connection = link.channel();
         Channel channel = connection.getLocalAddress() instanceof UnixDomainSocketAddress ? new NioDomainSocketChannel(connection)
                 : new NioSocketChannel(connection);
         channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            private long receivedBytes;
+            private boolean isGreeted;
+
             @Override
-            public void channelRead(ChannelHandlerContext context, Object next) {
-                context.pipeline().remove(this);
-                context.fireChannelRead(Unpooled.wrappedBuffer(Unpooled.wrappedBuffer(new byte[] {first}), (ByteBuf) next));
+            public void channelRegistered(ChannelHandlerContext context) {
+                link.lend(channel::close);
+                context.fireChannelRegistered();
+            }
+
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                ByteBuf bytes = receivedBytes == 0 ? Unpooled.wrappedBuffer(Unpooled.wrappedBuffer(new byte[] {first}), (ByteBuf) message) : (ByteBuf) message;
+                receivedBytes += bytes.readableBytes();
+                context.fireChannelRead(bytes);
+                // gRPC adds its HTTP/2 handler only after a TLS handshake has succeeded.
+                if (!isGreeted && receivedBytes >= HTTP2_PREFACE_BYTES && context.pipeline().get(Http2ConnectionHandler.class) != null) {
+                    isGreeted = true;
+                    onGreeted.run();
+                }
+                if (isGreeted) {
+                    link.limitSilence(Link.IDLE_LIMIT_MS);
+                }
             }
         });
+        channel.closeFuture().addListener(closed -> onClosed.run());
         listener.pipeline().fireChannelRead(channel);
     }
 

@@ -65,6 +65,8 @@ final class Link implements Closeable {
     private volatile int limitMs = GREETING_LIMIT_MS;
     private DataInputStream in;
     private OutputStream out;
+    /** Closes the connection in place of this object, once it has been {@linkplain #lend lent}; or null. */
+    private volatile Runnable borrower;
 
     record Frame(int kind, byte[] body) {}
 
@@ -186,16 +188,28 @@ final class Link implements Closeable {
         return silentMs.get() > limitMs;
     }
 
-    /** Leaves the connection to somebody else. */
-    SocketChannel release() {
-        WATCHED.remove(this);
+    /**
+     * Lets another protocol use the connection. The silence limit still applies, so the borrower must call {@link #limitSilence} when bytes arrive.
+     *
+     * @param close called in place of closing the channel
+     */
+    void lend(Runnable close) {
+        borrower = close;
+    }
+
+    SocketChannel channel() {
         return channel;
     }
 
     @Override
     public void close() {
+        WATCHED.remove(this);
+        if (borrower != null) {
+            borrower.run();
+            return;
+        }
         try {
-            release().close();
+            channel.close();
         } catch (IOException e) {
             LOG.debug("while closing a connection to a member: {}", e.getMessage());
         }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class Port implements Closeable {
     private static final int RETRY_MS = 1_000;
     /** How many may be connected without having shown who they are. One more takes the place of the oldest, so that strangers keep no member out. */
-    private static final int GREETING_LIMIT_CONNECTIONS = 64;
+    static final int GREETING_LIMIT_CONNECTIONS = 64;
     private static final int LIMIT_CONNECTIONS = 512;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
@@ -60,6 +60,11 @@ public final class Port implements Closeable {
     /** Whether a member could listen at an address now. */
     public static boolean isPossible(String address) {
         return failure(() -> probe(new Address(address))) == null;
+    }
+
+    /** Throws the reason if a member could not listen at an address now. */
+    public static void requirePossible(String address) throws IOException {
+        probe(new Address(address));
     }
 
     /** Returns when a member can listen at an address. */
@@ -155,6 +160,7 @@ public final class Port implements Closeable {
     }
 
     private void greet(Link link) {
+        boolean isLent = false;
         try {
             int first = link.firstByte();
             if (first == Link.GREETING) {
@@ -162,18 +168,26 @@ public final class Port implements Closeable {
                 link.begin(credentials, false);
                 greeting.remove(link);
                 serve(link);
-            } else if (first >= 0) {
-                grpc().adopt(link.release(), (byte) first);
-            } else {
-                link.close();
+            } else if (GrpcPort.accepts(first, credentials != null)) {
+                GrpcPort earlier = grpc();
+                // Loading gRPC is not the caller's silence.
+                link.limitSilence(Link.GREETING_LIMIT_MS);
+                earlier.adopt(link, (byte) first, () -> greeting.remove(link), () -> forget(link));
+                isLent = true;
             }
         } catch (IOException e) {
             LOG.debug("{}: a connection has ended: {}", address.text(), e.toString());
-            link.close();
         } finally {
-            greeting.remove(link);
-            links.remove(link);
+            if (!isLent) {
+                forget(link);
+            }
         }
+    }
+
+    private void forget(Link link) {
+        greeting.remove(link);
+        links.remove(link);
+        link.close();
     }
 
     private void serve(Link link) throws IOException {

@@ -4,6 +4,9 @@ import dev.understudy.cluster.ClusterState;
 import dev.understudy.cluster.Clusters;
 import dev.understudy.configuration.FailoverSettings;
 import dev.understudy.configuration.PairSettings;
+import dev.understudy.disk.DiskWatch;
+import dev.understudy.disk.FilePaths;
+import dev.understudy.disk.Quarantine;
 import dev.understudy.failover.ServerId;
 import dev.understudy.health.Finding;
 import dev.understudy.health.HealthFacts;
@@ -18,7 +21,9 @@ import dev.understudy.transact.ServedDatabase;
 import dev.understudy.transact.ServiceModel;
 import dev.understudy.vote.VoterTrouble;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +54,8 @@ final class HealthWatch implements AutoCloseable {
     private final LongSupplier dateMs;
     private final Map<Subject, Long> sinceMs = new ConcurrentHashMap<>();
     private final ScheduledExecutorService looker = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("health", true));
+    /** The quarantined files of each database, as of the last look. */
+    private volatile Map<String, List<Path>> quarantined = Map.of();
     private volatile List<HealthFacts.DeafRemote> deafHttp = List.of();
 
     /** What something is about that is the matter. */
@@ -87,6 +94,7 @@ final class HealthWatch implements AutoCloseable {
         try {
             sources.hosts().values().forEach(DatabaseHost::look);
             sources.clusters().look();
+            lookForQuarantined();
             sources.tls().look();
             sources.remotes().lookForSockets();
             Set<Subject> present = new HashSet<>();
@@ -95,6 +103,24 @@ final class HealthWatch implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.warn("cannot find out how the databases fare", e);
         }
+    }
+
+    private void lookForQuarantined() {
+        Map<String, List<Path>> found = new HashMap<>(sources.clusters().quarantined());
+        sources.hosts().forEach((name, host) -> found.put(name, Quarantine.list(host.directory(), FilePaths.followLinks(host.path()).getFileName() + ".")));
+        quarantined = found;
+    }
+
+    /** The directory that holds a database; null when it is only in memory. */
+    Path directory(String database) {
+        DatabaseHost host = sources.hosts().get(database);
+        return host != null ? host.directory() : sources.clusters().directory(database);
+    }
+
+    private HealthFacts.Disk disk(String database) {
+        Path directory = directory(database);
+        return directory == null ? HealthFacts.Disk.HEALTHY
+                : new HealthFacts.Disk(DiskWatch.stall(directory), DiskWatch.isSlow(directory), quarantined.getOrDefault(database, List.of()));
     }
 
     /** How this server fares with each database that clients can know, by name. */
@@ -107,7 +133,8 @@ final class HealthWatch implements AutoCloseable {
         for (ServedDatabase database : sources.databases().all()) {
             HealthFacts.Part part = database.isReserved() ? null : part(database, copies.get(database.name()));
             if (part != null) {
-                all.put(database.name(), dated(database.name(), HealthJudgement.of(new HealthFacts(database.name(), part, deaf, isReachable))));
+                HealthFacts facts = new HealthFacts(database.name(), part, disk(database.name()), deaf, isReachable);
+                all.put(database.name(), dated(database.name(), HealthJudgement.of(facts)));
             }
         }
         return all;
@@ -125,7 +152,7 @@ final class HealthWatch implements AutoCloseable {
                     sources.obstacle().apply(name), host.storage());
         } else if (sources.clusters().has(name)) {
             ClusterState state = sources.clusters().state(name);
-            return new HealthFacts.Member(state.overview(), state.condition(), model.isAvailable(), model.trouble(), state.remotes(),
+            return new HealthFacts.Member(state.overview(), state.condition(), model.isAvailable(), model.trouble(), state.remotes(), state.obstacle(),
                     sources.clusters().gone(name));
         }
         String source = sources.relays().source(name);

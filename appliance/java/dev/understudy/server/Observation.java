@@ -1,5 +1,6 @@
 package dev.understudy.server;
 
+import dev.understudy.disk.DiskWatch;
 import dev.understudy.engine.DatabaseSnapshot;
 import dev.understudy.health.HealthFacts;
 import dev.understudy.pair.DatabaseHost;
@@ -13,6 +14,7 @@ import dev.understudy.transact.ServedDatabase;
 import dev.understudy.transact.ServiceModel;
 import dev.understudy.wire.IoLoops;
 import dev.understudy.wire.WireLimits;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +63,12 @@ public final class Observation {
     private static ObservedDatabase.StoredFile file(DatabaseHost host) {
         return new ObservedDatabase.StoredFile(host.path(), host.sizeBytes(), host.firstPosition().index(), host.isCompacting(),
                 host.storage().trouble(), host.storage().discarded().size(), host.syncer().durations());
+    }
+
+    /** How long the oldest outstanding operation on the disk of a database has taken so far, in ms. */
+    public long diskWaitMs(String database) {
+        Path directory = health.directory(database);
+        return directory == null ? 0 : DiskWatch.waitedMs(directory);
     }
 
     /** The clients. */

@@ -3,6 +3,7 @@ package dev.understudy.server;
 import dev.understudy.cluster.ClusterAdministration;
 import dev.understudy.cluster.ClusterResources;
 import dev.understudy.cluster.Clusters;
+import dev.understudy.clusterfile.IdentityCopy;
 import dev.understudy.configuration.AdministrationException;
 import dev.understudy.configuration.DatabaseSettings;
 import dev.understudy.configuration.PairSettings;
@@ -13,6 +14,7 @@ import dev.understudy.disk.FileLocks;
 import dev.understudy.failover.RoleChange;
 import dev.understudy.group.GroupView;
 import dev.understudy.health.HealthJudgement;
+import dev.understudy.pair.BackupRepair;
 import dev.understudy.pair.BackupSources;
 import dev.understudy.pair.DatabaseHost;
 import dev.understudy.pair.Participations;
@@ -49,6 +51,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** An OVSDB server: databases, remotes, and the sessions that the remotes bring, in one process. */
 public final class Server implements Administration, Sessions.Converter, DatabaseOwner, AutoCloseable {
@@ -102,7 +105,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
                 threads.timer(), this::nowMs);
         this.relays = new Relays(network, means, this);
         this.clusters = new Clusters(new ClusterResources(fileLocks, options.runDirectory(), means, tls::forMembers, options.clusterSecret(),
-                threads.administration(), memoryTrim::compacted, this::removeDatabase), this, locks, threads.timer());
+                options.repairsItself(), threads.administration(), memoryTrim::compacted, this::removeDatabase), this, locks, threads.timer());
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
                 () -> participations.pairing().server(), backups::settings, backups::obstacle, relays, remotes, tls.tls(),
                 options.failover(), participations::voterTrouble), options.tape()::dateMs);
@@ -137,7 +140,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
             throw new AdministrationException("ovsdb error: " + file + ": already open");
         }
         try {
-            host = DatabaseHost.open(Path.of(file), options, fileLocks, threads, this::nowMs, memoryTrim::compacted, this);
+            host = open(Path.of(file), pair);
         } catch (OvsdbException e) {
             if (RecordFile.isOfCluster(e) && kind != DatabaseSettings.FileKind.STANDALONE) {
                 return clusters.add(file, options.tape().isLive(), databases::checkNew, this::added, this::removeDatabase);
@@ -161,6 +164,16 @@ public final class Server implements Administration, Sessions.Converter, Databas
         backups.add(host, pair.apply(host.served().name()));
         added(host.served());
         return host.served().name();
+    }
+
+    /** Throws for the file of a cluster's member too, after repairing it if need be. */
+    private DatabaseHost open(Path file, Function<String, PairSettings> pair) {
+        Supplier<DatabaseHost> opener = () -> DatabaseHost.open(file, options, fileLocks, threads, this::nowMs, memoryTrim::compacted, this);
+        if (!options.repairsItself()) {
+            return opener.get();
+        }
+        IdentityCopy.restoreIfDamaged(file, fileLocks, System.currentTimeMillis());
+        return new BackupRepair(file, fileLocks, pair).open(opener);
     }
 
     private void added(ServedDatabase database) {
@@ -284,6 +297,11 @@ public final class Server implements Administration, Sessions.Converter, Databas
     public void serviceChanged(ServedDatabase served) {
         lookAtLocks();
         serverDatabase.update(served);
+    }
+
+    @Override
+    public void dismissClients(String reason) {
+        sessions.closeAll(reason);
     }
 
     /** Lets nobody hold locks while there are only backups. */

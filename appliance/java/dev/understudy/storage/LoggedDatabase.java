@@ -1,6 +1,7 @@
 package dev.understudy.storage;
 
 import dev.understudy.disk.IoErrors;
+import dev.understudy.disk.LocalDisk;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.DatabaseSnapshot;
@@ -95,7 +96,7 @@ public final class LoggedDatabase {
      * @return how long it is, in bytes
      */
     public static long write(Path file, Past database, long dateMs, long guessBytes, Pace pace) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.READ,
+        try (FileChannel channel = LocalDisk.channel(file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.READ,
                 StandardOpenOption.WRITE)) {
             long length = new SnapshotWriter(channel, false, database.ephemeral, pace)
                     .write(database.present, database.newestFirst, database.position, COMMENT, dateMs, guessBytes);

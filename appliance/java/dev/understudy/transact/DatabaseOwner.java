@@ -13,4 +13,7 @@ public interface DatabaseOwner {
 
     /** What clients may do, or how they are told of it, has changed. */
     void serviceChanged(ServedDatabase served);
+
+    /** Clients would wait in vain here, and are to be disconnected so that they try another server. */
+    void dismissClients(String reason);
 }

@@ -1,15 +1,13 @@
 package dev.understudy.vote;
 
 import dev.understudy.failover.Register;
+import dev.understudy.raft.Member;
+import dev.understudy.raft.MemberStatus;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
-import org.apache.ratis.server.DivisionInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,10 +24,10 @@ final class LeaderPlacement {
     private static final long TURN_MS = 200;
     /** A voter that answered this recently is there. */
     private static final long HEARD_LIMIT_MS = 700;
+    /** A voter that lacks more, as one with a stalled disk soon does, would hold up all questions while it fails to take over. */
+    private static final long LAG_LIMIT_ENTRIES = 1;
 
     private final VoteSettings settings;
-    private final ClientId client = ClientId.randomId();
-    private long lastCall;
     private long triedMs;
 
     LeaderPlacement(VoteSettings settings) {
@@ -57,22 +55,28 @@ final class LeaderPlacement {
 
     /** Called every now and then. */
     void look(RegisterVoter voter, long nowMs) throws IOException {
-        if (!voter.leads() || nowMs - triedMs < TRY_EVERY_MS && triedMs != 0) {
+        Member member = voter.member();
+        if (member == null || !member.leads() || nowMs - triedMs < TRY_EVERY_MS && triedMs != 0) {
             return;
         }
         Map<String, Integer> duties = duties(voter);
         int own = duties.getOrDefault(settings.electorate().self(), 0);
-        DivisionInfo info = voter.info();
-        Optional<String> other = info == null || own == 0 ? Optional.empty() : info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
-                .filter(follower -> follower.getLastRpcElapsedTimeMs() < HEARD_LIMIT_MS)
-                .map(follower -> RaftPeerId.valueOf(follower.getId().getId()).toString())
+        MemberStatus status = member.status();
+        Optional<String> other = status.members().stream()
+                .filter(peer -> peer.silentMs() >= 0 && peer.silentMs() < HEARD_LIMIT_MS && peer.matchIndex() >= status.committed() - LAG_LIMIT_ENTRIES)
+                .map(MemberStatus.Peer::id)
                 .filter(name -> duties.getOrDefault(name, 0) < own)
                 .min(Comparator.comparing(name -> duties.getOrDefault(name, 0)));
         if (other.isPresent()) {
             triedMs = nowMs;
             LOG.debug("{} shall lead the voters, as it has less to lose than the server here", other.get());
-            voter.server().transferLeadershipAsync(new TransferLeadershipRequest(client, settings.self(), settings.id(), ++lastCall,
-                    RaftPeerId.valueOf(other.get()), TRANSFER_LIMIT_MS));
+            Thread.ofPlatform().daemon().name("vote-transfer").start(() -> {
+                try {
+                    member.transfer(other.get(), TRANSFER_LIMIT_MS);
+                } catch (IOException e) {
+                    LOG.debug("{} has not taken over: {}", other.get(), e.getMessage());
+                }
+            });
         }
     }
 }

@@ -1,29 +1,19 @@
 package dev.understudy.vote;
 
 import dev.understudy.failover.Register;
+import dev.understudy.raft.MemberClient;
+import dev.understudy.rpc.Credentials;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.ratis.client.RaftClientRpc;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcFactory;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
-import org.apache.ratis.protocol.exceptions.NotLeaderException;
-import org.apache.ratis.protocol.exceptions.TimeoutIOException;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,38 +29,33 @@ final class RegisterQuestions implements AutoCloseable {
 
     /** How soon the next voter is asked as well; a healthy one takes some milliseconds. */
     private static final long NEXT_AFTER_MS = 300;
-    /** How long one voter may take on a busy machine, to which a connection must be made first. After that the connection is given up. */
-    static final int ANSWER_LIMIT_MS = 2_500;
     /** How long to wait after the first answer that is of no use; after the second twice as long, and so on. */
     private static final long PAUSE_MS = 20;
     private static final long PAUSE_MAX_MS = 100;
     /** After this time nobody waits for the answer any more: whoever asked asks again. */
     private static final long QUESTION_LIMIT_MS = 5_000;
 
-    private final VoteSettings settings;
-    private final List<RaftPeerId> voters;
+    private final String name;
+    private final SortedMap<String, String> addresses;
+    private final List<String> voters;
     private final ScheduledExecutorService thread;
     private final Supplier<RegisterVoter> self;
-    private final ClientId client = ClientId.randomId();
-    private final RaftClientRpc connections;
-    /** When the connection to a voter was given up last, by {@link System#nanoTime}. */
-    private final Map<RaftPeerId, Long> renewed = new HashMap<>();
-    private long lastCall;
+    private final MemberClient connections;
+    private final ExecutorService callers = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("vote-question").factory());
     /** Who was the last to answer as leader, or was named as such. */
-    private RaftPeerId leader;
+    private String leader;
     /** Who was the last not to answer; or null. */
-    private RaftPeerId silent;
+    private String silent;
     private int next;
 
     /** @param self the voter in this process, or null when there is none */
-    RegisterQuestions(VoteSettings settings, RaftProperties properties, Parameters parameters, ScheduledExecutorService thread,
-            Supplier<RegisterVoter> self) {
-        this.settings = settings;
-        this.voters = settings.electorate().voters().stream().map(voter -> RaftPeerId.valueOf(voter.name())).toList();
+    RegisterQuestions(VoteSettings settings, Credentials credentials, ScheduledExecutorService thread, Supplier<RegisterVoter> self) {
+        this.name = settings.electorate().self();
+        this.addresses = settings.addresses();
+        this.voters = settings.electorate().voters().stream().map(Voter::name).toList();
         this.thread = thread;
         this.self = self;
-        this.connections = new GrpcFactory(parameters).newRaftClientRpc(client, properties);
-        connections.addRaftPeers(settings.voters().getPeers());
+        this.connections = new MemberClient(settings.member(credentials, false, false));
     }
 
     private static final class Question {
@@ -94,7 +79,7 @@ final class RegisterQuestions implements AutoCloseable {
     }
 
     /** One voter was asked. */
-    private record Attempt(Question question, int number, RaftPeerId target, long sinceNs) {
+    private record Attempt(Question question, int number, String target) {
         /** Whether what comes next depends on this one. */
         boolean isLast() {
             return question.answer != null && question.attempts == number;
@@ -115,11 +100,8 @@ final class RegisterQuestions implements AutoCloseable {
             return;
         }
         RegisterVoter own = self.get();
-        Attempt attempt = new Attempt(question, ++question.attempts, target(own), System.nanoTime());
-        RaftClientRequest request = RaftClientRequest.newBuilder().setClientId(client).setServerId(attempt.target).setGroupId(settings.id())
-                .setCallId(++lastCall).setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(question.command)))
-                .setType(RaftClientRequest.writeRequestType()).build();
-        send(request, own).whenComplete((reply, failure) -> later(0, () -> replied(attempt, reply, failure)));
+        Attempt attempt = new Attempt(question, ++question.attempts, target(own));
+        send(attempt, own).whenComplete((reply, failure) -> later(0, () -> replied(attempt, reply, failure)));
         later(NEXT_AFTER_MS, () -> {
             if (attempt.isLast()) {
                 LOG.debug("{} has not answered about the register yet", attempt.target);
@@ -129,60 +111,43 @@ final class RegisterQuestions implements AutoCloseable {
         });
     }
 
-    /** Each request has a stream of its own: of several in one stream, all would end with the first that finds no leader. */
-    private CompletableFuture<RaftClientReply> send(RaftClientRequest request, RegisterVoter own) {
-        CompletableFuture<RaftClientReply> reply = new CompletableFuture<>();
-        if (own != null && request.getServerId().equals(settings.self())) {
-            try {
-                return own.submit(request);
-            } catch (IOException | RuntimeException e) {
-                reply.completeExceptionally(e);
-                return reply;
+    private CompletableFuture<MemberClient.Answer> send(Attempt attempt, RegisterVoter own) {
+        byte[] command = attempt.question.command;
+        return CompletableFuture.supplyAsync(() -> {
+            if (own != null && attempt.target.equals(name)) {
+                String known = own.leader();
+                return name.equals(known) ? own.submit(command).thenApply(result -> new MemberClient.Answer(result, name))
+                        : CompletableFuture.completedFuture(new MemberClient.Answer(null, known));
             }
-        }
-        Thread.ofVirtual().name("vote-question").start(() -> {
             try {
-                reply.complete(connections.sendRequest(request));
-            } catch (IOException | RuntimeException e) {
-                reply.completeExceptionally(e);
+                return CompletableFuture.completedFuture(connections.command(attempt.target, addresses.get(attempt.target), command));
+            } catch (IOException e) {
+                return CompletableFuture.<MemberClient.Answer>failedFuture(e);
             }
-        });
-        return reply;
+        }, callers).thenCompose(answer -> answer);
     }
 
     /** The voter in this process knows best who leads; then whoever is remembered; then one after the other. */
-    private RaftPeerId target(RegisterVoter own) {
+    private String target(RegisterVoter own) {
         if (leader != null) {
             return leader;
         }
-        RaftPeerId known = own == null ? null : own.leader();
+        String known = own == null ? null : own.leader();
         return known != null && !known.equals(silent) ? known : voters.get(next % voters.size());
     }
 
-    private void replied(Attempt attempt, RaftClientReply reply, Throwable failure) {
-        Throwable trouble = failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure;
-        if (trouble == null && !reply.isSuccess()) {
-            trouble = reply.getException();
-        }
-        if (trouble == null) {
+    private void replied(Attempt attempt, MemberClient.Answer reply, Throwable failure) {
+        if (failure != null) {
+            failed(attempt, failure);
+        } else if (reply.result() != null) {
             try {
-                answered(attempt, RegisterCodec.registers(reply.getMessage().getContent().toByteArray()));
-                return;
+                answered(attempt, RegisterCodec.registers(reply.result()));
             } catch (IOException e) {
-                trouble = e;
+                failed(attempt, e);
             }
-        }
-        if (trouble instanceof NotLeaderException notLeader) {
-            RaftPeerId named = notLeader.getSuggestedLeader() == null ? null : notLeader.getSuggestedLeader().getId();
-            if (attempt.isLast()) {
-                again(attempt.question, attempt.target.equals(named) || named != null && named.equals(silent) ? null : named);
-            }
-        } else if (trouble instanceof LeaderNotReadyException) {
-            if (attempt.isLast()) {
-                again(attempt.question, attempt.target);
-            }
-        } else {
-            failed(attempt, trouble);
+        } else if (attempt.isLast()) {
+            String named = reply.leader();
+            again(attempt.question, named == null || named.equals(silent) || !addresses.containsKey(named) ? null : named);
         }
     }
 
@@ -196,25 +161,13 @@ final class RegisterQuestions implements AutoCloseable {
 
     private void failed(Attempt attempt, Throwable trouble) {
         LOG.debug("{} does not answer about the register: {}", attempt.target, trouble.getMessage());
-        renew(attempt, trouble);
         if (attempt.isLast()) {
             silent = attempt.target;
             again(attempt.question, null);
         }
     }
 
-    /** Gives up the connection that an attempt was made over, if it failed by that, and was not given up already. */
-    private void renew(Attempt attempt, Throwable trouble) {
-        boolean isOld = attempt.sinceNs - renewed.getOrDefault(attempt.target, attempt.sinceNs) < 0;
-        if (!isOld && !attempt.target.equals(settings.self())) {
-            renewed.put(attempt.target, System.nanoTime());
-            // Closing the old one may wait for its end.
-            Thread.ofVirtual().start(() -> connections.handleException(attempt.target, trouble, trouble instanceof TimeoutIOException
-                    || connections.shouldReconnect(trouble)));
-        }
-    }
-
-    private void again(Question question, RaftPeerId named) {
+    private void again(Question question, String named) {
         leader = named;
         if (named == null) {
             next++;
@@ -230,10 +183,7 @@ final class RegisterQuestions implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            connections.close();
-        } catch (IOException e) {
-            LOG.debug("while closing the connections to the voters: {}", e.getMessage());
-        }
+        callers.shutdown();
+        connections.close();
     }
 }

@@ -1,90 +1,66 @@
 package dev.understudy.vote;
 
+import dev.understudy.disk.IoErrors;
+import dev.understudy.disk.LocalDisk;
 import dev.understudy.disk.PrivateDirectory;
+import dev.understudy.disk.Quarantine;
 import dev.understudy.failover.Register;
-import dev.understudy.raft.RatisClosing;
+import dev.understudy.raft.DamagedFileException;
+import dev.understudy.raft.EmptyMember;
+import dev.understudy.raft.Member;
+import dev.understudy.raft.MemberClient;
+import dev.understudy.raft.MemberSettings;
+import dev.understudy.raft.MemberSupervisor;
+import dev.understudy.rpc.Credentials;
+import dev.understudy.rpc.Port;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import org.apache.ratis.client.impl.ClientProtoUtils;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.GroupManagementRequest;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftGroupMemberId;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.DivisionInfo;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.util.ExitUtils;
-import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.FileUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One voter's part in keeping the registers: a server of Ratis, and what it knows of its state. The methods may be called by any thread. */
+/** One voter's part in keeping the registers: a {@link Member} of their log, from its first start through restarts and repairs. Thread-safe. */
 final class RegisterVoter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("vote");
 
     /** Is there as long as this directory's voter takes part. */
     private static final String MEMBER_FILE = "member";
+    private static final long JOIN_EVERY_MS = 300;
 
     private final VoteSettings settings;
-    private final RegisterMachine machine;
-    private final RaftServer server;
+    private final Credentials credentials;
+    private final MemberSupervisor supervisor;
+    private volatile RegisterLog log;
+    private volatile boolean isJoining;
 
     /**
-     * Opens the directory. Begins to vote if that was done before; if not, {@link VoterJoining} has to say whether and how.
+     * Opens the directory. Begins to vote if this voter has done so before, and else to join.
      *
      * @throws IOException when the directory cannot be used, or the address
      */
-    RegisterVoter(VoteSettings settings, RaftProperties properties, Parameters parameters) throws IOException {
+    RegisterVoter(VoteSettings settings, Credentials credentials) throws IOException {
         this.settings = settings;
-        this.machine = new RegisterMachine(new DurableVotes(settings));
-        // A voter that cannot go on ends, and not the process: that also serves databases.
-        ExitUtils.disableSystemExit();
+        this.credentials = credentials;
+        this.supervisor = new MemberSupervisor(settings.directory(), new Owner());
+        this.log = new RegisterLog(supervisor);
         PrivateDirectory.make(settings.directory());
-        boolean isMember = isMember(settings);
-        if (!isMember) {
-            // Else the log that an unfinished attempt to join leaves would count after the next start.
-            Files.deleteIfExists(settings.directory().resolve(MEMBER_FILE));
-        }
-        sweep(isMember ? "tmp" : "");
-        server = RaftServer.newBuilder()
-                .setServerId(settings.self())
-                .setGroup(isMember ? settings.voters() : null)
-                .setStateMachine(machine)
-                .setOption(RaftStorage.StartupOption.RECOVER)
-                .setProperties(properties)
-                .setParameters(parameters)
-                .build();
+        Port.requirePossible(settings.address());
         try {
-            server.start();
-        } catch (ExitUtils.ExitException e) {
-            close();
-            throw new IOException(rootMessage(e), e);
-        } catch (IOException | RuntimeException e) {
-            close();
-            throw e;
+            isJoining = !resume();
+            if (isJoining) {
+                supervisor.restartSoon();
+            }
+        } catch (IOException e) {
+            if (!MemberSupervisor.mayPass(IoErrors.reason(e))) {
+                throw e;
+            }
+            supervisor.failed(e.getMessage(), true);
         }
-    }
-
-    private static String rootMessage(Throwable thrown) {
-        Throwable root = thrown;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root.getMessage();
+        supervisor.start();
     }
 
     /** Whether this directory's voter takes part. What it holds otherwise is left from an attempt to, and worth nothing. */
@@ -92,101 +68,124 @@ final class RegisterVoter implements AutoCloseable {
         return Files.exists(settings.directory().resolve(MEMBER_FILE)) && Files.isDirectory(settings.logDirectory());
     }
 
-    /** Says that what is in the directory from now on counts. */
-    void remember() throws IOException {
-        Path file = settings.directory().resolve(MEMBER_FILE);
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            channel.force(true);
+    /** Returns false when the voter has to join, because it has no log or a damaged one. */
+    private boolean resume() throws IOException {
+        try {
+            if (isMember(settings)) {
+                start(true, true);
+                return true;
+            }
+        } catch (DamagedFileException e) {
+            if (!settings.repairsItself()) {
+                throw e;
+            }
+            Quarantine.report("the vote", e.getMessage(), Quarantine.keep(settings.logDirectory(), System.currentTimeMillis()),
+                    "joining the other voters again");
         }
-        try (FileChannel directory = FileChannel.open(settings.directory())) {
-            directory.force(true);
-        }
+        return false;
     }
 
-    /** Becomes a member of a group, with an empty log. */
-    void take(RaftGroup group) throws IOException {
-        RaftClientReply reply = server.groupManagement(GroupManagementRequest.newAdd(ClientId.randomId(), settings.self(), 1, group));
-        if (!reply.isSuccess()) {
-            throw new IOException(reply.getException());
-        }
+    /** @param founds whether all voters are members until the log says otherwise */
+    private void start(boolean wasMember, boolean founds) throws IOException {
+        log = new RegisterLog(supervisor);
+        supervisor.adopt(new Member(settings.member(credentials, wasMember, founds), log, Member.NOTHING_TOLD));
     }
 
-    /** Removes what attempts to receive a snapshot have left, since Ratis does not; or everything. */
-    private void sweep(String part) throws IOException {
-        Path left = settings.logDirectory().resolve(part);
-        if (Files.isDirectory(left)) {
-            try (Stream<Path> files = Files.walk(left)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    if (!file.equals(left) || part.isEmpty()) {
-                        Files.delete(file);
-                    }
+    private void join() throws IOException, InterruptedException {
+        isJoining = true;
+        // Else the log that an unfinished attempt leaves would count after the next start.
+        if (Files.deleteIfExists(settings.directory().resolve(MEMBER_FILE))) {
+            new LocalDisk().syncDirectory(settings.directory());
+        }
+        FileUtils.deleteFully(settings.logDirectory());
+        MemberSettings empty = settings.member(credentials, false, false);
+        try (MemberClient others = new MemberClient(empty)) {
+            VoterJoining joining = new VoterJoining(settings, others);
+            VoterJoining.Way way;
+            try (EmptyMember _ = new EmptyMember(empty)) {
+                for (way = joining.findWay(); way == null; way = joining.findWay()) {
+                    Thread.sleep(JOIN_EVERY_MS);
                 }
             }
+            if (way == VoterJoining.Way.FOUND) {
+                remember();
+                start(false, true);
+            } else {
+                start(false, false);
+                while (!joining.askToBeAdded()) {
+                    if (supervisor.isRestartDue()) {
+                        return;
+                    }
+                    Thread.sleep(JOIN_EVERY_MS);
+                }
+                remember();
+            }
         }
+        isJoining = false;
     }
 
-    /** What Ratis says of this voter, or null when it has given up. */
-    DivisionInfo info() {
-        RaftServer.Division division = division();
-        return division != null && division.getInfo().isAlive() && server.getLifeCycleState() == LifeCycle.State.RUNNING ? division.getInfo() : null;
+    /** Says that what is in the directory from now on counts. */
+    private void remember() throws IOException {
+        try (FileChannel channel = LocalDisk.channel(settings.directory().resolve(MEMBER_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+        new LocalDisk().syncDirectory(settings.directory());
+    }
+
+    /** Whether this voter has no log that counts, and has not been added by the others yet. */
+    boolean isJoining() {
+        return isJoining;
+    }
+
+    /** Null while it is stopped. */
+    Member member() {
+        return supervisor.member();
+    }
+
+    /** Why it is stopped; or null. */
+    String failure() {
+        return supervisor.failure();
     }
 
     /** Who leads the voters now, as far as this one knows; or null. */
-    RaftPeerId leader() {
-        DivisionInfo info = info();
-        return info == null ? null : info.getLeaderId();
-    }
-
-    boolean leads() {
-        DivisionInfo info = info();
-        return info != null && info.isLeaderReady();
-    }
-
-    /**
-     * Has itself elected, now, instead of a leader that is known to be gone, rather than when that has been missed for long enough. What is asked
-     * here is what a leader asks of a voter that is to take its place; without the last entries of that leader it is refused.
-     */
-    void succeed(RaftPeerId gone) throws IOException {
-        RaftServer.Division division = server.getDivision(settings.id());
-        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-        if (last != null && division.getInfo().isFollower() && gone.equals(division.getInfo().getLeaderId())) {
-            server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                    .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(RaftGroupMemberId.valueOf(gone, settings.id()), settings.self()))
-                    .setLeaderLastEntry(last.toProto())
-                    .build());
-        }
+    String leader() {
+        return supervisor.leader();
     }
 
     Map<String, Register> registers() {
-        return machine.registers();
+        return log.registers();
     }
 
-    /** Asks this voter, without a connection. */
-    CompletableFuture<RaftClientReply> submit(RaftClientRequest request) throws IOException {
-        return server.submitClientRequestAsync(request);
-    }
-
-    RaftServer server() {
-        return server;
+    /** Puts a command into the log without a connection, as {@link RegisterLog#asked}. May block. */
+    CompletableFuture<byte[]> submit(byte[] command) {
+        return log.asked(command);
     }
 
     @Override
     public void close() {
-        RatisClosing.run(() -> {
-            try {
-                server.close();
-            } catch (IOException | RuntimeException e) {
-                LOG.warn("while closing the voter: {}", e.getMessage());
-            }
-        }, division());
+        supervisor.close();
     }
 
-    /** Null when this voter is in no group. */
-    private RaftServer.Division division() {
-        try {
-            return server.getDivision(settings.id());
-        } catch (IOException | RuntimeException e) {
-            return null;
+    private final class Owner implements MemberSupervisor.Owner {
+        @Override
+        public void restart() throws IOException, InterruptedException {
+            if (!resume()) {
+                join();
+            }
+        }
+
+        @Override
+        public void stopped() {
+            log.leadsNoMore();
+        }
+
+        @Override
+        public void report(String failure) {
+            if (failure == null) {
+                LOG.info("this voter takes part again");
+            } else {
+                LOG.warn("this voter cannot go on: {}", failure);
+            }
         }
     }
 }

@@ -136,7 +136,8 @@ public final class Succession {
         } else {
             switch (sight.active()) {
                 case PRESENT -> forget();
-                case RESIGNED -> replace(steps, nowMs);
+                case RESIGNED -> replace(steps, nowMs, RESIGNED_LIMIT_MS, " is not active any more");
+                case UNFIT -> replace(steps, nowMs, 0, " reports that it has failed");
                 case SILENT, GONE -> succeed(steps, nowMs);
             }
         }
@@ -164,11 +165,11 @@ public final class Succession {
         }
     }
 
-    /** The active server itself says that it is not. */
-    private void replace(List<Step> steps, long nowMs) {
+    /** The active server itself reports that it does not do its work, so the voters need not confirm that. */
+    private void replace(List<Step> steps, long nowMs, long delayMs, String reason) {
         sinceMs = Math.min(sinceMs, nowMs);
-        if (nowMs - sinceMs >= RESIGNED_LIMIT_MS + rank() * TURN_MS) {
-            promote(steps, epoch.active() + " is not active any more", nowMs);
+        if (nowMs - sinceMs >= delayMs + rank() * TURN_MS) {
+            promote(steps, epoch.active() + reason, nowMs);
         }
     }
 

@@ -37,6 +37,8 @@ public record SuccessionView(Candidate own, State state, Register register, Acti
         PRESENT,
         /** It is there, and says that it is not active. */
         RESIGNED,
+        /** It is there, and reports that it cannot do its work, as with a stalled disk. The disk here is healthy. */
+        UNFIT,
         /** Nothing is heard of it. */
         SILENT,
         /** Its connections were closed, and its process does not accept another: it has ended. */

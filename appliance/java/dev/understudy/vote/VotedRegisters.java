@@ -1,8 +1,10 @@
 package dev.understudy.vote;
 
+import dev.understudy.disk.DiskWatch;
 import dev.understudy.failover.Register;
 import dev.understudy.failover.RegisterStore;
-import dev.understudy.rpc.QuietGrpc;
+import dev.understudy.raft.Member;
+import dev.understudy.rpc.Credentials;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,10 +17,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.DivisionInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,12 +38,9 @@ public final class VotedRegisters implements AutoCloseable {
     /** Questions that wait for their answers; what is asked beyond is never answered, as if the register could not be reached. */
     static final int QUESTIONS_LIMIT = 1_024;
 
-    private static final long JOIN_EVERY_MS = 300;
     private static final long CLOSE_LIMIT_MS = 300;
     private static final long WATCH_EVERY_MS = 500;
-    /** How long after a voter gave up it is started anew. */
-    private static final long RESTART_AFTER_MS = 5_000;
-    /** For how long a voter may be joining, or starting anew, before that is a matter for a person. */
+    /** For how long a voter may be joining before that is a matter for a person. */
     private static final long ABSENCE_LIMIT_MS = 10_000;
 
     private final VoteSettings settings;
@@ -53,21 +48,16 @@ public final class VotedRegisters implements AutoCloseable {
     private final LeaderPlacement leadership;
     private final CountDownLatch wanted = new CountDownLatch(1);
     private final CompletableFuture<Void> begun;
-    private RaftProperties properties;
-    private Parameters parameters;
     private volatile RegisterQuestions questions;
     private final List<Reading> waiting = new ArrayList<>();
     private volatile RegisterVoter voter;
-    /** Whether the voter here, if there is one, takes part. */
-    private volatile boolean isMember;
     private boolean isReading;
     private int proposals;
-    private long failedMs;
     /** When the voter here was last seen to take part, or began. */
     private long presentMs;
     private volatile VoterTrouble trouble;
     /** The leader that was asked something last; null when it did not answer. */
-    private RaftPeerId greeted;
+    private String greeted;
 
     private record Reading(String database, Consumer<Register> answer) {}
 
@@ -85,38 +75,28 @@ public final class VotedRegisters implements AutoCloseable {
         } catch (InterruptedException closed) {
             return;
         }
-        QuietGrpc.settle();
         try {
-            properties = VoterProperties.properties(settings);
-            parameters = VoterProperties.parameters(settings);
-            questions = new RegisterQuestions(settings, properties, parameters, thread, () -> voter);
-            vote();
+            Credentials credentials = settings.credentials();
+            questions = new RegisterQuestions(settings, credentials, thread, () -> voter);
+            vote(credentials);
         } catch (IOException e) {
             throw new CompletionException(e);
         }
     }
 
-    private void vote() throws IOException {
+    private void vote(Credentials credentials) throws IOException {
         if (settings.electorate().isVoter()) {
-            voter = new RegisterVoter(settings, properties, parameters);
+            voter = new RegisterVoter(settings, credentials);
             if (thread.isShutdown()) {
                 voter.close();
                 return;
             }
             presentMs = nowMs();
-            resumeOrJoin();
             thread.scheduleWithFixedDelay(this::watch, WATCH_EVERY_MS, WATCH_EVERY_MS, TimeUnit.MILLISECONDS);
         }
         if (settings.electorate().isEven()) {
             LOG.warn("{} voters can spare no more of them than {}", settings.electorate().voters().size(),
                     settings.electorate().voters().size() - 1);
-        }
-    }
-
-    private void resumeOrJoin() {
-        isMember = RegisterVoter.isMember(settings);
-        if (!isMember) {
-            Thread.ofPlatform().daemon().name("vote-join").start(this::join);
         }
     }
 
@@ -184,18 +164,24 @@ public final class VotedRegisters implements AutoCloseable {
     public void lost(String member) {
         onThread(() -> {
             RegisterVoter own = voter;
-            if (isMember && own != null && RaftPeerId.valueOf(member).equals(own.leader())) {
+            if (own != null && !own.isJoining() && member.equals(own.leader())) {
                 thread.schedule(() -> succeed(own, member), leadership.turnMs(own, member), TimeUnit.MILLISECONDS);
             }
         });
     }
 
+    /** On a thread of its own, since a vote waits for the disk. */
     private static void succeed(RegisterVoter own, String leader) {
-        try {
-            own.succeed(RaftPeerId.valueOf(leader));
-        } catch (IOException | RuntimeException e) {
-            LOG.debug("no election before its time: {}", e.getMessage());
-        }
+        Thread.ofPlatform().daemon().name("vote-elect").start(() -> {
+            try {
+                Member member = own.member();
+                if (member != null && leader.equals(member.leader())) {
+                    member.elect();
+                }
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("no election before its time: {}", e.getMessage());
+            }
+        });
     }
 
     private void onThread(Runnable action) {
@@ -245,65 +231,33 @@ public final class VotedRegisters implements AutoCloseable {
         });
     }
 
-    private void join() {
-        try (VoterJoining joining = new VoterJoining(settings, properties, parameters)) {
-            while (!isMember && !thread.isShutdown()) {
-                try {
-                    isMember = joining.attempt(voter);
-                } catch (IOException | RuntimeException e) {
-                    LOG.debug("not joined yet", e);
-                    if (!thread.isShutdown() && voter.info() != null) {
-                        // What the attempt has left must not be mistaken for a vote.
-                        voter.close();
-                        voter = new RegisterVoter(settings, properties, parameters);
-                    }
-                }
-                if (!isMember) {
-                    Thread.sleep(JOIN_EVERY_MS);
-                }
-            }
-        } catch (IOException e) {
-            LOG.error("this voter cannot join the others: {}", e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Starts a voter anew that has given up (its disk was full, say), and keeps the lead away from active servers. */
+    /** Finds out how the voter is, and keeps the lead away from active servers. */
     private void watch() {
         trouble = findTrouble();
-        if (!isMember) {
-            return;
-        }
         try {
-            if (voter.info() != null) {
-                failedMs = 0;
+            if (!voter.isJoining()) {
                 leadership.look(voter, nowMs());
                 greetLeader();
-            } else if (failedMs == 0) {
-                failedMs = nowMs();
-                LOG.warn("this voter cannot go on; it will be started anew");
-            } else if (nowMs() - failedMs >= RESTART_AFTER_MS) {
-                failedMs = nowMs();
-                voter.close();
-                voter = new RegisterVoter(settings, properties, parameters);
-                LOG.info("this voter was started anew");
-                resumeOrJoin();
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("this voter cannot start: {}", e.getMessage());
+            LOG.debug("cannot see who leads the voters: {}", e.getMessage());
         }
     }
 
     private VoterTrouble findTrouble() {
-        if (isMember && voter.info() != null) {
+        Member member = voter.member();
+        if (DiskWatch.stall(settings.directory()) instanceof String stall) {
+            return new VoterTrouble("the voter here cannot vote: " + stall, "check the disk: dmesg; iostat -x 1");
+        } else if (voter.failure() instanceof String failure) {
+            return new VoterTrouble("the voter here has stopped: " + failure, "see whether the disk is full or read-only: df -h " + settings.directory());
+        } else if (member != null && member.obstacle() instanceof String obstacle) {
+            return new VoterTrouble(obstacle, "check the network and the disks of both voters");
+        } else if (!voter.isJoining()) {
             presentMs = nowMs();
             return RegisterVoter.isMember(settings) ? null : new VoterTrouble(settings.directory() + " was removed or emptied, and the voter here keeps "
                     + "nothing on its disk", "restart this process while all other voters run");
-        } else if (nowMs() - presentMs < ABSENCE_LIMIT_MS) {
-            return null;
         }
-        return isMember ? new VoterTrouble("the voter here has stopped", "see whether the disk is full or read-only: df -h " + settings.directory())
+        return nowMs() - presentMs < ABSENCE_LIMIT_MS ? null
                 : new VoterTrouble("the voter here has an empty directory, and has not joined the others yet", "start all voters");
     }
 
@@ -314,7 +268,7 @@ public final class VotedRegisters implements AutoCloseable {
 
     /** Asks each new leader something, so that there is a connection to it, and all code is loaded, when a promotion must be quick. */
     private void greetLeader() {
-        RaftPeerId leader = voter.leader();
+        String leader = voter.leader();
         if (leader != null && !leader.equals(greeted)) {
             greeted = leader;
             questions.ask(new RegisterCommand.Ask(List.of()), answer -> {
@@ -336,19 +290,19 @@ public final class VotedRegisters implements AutoCloseable {
         if (own == null) {
             return new VoteStatus(VoteStatus.State.ASKING, null, 0, voters, Map.of(), trouble);
         }
-        if (!isMember) {
+        if (own.isJoining()) {
             return new VoteStatus(VoteStatus.State.JOINING, null, 0, voters, Map.of(), trouble);
         }
-        DivisionInfo info = own.info();
-        if (info == null) {
+        Member member = own.member();
+        if (member == null) {
             return new VoteStatus(VoteStatus.State.FAILED, null, 0, voters, own.registers(), trouble);
         }
-        String leader = info.getLeaderId() == null ? null : info.getLeaderId().toString();
-        VoteStatus.State state = info.isLeader() ? VoteStatus.State.LEADING : leader == null ? VoteStatus.State.SEEKING : VoteStatus.State.VOTING;
-        return new VoteStatus(state, leader, info.getCurrentTerm(), voters, own.registers(), trouble);
+        String leader = member.leader();
+        VoteStatus.State state = member.leads() ? VoteStatus.State.LEADING : leader == null ? VoteStatus.State.SEEKING : VoteStatus.State.VOTING;
+        return new VoteStatus(state, leader, member.term(), voters, own.registers(), trouble);
     }
 
-    /** Ends, and waits for that a moment only: Ratis takes seconds to part from members that are there no more, and loses nothing without. */
+    /** Ends, and waits for that a moment only: the close may wait for the disk, and nothing is lost without it. */
     @Override
     public void close() {
         Thread closing = Thread.ofPlatform().daemon().name("vote-end").start(this::closeCompletely);

@@ -3,7 +3,7 @@
  * for the part of one who is gone (docs/failover.md, docs/decisions/vote.md).
  *
  * <p>A voter is a data server or a witness, which holds no database. {@link dev.understudy.vote.VotedRegisters} keeps one register for each
- * database, changed by compare-and-set only, in a log that Apache Ratis replicates; a change counts when a majority of the voters has it on disk.
+ * database, changed by compare-and-set only, in a log of package {@code raft}; a change counts when a majority of the voters has it on disk.
  * {@link dev.understudy.vote.RegisterTable} is the state that log leads to, {@link dev.understudy.vote.RegisterVoter} one voter's part,
  * {@link dev.understudy.vote.RegisterQuestions} how anybody asks. {@link dev.understudy.vote.Succession} decides when this server's
  * copy of a database is to be promoted; it is an automaton without clocks and sockets, and what it may lose by a mistake is time only: whether a

@@ -45,6 +45,7 @@ final class ServerCommandLine {
     private boolean columnDiff = true;
     private boolean dataConversion = true;
     private boolean warmsUp = true;
+    private boolean repairsItself = true;
     private String configurationFile;
     private final PairOptionsReader pair;
     private final HttpOptions http = new HttpOptions();
@@ -74,7 +75,7 @@ final class ServerCommandLine {
             checkThatTapesCan(configuration);
         }
         return new ServerSettings(configuration, file(operands), controlSocket(), daemon, run, tlsNames(), durability, columnDiff,
-                dataConversion, tape.ofServer(), pair.failover(daemon::lasting), http.settings(tls, daemon::lasting), clusterSecret(), warmsUp);
+                dataConversion, tape.ofServer(), pair.failover(daemon::lasting), http.settings(tls, daemon::lasting), clusterSecret(), warmsUp, repairsItself);
     }
 
     /** All options, in the order in which an ambiguity lists them. */
@@ -97,7 +98,8 @@ final class ServerCommandLine {
                         Option.required("config-file", value -> configurationFile = value),
                         Option.required("cluster-secret", value -> clusterSecret = value).yielding(),
                         Option.required("durability", value -> durability = durability(value)).yielding(),
-                        Option.flag("no-warm-up", () -> warmsUp = false).yielding()))
+                        Option.flag("no-warm-up", () -> warmsUp = false).yielding(),
+                        Option.flag("no-self-repair", () -> repairsItself = false).yielding()))
                 .flatMap(List::stream).toList();
     }
 

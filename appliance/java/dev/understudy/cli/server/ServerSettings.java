@@ -28,8 +28,9 @@ import java.nio.file.Path;
  * @param http where health and figures are told over HTTP, or null for nowhere
  * @param clusterSecret by which the members of its clusters know each other, or null
  * @param warmsUp whether it warms up while it waits to take over
+ * @param repairsItself whether it replaces damaged files with a copy from the other servers
  */
 record ServerSettings(Configuration configuration, ConfigurationFile configurationFile, Path unixctl, DaemonOptions daemon, String run, TlsNames tls,
         Durability durability, boolean columnDiff, boolean dataConversion, Tape tape, FailoverSettings failover, HttpSettings http, Credentials clusterSecret,
-        boolean warmsUp) {
+        boolean warmsUp, boolean repairsItself) {
 }

@@ -7,10 +7,12 @@ import dev.understudy.cli.SchemaFile;
 import dev.understudy.clusterfile.ClusterCreator;
 import dev.understudy.clusterfile.ClusterHeader;
 import dev.understudy.clusterfile.ClusterReader;
+import dev.understudy.clusterfile.ClusterRecord;
 import dev.understudy.clusterfile.StandaloneExtract;
 import dev.understudy.disk.FileLocks;
 import dev.understudy.disk.IoErrors;
 import dev.understudy.engine.DatabaseSnapshot;
+import dev.understudy.raft.LogExport;
 import dev.understudy.record.EphemeralColumns;
 import dev.understudy.record.FileKind;
 import dev.understudy.record.RecordFile;
@@ -38,6 +40,8 @@ final class ClusterCommands {
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb");
     private static final int ELECTION_TIMER_MIN_MS = 100;
     private static final int ELECTION_TIMER_MAX_MS = 600_000;
+    /** More entries than the other members of a cluster can have had beyond those of one file. */
+    private static final long INDEX_LEAP = 1_000_000_000;
     /** Room for leading zeros. */
     private static final int ELECTION_TIMER_LIMIT_DIGITS = 9;
 
@@ -84,7 +88,7 @@ final class ClusterCommands {
                 createFromCluster(contents, arguments);
             } else {
                 DatabaseSchema schema = readSchema(contents);
-                create(arguments, schema, EphemeralColumns.of(schema), null);
+                create(arguments, schema, EphemeralColumns.of(schema), null, 0);
             }
             return 0;
         });
@@ -94,7 +98,7 @@ final class ClusterCommands {
         FileOptions options = FileOptions.readOnly(surroundings.uuids()).on(surroundings.disk());
         try (DatabaseFile file = DatabaseFile.openWhole(standalone, options)) {
             DatabaseSchema schema = file.database().schema();
-            create(arguments, schema, EphemeralColumns.of(schema), file.database().snapshot());
+            create(arguments, schema, EphemeralColumns.of(schema), file.database().snapshot(), 0);
         }
     }
 
@@ -106,11 +110,27 @@ final class ClusterCommands {
             Path standalone = directory.resolve("standalone.db");
             extract(clustered, standalone);
             LoggedDatabase log = LoggedDatabase.read(standalone, surroundings.uuids(), null);
-            create(arguments, log.database().schema(), log.ephemeral(), log.database().snapshot());
+            create(arguments, log.database().schema(), log.ephemeral(), log.database().snapshot(), reachedIndex(clustered) + INDEX_LEAP);
         } catch (IOException e) {
             throw IoErrors.of(clustered + ": cannot be copied", e);
         } finally {
             delete(directory);
+        }
+    }
+
+    /** An index that no entry in the log of a cluster's server exceeds. */
+    private static long reachedIndex(Path clustered) throws IOException {
+        try (RecordFile file = RecordFile.open(clustered, EnumSet.of(FileKind.CLUSTERED))) {
+            file.next();
+            ClusterHeader header = ClusterReader.header(file.text());
+            if (!(header.origin() instanceof ClusterHeader.Member member)) {
+                return LogExport.indexBound(clustered, header);
+            }
+            long index = member.snapshot() == null ? 0 : member.snapshot().index();
+            while (file.next()) {
+                index = ClusterReader.record(file.text()) instanceof ClusterRecord.Entry entry ? Math.max(index, entry.index()) : index;
+            }
+            return index;
         }
     }
 
@@ -154,11 +174,10 @@ final class ClusterCommands {
         }
     }
 
-    private void create(List<String> arguments, DatabaseSchema schema, EphemeralColumns ephemeral, DatabaseSnapshot rows) {
+    private void create(List<String> arguments, DatabaseSchema schema, EphemeralColumns ephemeral, DatabaseSnapshot rows, long reachedIndex) {
         String contents = arguments.get(1);
-        ClusterCreator.Contents data = rows == null
-                ? null
-                : new ClusterCreator.Contents(rows, "created from " + contents, surroundings.clock().millis());
+        ClusterCreator.Contents data = rows == null ? null
+                : new ClusterCreator.Contents(rows, "created from " + contents, surroundings.clock().millis(), reachedIndex);
         creator().create(Path.of(arguments.getFirst()), SchemaFile.lasting(schema, Path.of(contents)), ephemeral, data, arguments.get(2), electionTimerMs);
     }
 

@@ -31,6 +31,7 @@ final class WitnessOptions {
     private String secret;
     private String voters;
     private String unixctl;
+    private boolean repairsItself = true;
 
     WitnessOptions(String program, DefaultDirectories directories, LogOptions logging) {
         this.program = program;
@@ -45,7 +46,8 @@ final class WitnessOptions {
                 Option.required("group", value -> members = value),
                 Option.required("group-secret", value -> secret = value),
                 Option.required("voters", value -> voters = value),
-                Option.required("unixctl", value -> unixctl = value)));
+                Option.required("unixctl", value -> unixctl = value),
+                Option.flag("no-self-repair", () -> repairsItself = false).yielding()));
         options.addAll(daemon.options());
         options.addAll(logging.options());
         options.add(Option.answer("help", 'h', () -> LocalManuals.of(MANUAL, program, directories)));
@@ -67,7 +69,7 @@ final class WitnessOptions {
         Path directory = operands.isEmpty() ? directories.database().resolve(name + ".vote") : Path.of(operands.getFirst());
         Path control = "none".equals(unixctl) ? null
                 : directories.run().resolve(unixctl == null ? program + "." + ProcessHandle.current().pid() + ".ctl" : unixctl).toAbsolutePath();
-        return new WitnessSettings(group, electorate, directory.toAbsolutePath(), daemon, control);
+        return new WitnessSettings(group, electorate, directory.toAbsolutePath(), daemon, control, repairsItself);
     }
 
     private static void demand(String option, String value, String what) {

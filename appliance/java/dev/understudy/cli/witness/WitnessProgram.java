@@ -80,7 +80,8 @@ final class WitnessProgram {
 
     private VotedRegisters vote(WitnessSettings settings) {
         try {
-            return daemon.teardown().add(VotedRegisters.open(VoteSettings.of(settings.electorate(), settings.directory(), settings.group().secret())));
+            VoteSettings vote = VoteSettings.of(settings.electorate(), settings.directory(), settings.group().secret(), settings.repairsItself());
+            return daemon.teardown().add(VotedRegisters.open(vote));
         } catch (IOException e) {
             throw new FatalException(settings.directory() + ": cannot vote: " + e.getMessage(), e);
         }

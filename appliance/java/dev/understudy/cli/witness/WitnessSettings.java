@@ -10,5 +10,6 @@ import java.nio.file.Path;
  *
  * @param directory where it keeps its vote
  * @param unixctl its control socket, or null for none
+ * @param repairsItself whether it quarantines a damaged log and joins the other voters again
  */
-record WitnessSettings(GroupSettings group, Electorate electorate, Path directory, DaemonOptions daemon, Path unixctl) {}
+record WitnessSettings(GroupSettings group, Electorate electorate, Path directory, DaemonOptions daemon, Path unixctl, boolean repairsItself) {}

@@ -40,6 +40,7 @@ class HealthJudgementTest {
     private String partner;
     private String obstacle;
     private HealthFacts.Storage storage = WHOLE;
+    private HealthFacts.Disk disk = HealthFacts.Disk.HEALTHY;
     private final List<PeerStatus> peers = new ArrayList<>();
     private final List<DeafRemote> deaf = new ArrayList<>();
     private boolean isReachable = true;
@@ -50,7 +51,7 @@ class HealthJudgementTest {
         RoleStatus roleStatus = new RoleStatus(role, condition, state, epoch, register, policy, role == Role.ACTIVE ? null : A,
                 new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
         DatabaseStatus status = new DatabaseStatus("T", roleStatus, peers, 0, "");
-        return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, mode, Set.of("w"), null, partner, obstacle, storage), deaf,
+        return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, mode, Set.of("w"), null, partner, obstacle, storage), disk, deaf,
                 isReachable));
     }
 
@@ -145,7 +146,15 @@ class HealthJudgementTest {
         storage = new HealthFacts.Storage(FILE, "T.db: write failed (No space left on device)", false, false, true, List.of(), null);
         assertIs(Health.BROKEN, false, "No space left on device); see whether the disk is full or read-only: df -h /data", active());
         storage = new HealthFacts.Storage(FILE, "T.db: sync failed", true, false, true, List.of(), null);
-        assertIs(Health.BROKEN, false, "ovs-appctl ovsdb-server/compact T", active());
+        assertIs(Health.BROKEN, false, "the server rewrites the file as soon as the disk works", active());
+    }
+
+    @Test
+    void aStalledDiskIsAFailureThatNamesTheBackupToPromote() {
+        disk = new HealthFacts.Disk("the disk is stalled: fsync of T.db", true, List.of());
+        peers.add(peer(B, "backup", true, true));
+        assertIs(Health.BROKEN, false, "fsync of T.db; make b the active server, there: understudy promote T", active(A, B));
+        assertFalse(active().isFit());
     }
 
     @Test
@@ -241,7 +250,7 @@ class HealthJudgementTest {
                 new CommitPolicy.Sync(1), null, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
         List<PeerStatus> peers = List.of(peer(B, "backup", !B.equals(silent), !B.equals(silent)));
         return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Member(new DatabaseStatus("T", roleStatus, peers, 0, "", A), condition, isAvailable,
-                "why", List.of("tcp:192.0.2.9:6643"), null), List.of(), true));
+                "why", List.of("tcp:192.0.2.9:6643"), null, null), HealthFacts.Disk.HEALTHY, List.of(), true));
     }
 
     @Test
@@ -264,6 +273,7 @@ class HealthJudgementTest {
     }
 
     private static HealthJudgement relay(boolean isAvailable, boolean isConnected) {
-        return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Relay("tcp:192.0.2.1:6642", isAvailable, isConnected), List.of(), true));
+        return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Relay("tcp:192.0.2.1:6642", isAvailable, isConnected), HealthFacts.Disk.HEALTHY,
+                List.of(), true));
     }
 }

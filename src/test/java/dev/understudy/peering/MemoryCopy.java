@@ -185,4 +185,14 @@ final class MemoryCopy implements LocalCopy {
         }
         saved = facts;
     }
+
+    @Override
+    public String stall() {
+        return null;
+    }
+
+    @Override
+    public void heardOf(Epoch epoch) {
+        // Memory never stalls.
+    }
 }

@@ -55,7 +55,7 @@ final class FirstVersionMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext context) {
         LogEntryProto entry = context.getLogEntry();
-        listener.committed(entry.getTerm(), entry.getIndex(), chunks.add(entry.getStateMachineLogEntry().getLogData()));
+        listener.committed(entry.getTerm(), entry.getIndex(), chunks.add(entry.getTerm(), entry.getStateMachineLogEntry().getLogData()));
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         return CompletableFuture.completedFuture(Message.EMPTY);
     }

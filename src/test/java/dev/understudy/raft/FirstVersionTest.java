@@ -1,6 +1,7 @@
 package dev.understudy.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.Ports;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.RaftClient;
@@ -85,13 +87,17 @@ class FirstVersionTest {
         return EntryChunks.split(text.getBytes(StandardCharsets.UTF_8)).getFirst();
     }
 
+    private static RaftPeer peer(MemberSettings settings) {
+        return MemberSet.peers(Map.of(settings.self(), settings.address())).getFirst();
+    }
+
     private static RaftServer start(MemberSettings settings, int port, Parameters parameters, Listener listener) throws IOException {
         RaftProperties properties = RatisSettings.properties(settings);
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
         GrpcConfigKeys.setUseEpoll(properties, false);
         GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
         GrpcConfigKeys.Server.setPort(properties, port);
-        RaftPeerId id = RaftPeerId.valueOf(settings.self().toString());
+        RaftPeerId id = RaftPeerId.valueOf(settings.self());
         RaftServer server = RaftServer.newBuilder().setServerId(id).setGroup(RaftGroup.valueOf(settings.group()))
                 .setStateMachine(new FirstVersionMachine(listener)).setProperties(properties).setParameters(parameters).build();
         server.start();
@@ -109,17 +115,19 @@ class FirstVersionTest {
         int port = Ports.free();
         MemberSettings ours = settings(1, Ports.free(), credentials);
         MemberSettings theirs = settings(2, port, credentials);
-        RaftPeer peer = Member.peer(ours.self(), ours.address());
+        RaftPeer peer = peer(ours);
         Listener here = new Listener();
         Listener there = new Listener();
-        try (Member member = new Member(ours, here, 0); RaftServer first = start(theirs, port, parameters, there);
+        try (Member member = new Member(ours, here, Member.NOTHING_TOLD); RaftServer first = start(theirs, port, parameters, there);
                 RaftClient client = RaftClient.newBuilder().setProperties(first.getProperties()).setParameters(parameters).setLeaderId(first.getId())
-                        .setRaftGroup(RaftGroup.valueOf(ours.group(), peer, Member.peer(theirs.self(), theirs.address()))).build()) {
-            assertEquals(CLUSTER, ClusterSearch.cluster(ours, List.of(theirs.address()), null));
+                        .setRaftGroup(RaftGroup.valueOf(ours.group(), peer, peer(theirs))).build()) {
+            try (MemberClient search = new MemberClient(ours)) {
+                assertEquals(CLUSTER, search.cluster(theirs.address()));
+            }
             assertEquals(List.of(ours.group()), client.getGroupManagementApi(peer.getId()).list().getGroupIds());
             here.await("leads");
-            member.add(theirs.self(), theirs.address(), true);
-            assertTrue(member.propose(piece("one")));
+            member.change(member.members().with(theirs.self(), theirs.address(), true));
+            assertNotEquals(Member.NOT_TAKEN, member.propose(member.term(), "one".getBytes(StandardCharsets.UTF_8)));
             there.await("one");
 
             member.transfer(theirs.self(), LIMIT.toMillis());
@@ -128,7 +136,7 @@ class FirstVersionTest {
 
             assertTrue(client.admin().transferLeadership(peer.getId(), LIMIT.toMillis()).isSuccess());
             here.await("leads", "one", "two", "leads");
-            assertTrue(member.propose(piece("three")));
+            assertNotEquals(Member.NOT_TAKEN, member.propose(member.term(), "three".getBytes(StandardCharsets.UTF_8)));
             there.await("one", "leads", "two", "three");
         }
     }

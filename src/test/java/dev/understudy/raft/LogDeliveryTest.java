@@ -1,6 +1,7 @@
 package dev.understudy.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ class LogDeliveryTest {
 
     private void begin(TermIndex snapshot, Predicate<LogEntryProto> leadsFrom) throws IOException {
         log = MemberLogTest.open(MemberLogTest.prepare(directory), snapshot, Assertions::fail);
-        delivery = new LogDelivery(log, new Listener(), 0, leadsFrom);
+        delivery = new LogDelivery(LogKind.DATABASE, log, new Listener(), 0, leadsFrom);
         delivery.restore(directory, snapshot);
     }
 
@@ -86,7 +87,7 @@ class LogDeliveryTest {
 
     @Test
     void aTermWaitsForTheUpdaterOnlyWhenItHasOtherMembers() throws IOException {
-        begin(RatisStateMachine.BEGINNING, first -> first.getTerm() == 2);
+        begin(SnapshotStore.BEGINNING, first -> first.getTerm() == 2);
         commit(1, "one");
         assertEquals(List.of(), told);
         pass();
@@ -98,7 +99,7 @@ class LogDeliveryTest {
 
     @Test
     void aLeadThatEndsWhileItIsToldIsNotTheLastWord() throws IOException {
-        begin(RatisStateMachine.BEGINNING, first -> !told.contains("leads"));
+        begin(SnapshotStore.BEGINNING, first -> !told.contains("leads"));
         commit(1, "one");
         pass();
         assertEquals(List.of("term 1", "leads", "leads no more"), told);

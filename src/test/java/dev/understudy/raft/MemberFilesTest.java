@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What becomes of a member whose files are damaged or missing: what was acknowledged is still there, or it does not begin, names the file, and says how it is
- * replaced. The table is printed to {@code target/member-files.txt}.
+ * What becomes of a member whose files are damaged or missing: what was acknowledged is still there, or it does not begin, and names the
+ * file. The table is printed to {@code target/member-files.txt}.
  */
 @Timeout(300)
 @Tag("long")
@@ -79,7 +79,7 @@ class MemberFilesTest {
 
     private Member member(Path place, int number, boolean wasMember, Numbers numbers) throws IOException {
         return new Member(new MemberSettings(CLUSTER, id(number), addresses.get(number), place, place.resolve("m" + number), wasMember,
-                !wasMember && number == 0, TIMER_MS, null), numbers, 0);
+                !wasMember && number == 0, TIMER_MS, null), numbers, Member.NOTHING_TOLD);
     }
 
     private static Member leader(Member... members) {
@@ -100,7 +100,7 @@ class MemberFilesTest {
         for (int i = from; i <= to; i++) {
             int number = i;
             byte[] text = Integer.toString(i).getBytes(StandardCharsets.US_ASCII);
-            Waiting.until(LIMIT, () -> leader(members).propose(EntryChunks.split(text).getFirst()), () -> "not taken: " + number);
+            Waiting.until(LIMIT, () -> leader(members).propose(leader(members).term(), text) != Member.NOT_TAKEN, () -> "not taken: " + number);
         }
         Waiting.until(LIMIT, () -> Stream.of(told).allMatch(one -> one.told.contains(to)), () -> "not told: " + to);
     }
@@ -137,22 +137,22 @@ class MemberFilesTest {
             if (i == 0) {
                 write(new Member[] {members[0]}, new Numbers[] {told[0]}, 1, 1);
             } else {
-                members[0].add(id(i), addresses.get(i), true);
+                members[0].change(members[0].members().with(id(i).toString(), addresses.get(i), true));
             }
         }
         write(members, told, 2, 5);
         compact(members, told);
         write(members, told, 6, 8);
-        members[0].transfer(id(1), LIMIT.toMillis());
+        members[0].transfer(id(1).toString(), LIMIT.toMillis());
         write(members, told, 9, 10);
-        members[1].transfer(id(0), LIMIT.toMillis());
+        members[1].transfer(id(0).toString(), LIMIT.toMillis());
         write(members, told, 11, 15);
         // What is in this one is in the log no more.
         compact(members, told);
-        members[0].transfer(id(1), LIMIT.toMillis());
+        members[0].transfer(id(1).toString(), LIMIT.toMillis());
         write(members, told, 16, 20);
         copy(now, yesterday);
-        members[1].transfer(id(0), LIMIT.toMillis());
+        members[1].transfer(id(0).toString(), LIMIT.toMillis());
         write(members, told, 21, 30);
         for (Member member : members) {
             member.close();
@@ -203,8 +203,8 @@ class MemberFilesTest {
             }
             return "begins, and nothing is lost";
         } catch (IOException e) {
-            assertTrue(e.getMessage().startsWith(place.toString()) && e.getMessage().contains("ovsdb-tool join-cluster"), file + ": " + e);
-            return "refuses: " + e.getMessage().substring(place.toString().length()).replaceAll(" \\(to replace.*", "");
+            assertTrue(e.getMessage().startsWith(place.toString()) && e instanceof DamagedFileException, file + ": " + e);
+            return "refuses: " + e.getMessage().substring(place.toString().length());
         }
     }
 

@@ -29,6 +29,7 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
@@ -51,7 +52,7 @@ class MemberLogTest {
     private final TreeMap<Long, LogEntryProto> expected = new TreeMap<>();
     private Path current;
     private MemberLog log;
-    private TermIndex snapshot = RatisStateMachine.BEGINNING;
+    private TermIndex snapshot = SnapshotStore.BEGINNING;
     private long term = 1;
 
     @BeforeEach
@@ -81,9 +82,10 @@ class MemberLogTest {
         Path directory = current.getParent();
         LogOutline outline = new LogOutline();
         List<LogSegment> segments = new LogCheck(outline, SyncedMark.read(directory), true).read(current, snapshot);
-        RaftProperties properties = RatisDefaults.properties();
+        RaftProperties properties = new RaftProperties();
+        RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         MemberLog log = new MemberLog(RaftGroupMemberId.valueOf(RaftPeerId.valueOf("one"), RaftGroupId.randomId()), properties, outline,
-                new LogFiles(current, segments, SyncedMark.open(directory)), new VoteFile(directory), onFailure);
+                new LogFiles(current, segments, SyncedMark.open(directory)), new VoteFile(directory, LogKind.DATABASE), onFailure, onFailure);
         log.onProposed(entry -> { });
         log.open(snapshot.getIndex(), entry -> { });
         return log;
@@ -233,7 +235,26 @@ class MemberLogTest {
         receive(List.of(entry));
         log.updateCommitIndex(entry.getIndex(), term, false);
         assertThrows(IllegalStateException.class, () -> log.append(List.of(entry.toBuilder().setTerm(term + 1).build())));
+        assertEquals(List.of("entry 2 is committed, and another one comes in its place"), failures);
+        failures.clear();
+        restart();
         assertWhole();
+    }
+
+    @Test
+    void aTermThatGoesBackEndsTheLog() {
+        term = 5;
+        receive(List.of(data(1)));
+        assertThrows(IllegalStateException.class, () -> log.append(List.of(data(1).toBuilder().setTerm(4).build())));
+        assertEquals(List.of("the term goes back from 5 to 4 at entry 3"), failures);
+    }
+
+    @Test
+    void anEntryIsNotReleasedBeforeItIsCommitted() {
+        LogEntryProto entry = data(1);
+        receive(List.of(entry));
+        assertThrows(IllegalStateException.class, () -> log.checkReleasable(entry, term));
+        assertTrue(failures.getFirst().startsWith("entry 2 is released, but the log is committed up to"), failures::toString);
     }
 
     @Test
@@ -262,10 +283,18 @@ class MemberLogTest {
 
     @Test
     void aShorterVoteLeavesNothingOfALongerOne() throws IOException {
-        log.persistMetadata(RaftStorageMetadata.valueOf(Long.MAX_VALUE / 10, RaftPeerId.valueOf(UuidAtom.of(1, 1).toString())));
-        RaftStorageMetadata none = RaftStorageMetadata.valueOf(7, null);
+        log.persistMetadata(RaftStorageMetadata.valueOf(7, RaftPeerId.valueOf(UuidAtom.of(1, 1).toString())));
+        RaftStorageMetadata none = RaftStorageMetadata.valueOf(8, null);
         log.persistMetadata(none);
         restart();
         assertEquals(none, log.loadMetadata());
+    }
+
+    @Test
+    void theSavedTermNeverGoesBack() throws IOException {
+        log.persistMetadata(RaftStorageMetadata.valueOf(8, null));
+        log.persistMetadata(RaftStorageMetadata.valueOf(7, null));
+        restart();
+        assertEquals(8, log.loadMetadata().getTerm());
     }
 }

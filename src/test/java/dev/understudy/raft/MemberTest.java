@@ -1,6 +1,7 @@
 package dev.understudy.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.Waiting;
@@ -60,7 +61,7 @@ class MemberTest {
         public void committed(long entryTerm, long index, byte[] entry) {}
 
         @Override
-        public void membersChanged(SortedMap<UuidAtom, String> members) {
+        public void membersChanged(SortedMap<String, String> members) {
             toldMembers.incrementAndGet();
         }
 
@@ -91,7 +92,11 @@ class MemberTest {
 
     private Member start(int number, LoadingListener listener) throws IOException {
         return new Member(new MemberSettings(UuidAtom.of(1, 1), UuidAtom.of(2, number), "unix:socket" + number, directory, directory.resolve("log" + number),
-                false, listener.founds, 60_000, null), listener, 0);
+                false, listener.founds, 60_000, null), listener, Member.NOTHING_TOLD);
+    }
+
+    private static void add(Member leader, Member joiner) throws IOException {
+        leader.change(leader.members().with(joiner.settings().self(), joiner.settings().address(), true));
     }
 
     @Test
@@ -100,9 +105,9 @@ class MemberTest {
         LoadingListener second = new LoadingListener(false);
         try (Member founder = start(1, first); Member joiner = start(2, second)) {
             first.term.get(LIMIT_SECONDS, TimeUnit.SECONDS);
-            founder.add(joiner.settings().self(), joiner.settings().address(), true);
+            add(founder, joiner);
             assertEquals(DATABASE_BYTES, second.restoredBytes.get(LIMIT_SECONDS, TimeUnit.SECONDS));
-            Waiting.until("it knows that it is a member", joiner::isListed);
+            Waiting.until("it knows that it is a member", () -> joiner.members().voters().containsKey(joiner.settings().self()));
             // The two ends of the snapshot, and the three entries of the log that name members.
             assertTrue(second.toldMembers.get() <= 5, "told " + second.toldMembers + " times");
         }
@@ -115,7 +120,7 @@ class MemberTest {
         try (Member founder = start(1, first); Member joiner = start(2, second)) {
             long term = first.term.get(LIMIT_SECONDS, TimeUnit.SECONDS);
             FutureTask<Void> adding = new FutureTask<>(() -> {
-                founder.add(joiner.settings().self(), joiner.settings().address(), true);
+                add(founder, joiner);
                 return null;
             });
             founder.compact(term, founder.log().getLastCommittedIndex(), Pace.full(), file -> {
@@ -133,7 +138,7 @@ class MemberTest {
         FailingListener listener = new FailingListener();
         Member member = start(1, listener);
         long term = listener.term.get(LIMIT_SECONDS, TimeUnit.SECONDS);
-        assertTrue(member.propose(Member.pieces(new Entry.ElectionTimer(term, 2_000)).getFirst()));
+        assertNotEquals(Member.NOT_TAKEN, member.propose(term, new Entry.ElectionTimer(term, 2_000).encode()));
         listener.applying.get(LIMIT_SECONDS, TimeUnit.SECONDS);
         CompletableFuture.runAsync(member::close).get(LIMIT_SECONDS, TimeUnit.SECONDS);
     }

@@ -1,9 +1,9 @@
 package dev.understudy.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.understudy.rpc.QuietGrpc;
+import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -51,13 +51,15 @@ class RatisStateMachineTest {
         try (RaftStorage storage = RaftStorage.newBuilder().setDirectory(directory.toFile()).setOption(RaftStorage.StartupOption.RECOVER)
                 .setStorageFreeSpaceMin(SizeInBytes.ONE_MB).build()) {
             storage.initialize();
-            RatisStateMachine machine = new RatisStateMachine(listener, new LogDelivery(null, listener, 0, first -> false), null, false);
+            MemberSettings settings = new MemberSettings(UuidAtom.ZERO, UuidAtom.ZERO, "unix:one", directory, directory, false, false, 1_000, null);
+            LogDelivery delivery = new LogDelivery(LogKind.DATABASE, null, listener, 0, first -> false);
+            RatisStateMachine machine = new RatisStateMachine(settings, listener, delivery, new SnapshotStore(directory), null);
             machine.initialize(server, RaftGroupId.randomId(), storage);
             assertEquals(List.of(), told);
             Path received = storage.getStorageDir().getStateMachineDir().toPath().resolve("snapshot.1_7");
             Files.writeString(received, "something else");
             MD5FileUtil.computeAndSaveMd5ForFile(received.toFile());
-            assertThrows(IOException.class, machine::reinitialize);
+            machine.reinitialize();
             assertEquals(List.of("failed the database that it was sent cannot be used: damaged"), told);
         }
     }

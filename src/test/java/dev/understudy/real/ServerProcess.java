@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
@@ -29,6 +30,7 @@ public final class ServerProcess implements AutoCloseable {
     private final List<Endpoint> endpoints;
     private final List<String> options;
     private final String jvmOptions;
+    private final Map<String, String> environment;
     private Process process;
 
     private ServerProcess(Plan plan) {
@@ -39,6 +41,7 @@ public final class ServerProcess implements AutoCloseable {
         endpoints = List.copyOf(plan.endpoints);
         options = List.copyOf(plan.options);
         jvmOptions = plan.jvmOptions;
+        environment = plan.environment;
     }
 
     /** What to start; {@link #start} makes the process. */
@@ -55,6 +58,7 @@ public final class ServerProcess implements AutoCloseable {
         private final List<Endpoint> endpoints = new ArrayList<>();
         private final List<String> options = new ArrayList<>();
         private String jvmOptions = "";
+        private Map<String, String> environment = Map.of();
 
         private Plan(ServerKind kind, Path directory) {
             this.kind = kind;
@@ -84,6 +88,12 @@ public final class ServerProcess implements AutoCloseable {
 
         public Plan option(String option) {
             options.add(option);
+            return this;
+        }
+
+        /** Further variables for the server. */
+        public Plan environment(Map<String, String> variables) {
+            environment = variables;
             return this;
         }
 
@@ -123,6 +133,7 @@ public final class ServerProcess implements AutoCloseable {
             builder.environment().put("OVS_LOGDIR", directory.toString());
             builder.environment().put("OVS_DBDIR", directory.toString());
             builder.environment().put("UNDERSTUDY_JVM_OPTIONS", jvmOptions);
+            builder.environment().putAll(environment);
             process = builder.start();
             // No server outlives a test run that is interrupted.
             Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));

@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.Ports;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -102,6 +104,25 @@ class CallerTest {
             assertArrayEquals(WORD, caller.call(Call.APPEND, WORD));
             slowAnswer.complete(WORD);
             assertArrayEquals(WORD, slow.get());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"P", "x"})
+    void strangersCannotHoldMoreConnectionsThanTheLimit(String firstByte) throws IOException {
+        List<Socket> strangers = new ArrayList<>();
+        try (Port _ = open(tcp, null); Caller caller = new Caller(tcp, directory, null)) {
+            for (int i = 0; i <= Port.GREETING_LIMIT_CONNECTIONS; i++) {
+                strangers.add(new Socket(InetAddress.getLoopbackAddress(), tcp.socket().getPort()));
+                strangers.getLast().getOutputStream().write(firstByte.charAt(0));
+            }
+            // Returns when the oldest has been closed to make room.
+            strangers.getFirst().getInputStream().readAllBytes();
+            assertArrayEquals(WORD, caller.call(Call.APPEND, WORD));
+        } finally {
+            for (Socket stranger : strangers) {
+                stranger.close();
+            }
         }
     }
 

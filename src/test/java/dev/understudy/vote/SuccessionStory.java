@@ -160,7 +160,7 @@ final class SuccessionStory {
                     after(switch (truth) {
                         case GONE -> between(5, 100);
                         case SILENT -> between(1_200, 2_300);
-                        case PRESENT, RESIGNED -> between(50, 1_500);
+                        case PRESENT, RESIGNED, UNFIT -> between(50, 1_500);
                     }, () -> {
                         if (from.noticing.get(to.name) == number && from.runs()) {
                             notice(from, to);

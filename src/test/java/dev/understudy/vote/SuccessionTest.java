@@ -193,6 +193,12 @@ class SuccessionTest {
     }
 
     @Test
+    void anActiveServerThatReportsItsFailureIsReplacedWithoutAWait() {
+        settle();
+        assertEquals(List.of(new Step.Promote("a reports that it has failed")), pass(100, sight(State.READY, Active.UNFIT), Map.of()));
+    }
+
+    @Test
     void aServerThatResignedIsReplaced() {
         settle();
         assertEquals(List.of(), pass(Succession.RESIGNED_LIMIT_MS - 100, sight(State.READY, Active.RESIGNED), Map.of()));

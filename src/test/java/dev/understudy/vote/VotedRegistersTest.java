@@ -4,15 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.disk.Quarantine;
 import dev.understudy.failover.Epoch;
 import dev.understudy.failover.Register;
 import dev.understudy.failover.ServerId;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -137,6 +140,26 @@ class VotedRegistersTest {
             assertEquals(VoteStatus.State.JOINING, trio.get("b").status().state());
             Waiting.until("it asks for a person", () -> trio.get("b").trouble() != null);
             assertEquals("start all voters", trio.get("b").trouble().remedy());
+        }
+    }
+
+    @Test
+    void aVoterWithADamagedLogKeepsItAsideAndJoinsAgain() throws Exception {
+        Register one = first("a", "b");
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            trio.propose("a", "nb", one);
+            Waiting.until("b has the register", () -> trio.get("b").status().registers().containsKey("nb"));
+            trio.close("b");
+            Path current = trio.settings("b", Trio.SECRET).logDirectory().resolve("current");
+            try (Stream<Path> files = Files.list(current)) {
+                Files.writeString(files.filter(file -> file.getFileName().toString().startsWith("log_")).findFirst().orElseThrow(), "damaged");
+            }
+            trio.open("b");
+            assertEquals(1, Quarantine.list(directory.resolve("b"), "").size());
+            Waiting.until("b takes part", () -> trio.get("b").status().state() != VoteStatus.State.JOINING);
+            trio.close("c");
+            assertEquals(after(one), trio.propose("b", "nb", after(one)));
         }
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.understudy.harness.pair.Ledger;
 import dev.understudy.harness.pair.Ports;
+import dev.understudy.harness.pair.SickDisk;
 import dev.understudy.harness.pair.Waiting;
 import dev.understudy.real.Endpoint;
 import dev.understudy.real.JsonRpcClient;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -32,6 +34,8 @@ final class Cluster implements AutoCloseable {
     /** How members reach each other: tcp, ssl, or unix with the beginning of a file name. */
     private final String scheme;
     private final List<String> options;
+    /** Whether the members run with disks that a test can make sick. */
+    private boolean hasSickDisks;
 
     /** @param address where the other members reach it */
     record Member(Path file, String address, Endpoint.Tcp clients, ServerProcess server) {
@@ -79,11 +83,28 @@ final class Cluster implements AutoCloseable {
         return cluster.grown(count);
     }
 
+    /** A cluster with an empty ledger, whose members have a {@link #disk} each. */
+    static Cluster withSickDisks(Path directory, int count, int electionTimerMs) {
+        Cluster cluster = new Cluster(directory, "tcp", List.of());
+        cluster.hasSickDisks = true;
+        cluster.add(cluster.file(0), "create-cluster", "--election-timer=" + electionTimerMs, LedgerSchema.in(directory).toString());
+        return cluster.grown(count);
+    }
+
+    SickDisk disk(int number) {
+        return new SickDisk(directory.resolve("sick-" + number));
+    }
+
     private Cluster grown(int count) {
-        while (members.size() < count) {
-            join();
+        try {
+            while (members.size() < count) {
+                join();
+            }
+            return this;
+        } catch (RuntimeException | AssertionError e) {
+            close();
+            throw e;
         }
-        return this;
     }
 
     /** A member has a disk of its own if there is one with its number. */
@@ -101,7 +122,8 @@ final class Cluster implements AutoCloseable {
         }
         tool.output();
         Endpoint.Tcp clients = new Endpoint.Tcp(Ports.free());
-        ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).name("member-" + number).database(file).listen(clients).options(options).start();
+        ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).name("member-" + number).database(file).listen(clients).options(options)
+                .environment(hasSickDisks ? disk(number).environment() : Map.of()).start();
         members.add(new Member(file, address, clients, server));
         return number;
     }
@@ -150,6 +172,15 @@ final class Cluster implements AutoCloseable {
     /** Asks a server by its control socket. */
     String control(int number, String... words) {
         return Program.of(ServerKind.OURS.appctl(), "-t", server(number).control().toString()).with(words).output();
+    }
+
+    String status(int number) {
+        return control(number, "cluster/status", "Ledger");
+    }
+
+    /** Returns when a server reports that it is ok. */
+    void awaitOk(int number) {
+        Waiting.until(LIMIT, () -> control(number, "understudy/status", "--check").startsWith("ok"), () -> control(number, "understudy/status"));
     }
 
     /** The peer's client for the database of one server, whether that leads or not. */

@@ -73,7 +73,8 @@ class ClusterStartTest {
             cluster.server(0).kill();
             cluster.server(1).kill();
             Path log = Files.write(cluster.openSegment(1), new byte[0]);
-            Program.Outcome refusal = ServerProcess.plan(ServerKind.OURS, directory).database(cluster.member(1).file()).startAndFail();
+            Program.Outcome refusal = ServerProcess.plan(ServerKind.OURS, directory).database(cluster.member(1).file()).option("--no-self-repair")
+                    .startAndFail();
             assertTrue(refusal.status() == 1 && refusal.err().contains(log + ": ends with entry ") && refusal.err().contains("join-cluster"),
                     refusal.toString());
             Program.Outcome check = Cluster.tool("check-cluster", cluster.member(1).file().toString()).run();

@@ -58,7 +58,7 @@ public final class Faults implements AutoCloseable {
         POWER_CUT,
         /** The leader's disk is full until it has noticed. */
         FULL_DISK,
-        /** The leader is killed, and its log is emptied. It must refuse to start, and is replaced as its message says. */
+        /** The leader is killed, and its log is emptied. It must repair itself. */
         DAMAGE
     }
 
@@ -196,13 +196,6 @@ public final class Faults implements AutoCloseable {
         String log = member.database() + ".raft";
         member.kill();
         Shell.run("find", log, "-name", "log_*", "-exec", "truncate", "--size=0", "{}", "+");
-        member.launch(List.of());
-        Waiting.until(LIMIT, () -> !member.isRunning(), () -> "starts with an empty log: " + member);
-        if (!member.toString().contains("join-cluster")) {
-            throw new AssertionError("does not say how it is replaced: " + member);
-        }
-        Shell.run("rm", "-r", log, member.database().toString());
-        create(member);
         member.launch(List.of());
     }
 

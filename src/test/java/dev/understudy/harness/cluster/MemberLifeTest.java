@@ -17,13 +17,13 @@ import dev.understudy.real.Program;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -158,7 +158,9 @@ class MemberLifeTest {
             MemberSettings settings = new MemberSettings(header.clusterId(), header.serverId(), header.localAddress(), file.getParent(), named.directory(),
                     true, true, named.electionTimerMs(), null);
             try (Member member = new Member(settings, deaf, 0)) {
-                Waiting.until(Cluster.LIMIT, () -> member.propose(ByteString.copyFromUtf8("W{\"term\":1,\"tomorrow\":true}\n")), () -> "not taken");
+                byte[] entry = "{\"term\":1,\"tomorrow\":true}\n".getBytes(StandardCharsets.UTF_8);
+                Waiting.until(Cluster.LIMIT, () -> member.propose(member.term(), entry) != Member.NOT_TAKEN, () -> "not taken");
+                Waiting.until(Cluster.LIMIT, () -> member.status().committed() == member.status().last(), () -> "not committed");
             }
         }
     }

@@ -1,0 +1,87 @@
+package dev.understudy.cluster;
+
+import dev.understudy.clusterfile.ClusterFile;
+import dev.understudy.raft.Entry;
+import dev.understudy.raft.Member;
+import dev.understudy.raft.MemberSupervisor;
+import dev.understudy.schema.OvsdbException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The election timer of a cluster: how it is changed, saved in this server's file, and put to use. Thread-safe. */
+final class ElectionTimer {
+    /** How long a command waits for a change. */
+    private static final int CHANGE_LIMIT_MS = 1_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
+
+    private final ClusterFile file;
+    private final MemberSupervisor supervisor;
+    private final Executor background;
+    private volatile Change change;
+
+    /** A timer that this server has proposed, and that is not in use yet. */
+    private record Change(long timerMs, CompletableFuture<Void> end) {}
+
+    /** @param background where the file is saved */
+    ElectionTimer(ClusterFile file, MemberSupervisor supervisor, Executor background) {
+        this.file = file;
+        this.supervisor = supervisor;
+        this.background = background;
+    }
+
+    long ms() {
+        return file.electionTimerMs();
+    }
+
+    /** The timer that the cluster is about to agree on, in ms; 0 when there is none. */
+    long nextMs() {
+        Change now = change;
+        return now == null ? 0 : now.timerMs;
+    }
+
+    /** Proposes another timer, and waits a little for it. */
+    void propose(long timerMs) {
+        Change proposed = new Change(timerMs, new CompletableFuture<>());
+        change = proposed;
+        Member member = supervisor.member();
+        long term = member == null ? CommitProgress.NO_TERM : member.term();
+        if (member == null || member.propose(term, new Entry.ElectionTimer(term, timerMs).encode()) == Member.NOT_TAKEN) {
+            endChange();
+        }
+        proposed.end.copy().completeOnTimeout(null, CHANGE_LIMIT_MS, TimeUnit.MILLISECONDS).join();
+    }
+
+    /** The proposed change is in use, or never will be because another term has begun. */
+    void endChange() {
+        Change ended = change;
+        change = null;
+        if (ended != null) {
+            ended.end.complete(null);
+        }
+    }
+
+    /** Uses another timer from now on, and after a restart. If it cannot be saved, the next greeting of the leader brings it again. */
+    void set(long timerMs) {
+        background.execute(() -> {
+            try {
+                file.saveElectionTimer(timerMs);
+            } catch (OvsdbException e) {
+                LOG.warn("the election timer stays as it is: {}", e.getMessage());
+            }
+            apply();
+            endChange();
+        });
+    }
+
+    /** Has the member go by the saved timer. Call on the background thread. */
+    void apply() {
+        Member member = supervisor.member();
+        if (member != null) {
+            member.setElectionTimer(ms());
+        }
+    }
+}

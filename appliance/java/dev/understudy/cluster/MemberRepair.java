@@ -1,0 +1,80 @@
+package dev.understudy.cluster;
+
+import dev.understudy.clusterfile.ClusterFile;
+import dev.understudy.clusterfile.ClusterHeader;
+import dev.understudy.disk.Quarantine;
+import dev.understudy.engine.UuidSource;
+import dev.understudy.raft.MemberClient;
+import dev.understudy.value.UuidAtom;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Replaces a member whose files are damaged by a new member at the same address. The old identity may have promised what the files no longer hold, so it never
+ * votes again. The files are left alone until the other members have shown that they have a leader without this one: until then they may be the best copy.
+ */
+final class MemberRepair {
+    /** With fewer members, the others cannot be a majority. */
+    private static final int MEMBERS_MIN = 3;
+
+    private final ClusterFile file;
+    private final UuidSource uuids;
+
+    /** What came of an attempt. */
+    enum Outcome {
+        /** The file names a new server, which has to join. */
+        REPLACED,
+        /** The cluster has removed this server meanwhile. */
+        REMOVED,
+        /** No other member leads. */
+        NO_LEADER
+    }
+
+    MemberRepair(ClusterFile file, UuidSource uuids) {
+        this.file = file;
+        this.uuids = uuids;
+    }
+
+    /** Whether the other members could make a majority. */
+    boolean isPossible() {
+        return file.header().origin() instanceof ClusterHeader.Joining || others().size() + 1 >= MEMBERS_MIN;
+    }
+
+    private List<String> others() {
+        ClusterHeader header = file.header();
+        return switch (header.origin()) {
+            case ClusterHeader.Joining joining -> joining.remoteAddresses();
+            case ClusterHeader.Beside beside -> beside.servers().values().stream().filter(address -> !address.equals(header.localAddress())).toList();
+            case ClusterHeader.Member founder -> List.of();
+        };
+    }
+
+    /** Blocks while it asks the other members. */
+    Outcome attempt(MemberClient members, UuidAtom cluster, String damage, long dateMs) throws IOException {
+        String leader = others().stream().filter(address -> leads(members, address)).findFirst().orElse(null);
+        if (leader == null) {
+            return Outcome.NO_LEADER;
+        }
+        UuidAtom old = file.header().serverId();
+        if (file.header().origin() instanceof ClusterHeader.Beside
+                && Arrays.equals(members.ask(leader, ClusterMessage.greeting(old.toString(), 0)), ClusterMessage.NO)) {
+            return Outcome.REMOVED;
+        }
+        // A crash after this step leaves a member whose directory is missing, which is repaired in the same way.
+        Path kept = Quarantine.keep(file.directory(), dateMs);
+        UuidAtom next = UuidAtom.of(uuids.nextHigh(), uuids.nextLow());
+        file.rejoin(cluster, next, others());
+        Quarantine.report(file.header().name(), damage, kept, "joining the cluster as server " + next + " in place of " + old);
+        return Outcome.REPLACED;
+    }
+
+    private static boolean leads(MemberClient members, String address) {
+        try {
+            return !Arrays.equals(members.ask(address, ClusterMessage.POSITION.alone()), ClusterMessage.NO);
+        } catch (IOException unreachable) {
+            return false;
+        }
+    }
+}

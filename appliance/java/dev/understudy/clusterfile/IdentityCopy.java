@@ -1,0 +1,85 @@
+package dev.understudy.clusterfile;
+
+import dev.understudy.disk.Disk;
+import dev.understudy.disk.FileLocks;
+import dev.understudy.disk.FilePaths;
+import dev.understudy.disk.IoErrors;
+import dev.understudy.disk.LocalDisk;
+import dev.understudy.disk.Quarantine;
+import dev.understudy.record.FileKind;
+import dev.understudy.record.RecordFile;
+import dev.understudy.schema.OvsdbException;
+import dev.understudy.value.UuidAtom;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A copy of a member's {@link ClusterFile} inside its directory. The file only names the member, so it can be restored from the copy with nothing lost. */
+public final class IdentityCopy {
+    private static final String NAME = "identity";
+
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
+
+    private IdentityCopy() {}
+
+    static void save(Path directory, byte[] record, Disk disk) {
+        Path copy = directory.resolve(NAME);
+        try {
+            if (!Files.exists(copy) || !Arrays.equals(Files.readAllBytes(copy), record)) {
+                ClusterFile.replace(copy, record, disk);
+            }
+        } catch (IOException e) {
+            LOG.info("{}: cannot be written: {}", copy, IoErrors.reason(e));
+        }
+    }
+
+    /**
+     * Restores a database file that is missing or cannot be parsed, if the directory beside it holds exactly one member that has not left.
+     *
+     * @param dateMs the time, in ms since 1970
+     * @throws OvsdbException when the file is locked, or cannot be restored
+     */
+    public static void restoreIfDamaged(Path given, FileLocks locks, long dateMs) {
+        Path file = FilePaths.followLinks(given);
+        File[] members = ClusterFile.directory(file).toFile().listFiles(member -> UuidAtom.parse(member.getName()) != null);
+        // A wrong permission is not damage.
+        if (members == null || Files.exists(file) && !Files.isReadable(file) || isLog(file)) {
+            return;
+        }
+        List<Path> copies = Stream.of(members).map(member -> member.toPath().resolve(NAME)).filter(copy -> member(copy) != null).toList();
+        if (copies.size() == 1) {
+            try (FileLocks.Held _ = locks.lock(file, given.toString())) {
+                Path kept = Quarantine.keep(file, dateMs);
+                ClusterFile.replace(file, Files.readAllBytes(copies.getFirst()), new LocalDisk());
+                Quarantine.report(member(file).name(), file + (kept == null ? ": is missing" : ": is damaged"), kept, "restored it from " + copies.getFirst());
+            } catch (IOException e) {
+                throw IoErrors.of(file + ": is damaged or missing, and cannot be restored from " + copies.getFirst(), e);
+            }
+        }
+    }
+
+    private static boolean isLog(Path file) {
+        try (RecordFile records = RecordFile.open(file, EnumSet.allOf(FileKind.class))) {
+            return records.next();
+        } catch (OvsdbException unreadable) {
+            return false;
+        }
+    }
+
+    /** Null unless the file names a member that has not left. */
+    private static ClusterHeader member(Path file) {
+        try (RecordFile records = RecordFile.open(file, EnumSet.of(FileKind.CLUSTERED))) {
+            ClusterHeader header = records.next() ? ClusterReader.header(records.text()) : null;
+            return header != null && header.origin() instanceof ClusterHeader.Beside beside && !beside.left() ? header : null;
+        } catch (OvsdbException unreadable) {
+            return null;
+        }
+    }
+}

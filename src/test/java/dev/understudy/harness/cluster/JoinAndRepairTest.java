@@ -1,0 +1,209 @@
+package dev.understudy.harness.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.harness.pair.Ledger;
+import dev.understudy.harness.pair.Waiting;
+import dev.understudy.real.Program;
+import dev.understudy.real.ServerKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Servers that join, listen, or have damaged files end up as members, or say why they do not. */
+@Timeout(180)
+@Tag("long")
+class JoinAndRepairTest {
+    private static final Set<Ledger.Entry> WRITTEN = Set.of(new Ledger.Entry(1, 1));
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aListenerOutlivesAPauseOfTheLeader() {
+        try (Cluster cluster = Cluster.ofLedger(directory, 4)) {
+            int leader = cluster.leader();
+            int listener = (leader + 1) % 4;
+            cluster.control(leader, "cluster/add-listener", "Ledger", cluster.member(listener).address());
+            Waiting.until(Cluster.LIMIT, () -> cluster.status(listener).contains("(self) (listener)"), () -> cluster.status(listener));
+            signal(cluster, leader, "-STOP");
+            Waiting.pause(3_000);
+            signal(cluster, leader, "-CONT");
+            cluster.write(cluster.leader(), 1, 1);
+            cluster.awaitConnected(listener);
+            Waiting.until(Cluster.LIMIT, () -> cluster.entries(listener).equals(WRITTEN), () -> cluster.server(listener).tail());
+            cluster.awaitOk(listener);
+        }
+    }
+
+    private static void signal(Cluster cluster, int member, String signal) {
+        Program.of("kill", signal, Long.toString(cluster.server(member).pid())).output();
+    }
+
+    private static List<Path> files(Cluster cluster, int member, String name) throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of(cluster.member(member).file() + ".raft"))) {
+            return files.filter(file -> file.getFileName().toString().matches(name)).sorted().toList();
+        }
+    }
+
+    private static void flipAByte(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[20] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    @Test
+    void aServerJoinsAfterTwoCompactionsWithNoWriteInBetween() {
+        try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
+            cluster.write(0, 1, 1);
+            cluster.control(0, "ovsdb-server/compact", "Ledger");
+            cluster.control(0, "ovsdb-server/compact", "Ledger");
+            assertEquals(WRITTEN, cluster.entries(cluster.join()));
+        }
+    }
+
+    @Test
+    void aLeaderReplacesASnapshotThatHasRottedAndTheJoinerCleansUp() throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
+            cluster.write(0, 1, 1);
+            cluster.control(0, "ovsdb-server/compact", "Ledger");
+            flipAByte(files(cluster, 0, "snapshot[^m]*").getLast());
+            int joined = cluster.join();
+            assertEquals(WRITTEN, cluster.entries(joined));
+            cluster.server(0).awaitLog("is damaged; writing another snapshot");
+            assertEquals(List.of(), files(cluster, joined, ".*corrupt.*"));
+        }
+    }
+
+    @Test
+    void aJoinThatIsStuckIsExplainedOnBothSides() throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
+            cluster.write(0, 1, 1);
+            signal(cluster, 0, "-STOP");
+            int joiner = cluster.beginToJoin();
+            cluster.server(joiner).awaitLog("|WARN|Ledger: cannot find the cluster to join: ");
+            // A mount point cannot be renamed, so the snapshot cannot be put in its place.
+            String cid = Cluster.tool("db-cid", cluster.member(0).file().toString()).output().strip();
+            String sid = Cluster.tool("db-sid", cluster.member(joiner).file().toString()).output().strip();
+            Path group = Files.createDirectories(Path.of(cluster.member(joiner).file() + ".raft", sid, cid));
+            Path blocker = Files.createDirectory(directory.resolve("blocker"));
+            Files.createDirectory(group.resolve("sm"));
+            Program.of("mount", "--bind", blocker.toString(), group.resolve("sm").toString()).output();
+            try {
+                signal(cluster, 0, "-CONT");
+                cluster.server(0).awaitLog("does not take the snapshot: ");
+                cluster.server(joiner).awaitLog("|WARN|this server cannot install the leader's snapshot: ");
+                assertTrue(cluster.control(0, "understudy/status", "--check").contains("does not take the snapshot"));
+                assertTrue(files(cluster, joiner, "snapshot-.*").size() <= 1);
+            } finally {
+                Program.of("umount", group.resolve("sm").toString()).output();
+            }
+            cluster.awaitConnected(joiner);
+        }
+    }
+
+    /** What befalls the files of a member that is stopped. */
+    enum Damage { LOG, SNAPSHOT, DIRECTORY, DATABASE_FILE }
+
+    @ParameterizedTest
+    @EnumSource(Damage.class)
+    void aMemberWithDamagedFilesRepairsItself(Damage damage) throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            int member = (cluster.leader() + 1) % 3;
+            cluster.write(member, 1, 1);
+            String before = cluster.control(member, "cluster/sid", "Ledger").strip();
+            cluster.server(member).stop();
+            switch (damage) {
+                case LOG -> Files.write(cluster.openSegment(member), new byte[0]);
+                case SNAPSHOT -> flipAByte(files(cluster, member, "snapshot[^m]*").getLast());
+                case DIRECTORY -> Program.of("rm", "-r", cluster.member(member).file() + ".raft").output();
+                case DATABASE_FILE -> flipAByte(cluster.member(member).file());
+            }
+            cluster.server(member).start();
+            cluster.awaitOk(member);
+            assertEquals(WRITTEN, cluster.entries(member));
+            cluster.server(member).awaitLog("|WARN|Ledger: repairing itself: ");
+            // The database file only names the member, so its log is still good.
+            assertEquals(damage == Damage.DATABASE_FILE, cluster.control(member, "cluster/sid", "Ledger").strip().equals(before));
+            int leader = cluster.leader();
+            Waiting.until(Cluster.LIMIT, () -> cluster.status(leader).lines().filter(line -> line.contains(" at tcp:")).count() == 3,
+                    () -> cluster.status(leader));
+            if (damage != Damage.DIRECTORY) {
+                Waiting.until(Cluster.LIMIT, () -> cluster.control(member, "understudy/status").contains(".damaged-"), () -> cluster.server(member).tail());
+            }
+        }
+    }
+
+    @Test
+    void aDamagedMemberNeitherVotesNorTouchesItsFilesUntilTheOthersHaveALeader() throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            cluster.server(2).stop();
+            cluster.write(0, 1, 1);
+            cluster.server(0).kill();
+            cluster.server(1).kill();
+            Path log = Files.write(cluster.openSegment(1), new byte[0]);
+            cluster.server(1).start();
+            cluster.server(2).start();
+            cluster.server(2).awaitLog("starting election");
+            String status = cluster.control(1, "understudy/status", "--check");
+            assertTrue(status.startsWith("failed") && status.contains(log + ": ends with entry "), status);
+            assertTrue(Files.exists(log));
+            assertFalse(cluster.row(2).path("leader").asBoolean());
+            cluster.server(0).start();
+            cluster.awaitOk(1);
+            assertEquals(WRITTEN, cluster.entries(1));
+        }
+    }
+
+    /** Each is a way to begin another cluster with the database of a stopped member. */
+    @ParameterizedTest
+    @ValueSource(strings = {"recover-cluster", "create-cluster", "cluster-to-standalone"})
+    void theIndexNeverGoesBack(String way) throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
+            for (int serial = 1; serial <= 20; serial++) {
+                cluster.write(0, 1, serial);
+            }
+            for (int round = 1; round <= 2; round++) {
+                cluster.write(0, 2, round);
+                long seen = cluster.row(0).path("index").asLong();
+                cluster.server(0).stop();
+                recreate(cluster.member(0), way, directory.resolve("old-" + round));
+                cluster.server(0).start();
+                cluster.awaitConnected(0);
+                assertTrue(cluster.row(0).path("index").asLong() > seen, seen + " before " + cluster.row(0));
+            }
+            assertEquals(22, cluster.entries(cluster.join()).size());
+        }
+    }
+
+    private static void recreate(Cluster.Member member, String way, Path scratch) throws IOException {
+        Path file = member.file();
+        if (way.equals("recover-cluster")) {
+            Cluster.tool(way, file.toString()).output();
+            Files.delete(Path.of(file + ".lost"));
+            return;
+        }
+        Path next = Path.of(scratch + ".next");
+        if (way.equals("cluster-to-standalone")) {
+            Cluster.tool(way, scratch.toString(), file.toString()).output();
+            // Open vSwitch's tool knows nothing of the index either.
+            Program.of(ServerKind.PEER.tool(), "create-cluster", next.toString(), scratch.toString(), member.address()).output();
+        } else {
+            Cluster.tool(way, next.toString(), file.toString(), member.address()).output();
+        }
+        Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
+    }
+}

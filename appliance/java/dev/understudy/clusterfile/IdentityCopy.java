@@ -50,7 +50,7 @@ public final class IdentityCopy {
         Path file = FilePaths.followLinks(given);
         File[] members = ClusterFile.directory(file).toFile().listFiles(member -> UuidAtom.parse(member.getName()) != null);
         // A wrong permission is not damage.
-        if (members == null || Files.exists(file) && !Files.isReadable(file) || isLog(file)) {
+        if (members == null || Files.exists(file) && !Files.isReadable(file) || isStandaloneOrIntact(file)) {
             return;
         }
         List<Path> copies = Stream.of(members).map(member -> member.toPath().resolve(NAME)).filter(copy -> member(copy) != null).toList();
@@ -65,9 +65,10 @@ public final class IdentityCopy {
         }
     }
 
-    private static boolean isLog(Path file) {
+    /** A standalone file may have replaced the member's on purpose, so it is never exchanged for the copy. */
+    private static boolean isStandaloneOrIntact(Path file) {
         try (RecordFile records = RecordFile.open(file, EnumSet.allOf(FileKind.class))) {
-            return records.next();
+            return records.next() && (records.kind() != FileKind.CLUSTERED || records.text() != null);
         } catch (OvsdbException unreadable) {
             return false;
         }

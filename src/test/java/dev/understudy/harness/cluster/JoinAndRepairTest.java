@@ -89,29 +89,39 @@ class JoinAndRepairTest {
     }
 
     @Test
-    void aJoinThatIsStuckIsExplainedOnBothSides() throws IOException {
+    void aJoinThatIsStuckNamesItsCause() {
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
-            cluster.write(0, 1, 1);
             signal(cluster, 0, "-STOP");
             int joiner = cluster.beginToJoin();
             cluster.server(joiner).awaitLog("|WARN|Ledger: cannot find the cluster to join: ");
-            // A mount point cannot be renamed, so the snapshot cannot be put in its place.
-            String cid = Cluster.tool("db-cid", cluster.member(0).file().toString()).output().strip();
-            String sid = Cluster.tool("db-sid", cluster.member(joiner).file().toString()).output().strip();
-            Path group = Files.createDirectories(Path.of(cluster.member(joiner).file() + ".raft", sid, cid));
-            Path blocker = Files.createDirectory(directory.resolve("blocker"));
-            Files.createDirectory(group.resolve("sm"));
-            Program.of("mount", "--bind", blocker.toString(), group.resolve("sm").toString()).output();
+            assertTrue(cluster.control(joiner, "understudy/status").contains(cluster.member(0).address() + " does not answer"));
+            signal(cluster, 0, "-CONT");
+            cluster.awaitOk(joiner);
+        }
+    }
+
+    @Test
+    void aCatchUpThatIsStuckIsExplainedOnBothSides() throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            int leader = cluster.leader();
+            int behind = (leader + 1) % 3;
+            cluster.server(behind).stop();
+            cluster.write(leader, 1, 1);
+            cluster.control(leader, "ovsdb-server/compact", "Ledger");
+            // A mount point cannot be renamed, so a snapshot cannot be put in its place.
+            String snapshots = files(cluster, behind, "sm").getFirst().toString();
+            Program.of("mount", "--bind", snapshots, snapshots).output();
             try {
-                signal(cluster, 0, "-CONT");
-                cluster.server(0).awaitLog("does not take the snapshot: ");
-                cluster.server(joiner).awaitLog("|WARN|this server cannot install the leader's snapshot: ");
-                assertTrue(cluster.control(0, "understudy/status", "--check").contains("does not take the snapshot"));
-                assertTrue(files(cluster, joiner, "snapshot-.*").size() <= 1);
+                cluster.server(behind).start();
+                cluster.server(leader).awaitLog("does not take the snapshot: ");
+                cluster.server(behind).awaitLog("|WARN|this server cannot install the leader's snapshot: ");
+                assertTrue(cluster.control(leader, "understudy/status", "--check").contains("does not take the snapshot"));
             } finally {
-                Program.of("umount", group.resolve("sm").toString()).output();
+                Program.of("umount", snapshots).output();
             }
-            cluster.awaitConnected(joiner);
+            cluster.awaitOk(behind);
+            assertEquals(WRITTEN, cluster.entries(behind));
+            assertEquals(List.of(), files(cluster, behind, "snapshot-.*"));
         }
     }
 

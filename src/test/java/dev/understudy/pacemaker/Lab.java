@@ -1,6 +1,7 @@
 package dev.understudy.pacemaker;
 
 import dev.understudy.harness.pair.Shell;
+import dev.understudy.harness.pair.SickDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ public final class Lab implements AutoCloseable {
      * @param name what tells this lab from others that are up
      * @param options of the command "up"
      */
-    Lab(String name, int nodes, List<String> options) throws IOException {
+    public Lab(String name, int nodes, List<String> options) throws IOException {
         this.name = name;
         List<String> words = new ArrayList<>(List.of("up", Integer.toString(nodes), "--owner=" + ProcessHandle.current().pid()));
         words.addAll(options);
@@ -66,8 +67,18 @@ public final class Lab implements AutoCloseable {
         return text.toString();
     }
 
+    /** The lab's own directory, which the nodes see as {@code /run/lab}. */
+    public Path directory() {
+        return Path.of("/tmp/understudy-pacemaker-" + name);
+    }
+
+    /** The disk of a node's server. It takes effect from the server's next start, if the resource has {@code bin=/run/bin}. */
+    public SickDisk disk(String node) {
+        return new SickDisk(directory().resolve(node).resolve("sick-disk"));
+    }
+
     private Path log(int node) {
-        return Path.of("/tmp/understudy-pacemaker-" + name, "n" + node, "log");
+        return directory().resolve("n" + node).resolve("log");
     }
 
     @Override

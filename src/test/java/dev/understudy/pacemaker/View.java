@@ -27,7 +27,7 @@ public record View(Set<String> online, Set<String> promoted, Set<String> unpromo
     private static final String SCORE = "master-server";
 
     /** @param text what {@code crm_mon --output-as=xml --show-node-attributes} prints */
-    static View of(String text) throws IOException {
+    public static View of(String text) throws IOException {
         Document document;
         try {
             document = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new InputSource(new StringReader(text)));

@@ -25,6 +25,8 @@ help:
 	@echo "make chaos SEED=1 SECONDS=60    build, then do what may befall a pair with a witness under writers, as root; nothing may be lost"
 	@echo "make chaos-cluster ROUNDS=1    build, then kill, stop and cut off the servers of a cluster, fill and damage their disks, under writers, as root"
 	@echo "make drill SEED=1 ROUNDS=10    build, then do to pairs what operators do to them, at random, under writers, as root; nothing may be lost"
+	@echo "make nemesis SEED=1 MINUTES=120    build, then overlap operator actions with faults on pairs and clusters and check the history, as root"
+	@echo "make test-upgrade  as root: build earlier releases from git, then upgrade a cluster and a pair with a witness from them under writers"
 	@echo "make build  compile and package into target/, without tests"
 	@echo "make packages  build target/*.deb and target/*.rpm, with a Java runtime of their own"
 	@echo "make class-lists  note anew which classes the programs load, for the archives in the packages"
@@ -99,6 +101,27 @@ drill: build
 	@src/test/bin/install-packages
 	@OTHER=$(OTHER) exec src/test/bin/drill $(SEED) $(or $(ROUNDS),10) $(ACTS)
 
+nemesis: build
+	@src/test/bin/install-packages pacemaker
+	@exec src/test/bin/nemesis --seed=$(SEED) --minutes=$(if $(filter file,$(origin MINUTES)),$(if $(STEPS),0,120),$(MINUTES)) \
+		--deployment=$(DEPLOYMENT) --steps=$(STEPS) --faults=$(FAULTS) --build=$(BUILD) --from=$(FROM)
+
+RELEASES = 4e3a6f4 47ce2de
+
+test-upgrade: build $(RELEASES:%=target/release-%/target/built)
+	@src/test/bin/install-packages
+	for release in $(RELEASES); do \
+		src/test/bin/nemesis --seed=$(SEED) --from=target/release-$$release --deployment=cluster3,witness --round-seconds=0 || exit; \
+	done
+
+target/release-%/target/built:
+	rm -rf target/release-$*
+	mkdir -p target/release-$*
+	git archive --output=target/release-$*.tar $*
+	tar --extract --file=target/release-$*.tar --directory=target/release-$*
+	rm target/release-$*.tar
+	$(MAKE) -C target/release-$* build
+
 build: tools target/built
 
 # Made anew when a file is newer than what was built last.
@@ -130,4 +153,4 @@ simulate: tools
 	$(MVN) -B -q test-compile
 	@exec "$$(appliance/bin/find-java)" -cp target/classes:target/test-classes dev.understudy.simulator.Simulation $(SEED) $(SEEDS)
 
-.PHONY: help run test test-all test-newest test-pacemaker test-packages packages class-lists bench bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill build simulate man clean tools
+.PHONY: help run test test-all test-newest test-pacemaker test-packages packages class-lists bench bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade build simulate man clean tools

@@ -25,10 +25,10 @@ sealed interface Event {
     record Replica(String monitor, String connection, boolean isDownload, State state, long rows, long rowSum) implements Event {}
 
     /** A monitor accepted this index from _Server. */
-    record IndexSeen(String monitor, long index) implements Event {}
+    record IndexSeen(String monitor, String connection, long index) implements Event {}
 
     /** A server returned this state, and after that reported itself as the connected leader with this index. */
-    record LeaderIndex(String connection, State state, long index) implements Event {}
+    record LeaderIndex(String server, State state, long index) implements Event {}
 
     /** The health of every server, sampled while no write was acknowledged. */
     record HealthSample(Map<String, String> health) implements Event {}

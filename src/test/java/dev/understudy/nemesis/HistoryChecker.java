@@ -13,22 +13,28 @@ final class HistoryChecker {
     static final long STALL_LIMIT_MS = 5_000;
     /** Servers may be ok this long before the next acknowledgement, because clients need time to find them. */
     private static final long RECONNECT_ALLOWANCE_MS = 3_000;
+    /** Servers update the index in _Server ten times a second, not with every commit. */
+    private static final long INDEX_LAG_LIMIT_MS = 500;
     private static final int REPORT_LIMIT_PER_CHECK = 3;
 
     private final List<Violation> violations = new ArrayList<>();
     private final SerialOrder order = new SerialOrder(this::report);
     private final Map<String, Long> connectionPositions = new HashMap<>();
     private final Map<Long, Event.Acknowledged> fencedWrites = new TreeMap<>();
-    private final Map<String, Long> replicaPositions = new HashMap<>();
+    private final Map<String, Event.Replica> replicas = new HashMap<>();
     /** For each monitor, its position when it last saw an index. */
     private final Map<String, Long> downloadFloors = new HashMap<>();
     /** For each write, the highest index that any client had seen when the write started. */
     private final Map<Long, Long> indexFloors = new HashMap<>();
+    private final Map<String, IndexDebt> indexDebts = new HashMap<>();
     private long highestIndex;
     private long lastProgressMs;
     private boolean isPaused;
     /** The first sample of the current stall in which all servers were ok too late, or null. */
     private History.Entry falseHealth;
+
+    /** An index that a leader has to report, and has not reported since the given time. */
+    private record IndexDebt(long index, long sinceMs) {}
 
     private HistoryChecker() {
     }
@@ -64,11 +70,8 @@ final class HistoryChecker {
             case Event.Refused refused -> order.refused(refused.write(), refused.error());
             case Event.Read read -> read(read);
             case Event.Replica replica -> replica(replica);
-            case Event.IndexSeen seen -> {
-                highestIndex = Math.max(highestIndex, seen.index());
-                downloadFloors.put(seen.monitor(), replicaPositions.getOrDefault(seen.monitor(), 0L));
-            }
-            case Event.LeaderIndex leader -> leaderIndex(leader);
+            case Event.IndexSeen seen -> indexSeen(seen);
+            case Event.LeaderIndex leader -> leaderIndex(leader, entry.timeMs());
             case Event.HealthSample sample -> {
                 boolean isStalled = !isPaused && entry.timeMs() - lastProgressMs > STALL_LIMIT_MS;
                 if (isStalled && falseHealth == null && sample.health().values().stream().allMatch(Node.OK::equals)) {
@@ -108,18 +111,30 @@ final class HistoryChecker {
         if (replica.rows() != state.n() || replica.rowSum() != state.sum()) {
             report(new Violation(Check.MONITORS, "the rows of a replica do not match its state: " + replica));
         }
-        long floor = (replica.isDownload() ? downloadFloors : replicaPositions).getOrDefault(replica.monitor(), 0L);
+        Event.Replica previous = replicas.put(replica.monitor(), replica);
+        long floor = replica.isDownload() || previous == null ? downloadFloors.getOrDefault(replica.monitor(), 0L) : previous.state().n();
         if (state.n() < floor) {
             report(new Violation(Check.MONITORS, "a replica moved back from position " + floor + ": " + replica));
         }
-        replicaPositions.put(replica.monitor(), state.n());
+    }
+
+    /** The index that a monitor sees before its replica is on that connection says nothing about the replica. */
+    private void indexSeen(Event.IndexSeen seen) {
+        highestIndex = Math.max(highestIndex, seen.index());
+        Event.Replica replica = replicas.get(seen.monitor());
+        if (replica != null && replica.connection().equals(seen.connection())) {
+            downloadFloors.put(seen.monitor(), replica.state().n());
+        }
     }
 
     /** A deposed leader may not know it yet. So a leader is held only to the indexes that clients had seen before its latest write started. */
-    private void leaderIndex(Event.LeaderIndex leader) {
-        long floor = indexFloors.getOrDefault(leader.state().last(), 0L);
-        if (leader.index() < floor) {
-            report(new Violation(Check.INDEX, "the leader reported index " + leader.index() + " to " + leader.connection() + ", after clients saw " + floor));
+    private void leaderIndex(Event.LeaderIndex leader, long timeMs) {
+        IndexDebt debt = indexDebts.computeIfAbsent(leader.server(), _ -> new IndexDebt(indexFloors.getOrDefault(leader.state().last(), 0L), timeMs));
+        if (leader.index() >= debt.index) {
+            indexDebts.remove(leader.server());
+        } else if (timeMs - debt.sinceMs > INDEX_LAG_LIMIT_MS) {
+            report(new Violation(Check.INDEX, "the leader " + leader.server() + " reported index " + leader.index() + " after clients had seen " + debt.index));
+            indexDebts.remove(leader.server());
         }
         highestIndex = Math.max(highestIndex, leader.index());
     }

@@ -39,7 +39,7 @@ final class Monitor {
         Client client = session.client();
         session.requireUsable(needsLeader);
         client.call("set_db_change_aware", "[true]", SILENCE_LIMIT);
-        checkServer(client.call("monitor", SERVER_REQUEST, SILENCE_LIMIT));
+        checkServer(session, client.call("monitor", SERVER_REQUEST, SILENCE_LIMIT));
         List<Object> reply = Json.list(client.call("monitor_cond_since",
                 "['" + Queries.DATABASE + "','data'," + TABLES + ",'" + lastTransaction + "']", PATIENCE));
         // Notifications that came before the reply are handled before it.
@@ -56,13 +56,13 @@ final class Monitor {
     private void take(Session session, Map<String, Object> notification) throws IOException {
         List<Object> params = Json.list(notification.get("params"));
         switch ((String) notification.get("method")) {
-            case "update" -> checkServer(params.get(1));
+            case "update" -> checkServer(session, params.get(1));
             case "update3" -> apply(session, params, false);
             default -> throw new IOException("the monitor has ended: " + notification);
         }
     }
 
-    private void checkServer(Object update) throws IOException {
+    private void checkServer(Session session, Object update) throws IOException {
         for (Object change : Json.map(Json.map(update).get("Database")).values()) {
             Map<String, Object> columns = Json.map(Json.map(change).get("new"));
             if (columns == null) {
@@ -75,7 +75,7 @@ final class Monitor {
                 }
                 if (row.index() != 0) {
                     highestIndex = row.index();
-                    history.add(new Event.IndexSeen(name, highestIndex));
+                    history.add(new Event.IndexSeen(name, session.name(), highestIndex));
                 }
             }
         }

@@ -3,7 +3,6 @@ package dev.understudy.nemesis;
 import dev.understudy.harness.pair.Client;
 import dev.understudy.real.Json;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Random;
 import java.util.function.Supplier;
@@ -15,6 +14,7 @@ final class Session implements AutoCloseable {
     private static final int WRITES_PER_LARGE_WRITE = 500;
 
     private final String name;
+    private final Node server;
     private final Client client;
     private final History history;
     private final Random random;
@@ -22,12 +22,13 @@ final class Session implements AutoCloseable {
     private long grant = Event.UNFENCED;
 
     /** @param patience how long the client waits for a reply before it gives up the connection */
-    Session(String name, InetSocketAddress server, History history, Random random, Duration patience) throws IOException {
-        this.name = name;
+    Session(String name, Node server, History history, Random random, Duration patience) throws IOException {
+        this.name = name + "@" + server;
+        this.server = server;
         this.history = history;
         this.random = random;
         this.patience = patience;
-        client = Client.open(server, CONNECT_LIMIT);
+        client = Client.open(server.address(), CONNECT_LIMIT);
     }
 
     String name() {
@@ -52,7 +53,7 @@ final class Session implements AutoCloseable {
         history.add(new Event.Read(name, state));
         Queries.ServerRow row = Queries.serverRow(client, patience);
         if (row.isConnected() && row.isLeader() && row.index() != 0) {
-            history.add(new Event.LeaderIndex(name, state, row.index()));
+            history.add(new Event.LeaderIndex(server.toString(), state, row.index()));
         }
     }
 

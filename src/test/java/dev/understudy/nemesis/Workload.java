@@ -77,7 +77,7 @@ final class Workload implements AutoCloseable {
             for (int connection = 1; !isStopped; connection++) {
                 List<Node> servers = deployment.servers();
                 Node server = servers.get(random.nextInt(servers.size()));
-                try (Session session = new Session(name + "#" + connection + "@" + server, server.address(), history, random, patience)) {
+                try (Session session = new Session(name + "#" + connection, server, history, random, patience)) {
                     script.run(session, random);
                 } catch (IOException e) {
                     Waiting.pause(RECONNECT_PAUSE_MS);

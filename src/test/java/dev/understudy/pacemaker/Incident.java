@@ -62,6 +62,25 @@ public enum Incident {
             cluster.lab().run("resume", active);
         }
     },
+    /** The active server's syncs do not return. The disk recovers when another server is active. Only for our servers. */
+    HUNG_DISK {
+        @Override
+        void prepare(Cluster cluster) throws IOException {
+            // The servers load the library of the disk when they start.
+            cluster.nodes().forEach(cluster.lab()::disk);
+            cluster.lab().on(cluster.promoted(), "crm_resource", "--resource", "servers", "--restart");
+        }
+
+        @Override
+        public void happen(Cluster cluster, String active) {
+            cluster.lab().disk(active).hang();
+        }
+
+        @Override
+        public void mend(Cluster cluster, String active) {
+            cluster.lab().disk(active).heal();
+        }
+    },
     /** The cable of the active server's node is pulled, and put back when another is active. Some clients are on the node itself. */
     UNPLUG {
         @Override
@@ -100,6 +119,11 @@ public enum Incident {
 
     private static String[] with(String command, List<String> nodes) {
         return Stream.concat(Stream.of(command), nodes.stream()).toArray(String[]::new);
+    }
+
+    /** Sets up what the incident needs, before the writers start. */
+    void prepare(Cluster cluster) throws IOException {
+        // Most need nothing.
     }
 
     /** Does it, and returns when it is done. */

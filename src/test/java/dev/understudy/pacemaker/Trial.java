@@ -64,6 +64,7 @@ public final class Trial {
      * @param limit how long another server may take to acknowledge something; after that all is mended
      */
     public static Outcome play(Cluster cluster, Incident incident, int number, Random random, Duration limit) throws IOException {
+        incident.prepare(cluster);
         cluster.awaitReady();
         cluster.clear();
         Trial trial = new Trial(cluster, incident, number, random);

@@ -78,9 +78,17 @@ class PacemakerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Incident.class)
+    @EnumSource(value = Incident.class, names = "HUNG_DISK", mode = EnumSource.Mode.EXCLUDE)
     void anotherServerTakesOverAndNothingIsLost(Incident incident) throws IOException {
         Trial.Outcome outcome = Trial.play(cluster, incident, ++trials, new Random(CHOSEN_SEED + trials), TAKEOVER_LIMIT);
+        check(cluster, outcome);
+        assertTrue(outcome.recovered(), () -> "nobody took over; " + cluster.lab().lastWords());
+    }
+
+    @Test
+    void writesResumeWhileTheActiveServersDiskHangs() throws IOException {
+        Trial.Outcome outcome = Trial.play(cluster, Incident.HUNG_DISK, ++trials, new Random(CHOSEN_SEED + trials), TAKEOVER_LIMIT);
+        System.out.printf("hung disk on the active node: no write for %.1f s (goal 10 s), %d writes lost%n", outcome.silenceSeconds(), outcome.lost().size());
         check(cluster, outcome);
         assertTrue(outcome.recovered(), () -> "nobody took over; " + cluster.lab().lastWords());
     }

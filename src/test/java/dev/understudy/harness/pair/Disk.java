@@ -46,7 +46,7 @@ public final class Disk {
     /** Takes all space that is left on the disk of a directory. */
     public static void fill(Path directory) throws IOException {
         int number = 0;
-        for (long size = Long.highestOneBit(Files.getFileStore(directory).getTotalSpace()) * 2; size >= BLOCK_BYTES; size /= 2) {
+        for (long size = Long.highestOneBit(directory.toFile().getTotalSpace()) * 2; size >= BLOCK_BYTES; size /= 2) {
             try {
                 Shell.run("fallocate", "--length", Long.toString(size), directory.resolve(BALLAST + ++number).toString());
             } catch (IOException e) {

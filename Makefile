@@ -104,7 +104,7 @@ drill: build
 nemesis: build
 	@src/test/bin/install-packages pacemaker
 	@exec src/test/bin/nemesis --seed=$(SEED) --minutes=$(if $(filter file,$(origin MINUTES)),$(if $(STEPS),0,120),$(MINUTES)) \
-		--deployment=$(DEPLOYMENT) --steps=$(STEPS) --faults=$(FAULTS) --build=$(BUILD) --from=$(FROM)
+		--deployment=$(DEPLOYMENT) --steps=$(STEPS) --actions=$(ACTIONS) --faults=$(FAULTS) --build=$(BUILD) --from=$(FROM)
 
 RELEASES = 4e3a6f4 47ce2de
 

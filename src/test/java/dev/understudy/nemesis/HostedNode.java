@@ -128,6 +128,7 @@ final class HostedNode implements Node {
         builder.environment().putAll(disk.environment());
         builder.environment().put("OVS_RUNDIR", host.runDirectory().toString());
         builder.environment().put("OVS_LOGDIR", host.runDirectory().toString());
+        builder.environment().put("OVS_DBDIR", host.disk().toString());
         process = builder.start();
         startNs = System.nanoTime();
     }

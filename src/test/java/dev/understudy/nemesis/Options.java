@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param from equal to {@code build} if there is no upgrade
  */
 record Options(long seed, Duration duration, Duration roundDuration, List<Deployment.Kind> deployments, Path build, Path from, List<String> steps,
-        List<Fault> faults) {
+        List<Action> actions, List<Fault> faults) {
     static final String USAGE = """
             usage: nemesis [OPTION...]
               --seed=NUMBER           of the first round; each later round takes the next number (default: random)
@@ -27,6 +27,7 @@ record Options(long seed, Duration duration, Duration roundDuration, List<Deploy
               --deployment=NAME,...   %s (default: all)
               --build=DIRECTORY       the built checkout under test (default: this one)
               --from=DIRECTORY        start on this earlier built checkout, and upgrade one server at a time
+              --actions=ACTION,...    draw only these actions (default: all)
               --faults=FAULT,...      draw only these faults (default: all)
               --steps=STEP,...        run these steps instead of random ones; a step is ACTION:FAULT[:TARGET[:OFFSET_MS]]
             An option with an empty value is ignored.
@@ -36,7 +37,7 @@ record Options(long seed, Duration duration, Duration roundDuration, List<Deploy
             OFFSET_MS is the time from the action to the fault. It is negative if the fault comes first.
             """.formatted(Words.all(Deployment.Kind.class), Words.all(Action.class), Words.all(Fault.class), Words.all(Target.class));
     private static final long ROUND_SECONDS = 180;
-    private static final Pattern OPTION = Pattern.compile("--(seed|minutes|round-seconds|deployment|build|from|faults|steps)=(.*)");
+    private static final Pattern OPTION = Pattern.compile("--(seed|minutes|round-seconds|deployment|build|from|actions|faults|steps)=(.*)");
 
     /** @throws IllegalArgumentException if the command line is wrong */
     static Options parse(String... arguments) {
@@ -55,7 +56,8 @@ record Options(long seed, Duration duration, Duration roundDuration, List<Deploy
         steps.forEach(step -> Step.parse(step, new Random()));
         return new Options(number(given.get("seed"), new Random().nextInt(Integer.MAX_VALUE)), Duration.ofMinutes(number(given.get("minutes"), 0)),
                 Duration.ofSeconds(number(given.get("round-seconds"), ROUND_SECONDS)), constants(Deployment.Kind.class, given.get("deployment")), build,
-                given.containsKey("from") ? checkout(given.get("from")) : build, steps, constants(Fault.class, given.get("faults")));
+                given.containsKey("from") ? checkout(given.get("from")) : build, steps, constants(Action.class, given.get("actions")),
+                constants(Fault.class, given.get("faults")));
     }
 
     private static long number(String text, long otherwise) {
@@ -74,11 +76,15 @@ record Options(long seed, Duration duration, Duration roundDuration, List<Deploy
         return path;
     }
 
+    private static <E extends Enum<E>> String restriction(String option, List<E> chosen, E[] all) {
+        return chosen.equals(List.of(all)) ? "" : " --" + option + "=" + chosen.stream().map(Words::of).collect(Collectors.joining(","));
+    }
+
     /** The command that runs one round again. */
     String replay(Deployment.Kind kind, long roundSeed) {
         return "src/test/bin/nemesis --seed=" + roundSeed + " --deployment=" + Words.of(kind) + " --build=" + build
                 + (from.equals(build) ? "" : " --from=" + from)
-                + (faults.size() == Fault.values().length ? "" : " --faults=" + faults.stream().map(Words::of).collect(Collectors.joining(",")))
+                + restriction("actions", actions, Action.values()) + restriction("faults", faults, Fault.values())
                 + (steps.isEmpty() ? " --round-seconds=" + roundDuration.toSeconds() : " --steps=" + String.join(",", steps));
     }
 }

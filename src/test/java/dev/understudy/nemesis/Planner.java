@@ -15,10 +15,11 @@ final class Planner {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    /** @param faults the faults to choose from; they must include {@link Fault#NONE} or another one that is always possible */
-    static Step next(Deployment deployment, List<Fault> faults, Random random) {
+    /** Chooses among the given actions and faults. If none of them is possible now, the step goes without. */
+    static Step next(Deployment deployment, List<Action> actions, List<Fault> faults, Random random) {
         boolean isUpgrading = deployment.hasOldNodes();
-        Action action = isUpgrading ? Action.UPGRADE : pick(deployment.actions(), random);
+        List<Action> suitable = deployment.actions().stream().filter(actions::contains).toList();
+        Action action = isUpgrading ? Action.UPGRADE : suitable.isEmpty() ? Action.NONE : pick(suitable, random);
         List<Fault> possible = faults.stream().filter(fault -> !isUpgrading || Fault.CLEAN.contains(fault))
                 .filter(fault -> fault != Fault.DAMAGE || deployment.canSpareOne(action)).toList();
         Fault fault = possible.isEmpty() ? Fault.NONE : pick(possible, random);

@@ -64,6 +64,9 @@ final class Round {
                 failures.forEach(failure -> System.out.println("VIOLATION " + failure));
                 System.out.println("steps: " + steps.stream().map(Step::toString).collect(Collectors.joining(",")));
                 System.out.println("logs, databases and history: " + directory);
+                for (Node node : deployment.nodes()) {
+                    Files.writeString(directory.resolve(node + ".status"), node.status());
+                }
                 deployment.saveEvidence();
             }
         }
@@ -101,7 +104,7 @@ final class Round {
     private void runStep(Deployment deployment, Workload workload) throws IOException {
         // Each step has a generator of its own, so that a different outcome of one step changes the later ones as little as possible.
         Random stepRandom = new Random(random.nextLong());
-        Step step = options.steps().isEmpty() ? Planner.next(deployment, options.faults(), stepRandom)
+        Step step = options.steps().isEmpty() ? Planner.next(deployment, options.actions(), options.faults(), stepRandom)
                 : Step.parse(options.steps().get(steps.size()), stepRandom);
         steps.add(step);
         history.note("step " + steps.size() + ": " + step + " with " + deployment.nodes());

@@ -53,9 +53,10 @@ final class StepRunner {
         Node leader = awaitLeader();
         List<Node> victims = victims(leader);
         Node subject = step.fault().isDiskFault() || random.nextBoolean() ? Planner.pick(victims, random) : Planner.pick(deployment.nodes(), random);
-        CompletableFuture<Void> action = CompletableFuture.runAsync(() -> perform(operation, subject), task -> Thread.ofPlatform().daemon().start(task));
+        CompletableFuture<Void> action = CompletableFuture.runAsync(() -> perform(operation, subject, workload),
+                task -> Thread.ofPlatform().daemon().start(task));
         try {
-            Waiting.pause(Math.max(0, step.offsetMs()));
+            Waiting.pause(Math.max(0, step.offsetMs() + Workload.BURST_LEAD_MS));
             if (step.fault() != Fault.NONE) {
                 history.note("  " + Words.of(step.fault()) + " on " + victims + "; the leader was " + leader);
                 for (Node victim : victims) {
@@ -91,13 +92,14 @@ final class StepRunner {
         return step.target() == Target.ALL ? candidates : List.of(candidates.isEmpty() ? leader : Planner.pick(candidates, random));
     }
 
-    private void perform(Deployment.Operation operation, Node subject) {
-        Waiting.pause(Math.max(0, -step.offsetMs()));
+    private void perform(Deployment.Operation operation, Node subject, Workload workload) {
+        Waiting.pause(Math.max(0, -step.offsetMs() - Workload.BURST_LEAD_MS));
+        workload.burst();
         String result;
         try {
             result = operation.run(subject);
         } catch (IOException e) {
-            result = "refused or unanswered: " + String.valueOf(e.getMessage()).replaceFirst("^\\S*ovs-appctl \\S+ -t ", "");
+            result = "refused or unanswered: " + String.valueOf(e.getMessage()).replaceFirst("^.*ovs-appctl \\S+ -t \\S+ ", "");
         }
         if (!result.isEmpty()) {
             history.note("  " + result.lines().findFirst().orElseThrow());

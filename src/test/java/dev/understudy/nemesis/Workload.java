@@ -15,6 +15,8 @@ import java.util.concurrent.atomic.AtomicReference;
 /** The clients of a round: writers, lock holders, a reader and monitors. Each connects to a random server, and to another one after any error. */
 final class Workload implements AutoCloseable {
     static final List<String> MONITORS = List.of("monitor0", "monitor1");
+    /** How long {@link #burst} waits for the clients to end their current rest. */
+    static final int BURST_LEAD_MS = 80;
     /** Impatient writers find a new leader quickly. Patient ones are still there when a deposed leader sends a late acknowledgement. */
     private static final List<Duration> WRITER_PATIENCE = List.of(Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(3), Duration.ofSeconds(10));
     /** Longer than a cluster keeps the lock of a client whose server is lost. */
@@ -25,6 +27,8 @@ final class Workload implements AutoCloseable {
     private static final int WRITES_PER_GRANT = 5;
     private static final int WRITES_PER_READ = 4;
     private static final int REST_LIMIT_MS = 80;
+    private static final int BURST_REST_LIMIT_MS = 4;
+    private static final int BURST_MS = 400;
     private static final int CONNECTION_LIMIT_MS = 5_000;
     private static final int RECONNECT_PAUSE_MS = 50;
     private static final int GATE_PERMITS = WRITER_PATIENCE.size() + LOCKERS;
@@ -36,6 +40,7 @@ final class Workload implements AutoCloseable {
     private final Semaphore gate = new Semaphore(GATE_PERMITS, true);
     private final AtomicLong grants = new AtomicLong();
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
+    private volatile long burstEndMs;
     private volatile boolean isStopped;
 
     private interface Script {
@@ -94,8 +99,18 @@ final class Workload implements AutoCloseable {
         long endMs = history.nowMs() + random.nextInt(CONNECTION_LIMIT_MS);
         while (!isStopped && history.nowMs() < endMs) {
             requests.send();
-            Waiting.pause(random.nextInt(REST_LIMIT_MS));
+            rest(random);
         }
+    }
+
+    private void rest(Random random) {
+        Waiting.pause(random.nextInt(history.nowMs() < burstEndMs ? BURST_REST_LIMIT_MS : REST_LIMIT_MS));
+    }
+
+    /** Has the clients work almost without rest for a moment, so that an action meets writes in flight. */
+    void burst() {
+        burstEndMs = history.nowMs() + BURST_MS;
+        Waiting.pause(BURST_LEAD_MS);
     }
 
     private void throughGate(Requests requests) throws IOException {
@@ -125,7 +140,7 @@ final class Workload implements AutoCloseable {
             session.lock(grants::incrementAndGet);
             for (int i = 0; i < WRITES_PER_GRANT; i++) {
                 session.write();
-                Waiting.pause(random.nextInt(REST_LIMIT_MS));
+                rest(random);
             }
             session.unlock();
         }));

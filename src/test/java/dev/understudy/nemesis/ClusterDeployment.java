@@ -67,9 +67,6 @@ final class ClusterDeployment implements Deployment {
 
     /** Creates the file with which a spare joins, and counts the spare as a member. The caller starts it. */
     private HostedNode enlistSpare() throws IOException {
-        if (spares.isEmpty()) {
-            throw new IllegalArgumentException("no spare host is left to join; remove a member first");
-        }
         HostedNode node = spares.removeFirst();
         if (!hasOldNodes()) {
             node.install(setup.build());
@@ -131,6 +128,9 @@ final class ClusterDeployment implements Deployment {
 
     @Override
     public Operation prepare(Action action, Node leader, Workload workload, Random random) throws IOException {
+        if (spares.isEmpty() && (action == Action.JOIN || action == Action.COMPACT_TWICE)) {
+            return _ -> "no spare host is left to join";
+        }
         HostedNode any = Planner.pick(members, random);
         HostedNode follower = other((HostedNode) leader, random);
         // Only a removal turns a listener into a spare again.

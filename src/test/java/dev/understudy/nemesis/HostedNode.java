@@ -94,13 +94,18 @@ final class HostedNode implements Node {
 
     @Override
     public String control(Duration limit, String... command) throws IOException {
-        Process asked = process();
-        String reply = Shell.run(Stream.concat(Stream.of("/usr/bin/ovs-appctl", "--timeout=" + limit.toSeconds(), "-t", file("ctl").toString()),
+        return Shell.run(Stream.concat(Stream.of("/usr/bin/ovs-appctl", "--timeout=" + limit.toSeconds(), "-t", file("ctl").toString()),
                 Stream.of(command)).toList());
+    }
+
+    @Override
+    public String status() {
+        Process asked = process();
+        String status = Node.super.status();
         synchronized (this) {
-            isServing |= asked == process && isWanted && !isHeldDown && reply.startsWith(OK + "\n");
+            isServing |= asked == process && isWanted && !isHeldDown && status.startsWith(OK + "\n");
         }
-        return reply;
+        return status;
     }
 
     private synchronized Process process() {

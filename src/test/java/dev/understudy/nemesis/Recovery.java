@@ -43,7 +43,7 @@ final class Recovery {
                 return elapsedMs;
             }
             if (elapsedMs > limit.toMillis()) {
-                violations.accept(new Violation(Check.RECOVERY, "not healthy " + elapsedMs + " ms after the fault ended:\n" + String.join("\n", problems)));
+                violations.accept(new Violation(Check.RECOVERY, "not healthy after " + elapsedMs + " ms without a fault:\n" + String.join("\n", problems)));
                 return elapsedMs;
             }
             Waiting.pause(POLL_INTERVAL_MS);

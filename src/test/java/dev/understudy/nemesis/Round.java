@@ -80,8 +80,8 @@ final class Round {
     private Void play(Deployment deployment, Duration duration) throws IOException {
         try (Workload workload = new Workload(deployment, history)) {
             workload.start(random);
+            history.note("the clock of this round started at " + Instant.now().minusMillis(history.nowMs()).truncatedTo(ChronoUnit.MILLIS));
             Recovery.await(deployment, history, START_LIMIT, violations::add);
-            history.note("healthy; the clock started at " + Instant.now().minusMillis(history.nowMs()).truncatedTo(ChronoUnit.MILLIS));
             try (HealthSampler _ = new HealthSampler(deployment, history)) {
                 while (isClean() && hasNextStep(deployment, duration)) {
                     runStep(deployment, workload);

@@ -22,6 +22,7 @@ final class HostedNode implements Node {
     /** Time for which the process is paused does not count. */
     private static final long EXIT_LIMIT_MS = 15_000;
     private static final Duration EXIT_REPLY_LIMIT = Duration.ofSeconds(1);
+    private static final long DUMP_LIMIT_SECONDS = 15;
     private static final long POLL_INTERVAL_MS = 50;
     private static final long RESTART_INTERVAL_MS = 1_000;
 
@@ -203,7 +204,8 @@ final class HostedNode implements Node {
         Process running = process();
         if (running != null && running.isAlive()) {
             try {
-                Files.writeString(file("threads"), Shell.run(Path.of(System.getProperty("java.home"), "bin/jstack").toString(), Long.toString(running.pid())));
+                String jstack = Path.of(System.getProperty("java.home"), "bin/jstack").toString();
+                Files.writeString(file("threads"), Shell.run("timeout", Long.toString(DUMP_LIMIT_SECONDS), jstack, Long.toString(running.pid())));
             } catch (IOException e) {
                 System.err.println("no thread dump of " + this + ": " + e.getMessage());
             }

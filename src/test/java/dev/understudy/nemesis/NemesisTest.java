@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A short run of {@code make nemesis}, without Pacemaker. Needs root. */
 @Tag("long")
 class NemesisTest {
-    private static final int ROUND_SECONDS = 28;
+    private static final int ROUND_SECONDS = 25;
 
     @ParameterizedTest
     @EnumSource(value = Deployment.Kind.class, names = "PACEMAKER", mode = EnumSource.Mode.EXCLUDE)

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A pair that Pacemaker runs, with fencing and a quorum device. */
 final class PacemakerDeployment implements Deployment {
-    private static final Duration ONLINE_LIMIT = Duration.ofSeconds(120);
+    private static final Duration ONLINE_LIMIT = Duration.ofMinutes(2);
     /** A fenced node can stay online in Pacemaker's view for this long, so the view has to be stable for as long. */
     private static final long STABLE_MS = 2_000;
 

@@ -108,7 +108,7 @@ final class StepRunner {
 
     private void holdFault(Node victim, Node leader, boolean canSpareVictim, CompletableFuture<Void> action) throws IOException {
         Fault fault = step.fault();
-        long durationMs = Math.max(0, -step.offsetMs()) + random.nextInt(fault.isDiskFault() ? SICK_DISK_MIN_MS : FAULT_MIN_MS, FAULT_LIMIT_MS);
+        int durationMs = Math.max(0, -step.offsetMs()) + random.nextInt(fault.isDiskFault() ? SICK_DISK_MIN_MS : FAULT_MIN_MS, FAULT_LIMIT_MS);
         if (fault == Fault.DAMAGE) {
             damage(victim, action);
         } else if ((fault == Fault.SLOW || fault == Fault.VERY_SLOW) && step.target() == Target.ALL) {

@@ -8,11 +8,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Takes a new server into a cluster: finds the cluster, and asks its members until the log names this server. Reports why that makes no progress. */
 final class ClusterJoin {
     private static final int RETRY_MS = 500;
     private static final String SUBJECT = "join";
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final ClusterIdentity self;
     private final Obstacles obstacles = new Obstacles();
@@ -43,6 +46,7 @@ final class ClusterJoin {
                     }
                     reasons.add(address + " is in another cluster");
                 } catch (IOException e) {
+                    LOG.debug("{} does not say which cluster is there: {}", address, e.getMessage());
                     reasons.add(address + ": " + e.getMessage());
                 }
             }

@@ -63,22 +63,6 @@ public final class ClusterData {
         return orNull();
     }
 
-    /** Whether the transaction changes any row. */
-    boolean hasRows() {
-        JsonReader transaction = isPair() ? transaction() : null;
-        if (transaction == null || transaction.peek() != JsonToken.OBJECT) {
-            return false;
-        }
-        transaction.beginObject();
-        while (transaction.nextMember()) {
-            if (!transaction.name().startsWith("_")) {
-                return true;
-            }
-            transaction.skipValue();
-        }
-        return false;
-    }
-
     private void enter() {
         if (!isPair()) {
             throw new IllegalStateException("not a pair");

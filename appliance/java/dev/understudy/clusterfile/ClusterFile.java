@@ -50,7 +50,7 @@ public final class ClusterFile implements AutoCloseable {
     private final Disk disk;
     private final FileLocks.Held lock;
     private volatile ClusterHeader header;
-    /** As {@link ClusterCreator}'s or Open vSwitch's file has it; 0 for a new database, which no client has seen. */
+    /** The index of the snapshot in a founder's file, as {@link ClusterCreator} or Open vSwitch has written it. */
     private long knownIndex;
     /** The election timer that the file was made with, in ms. */
     private volatile long electionTimerMs = ELECTION_TIMER_DEFAULT_MS;
@@ -81,8 +81,7 @@ public final class ClusterFile implements AutoCloseable {
         try (RecordFile file = RecordFile.open(path, EnumSet.of(FileKind.CLUSTERED))) {
             file.next();
             header = ClusterReader.header(file.text());
-            if (header.origin() instanceof ClusterHeader.Member(var servers, ClusterHeader.Snapshot snapshot) && snapshot != null
-                    && (snapshot.index() > 1 || snapshot.data().hasRows())) {
+            if (header.origin() instanceof ClusterHeader.Member(var servers, ClusterHeader.Snapshot snapshot) && snapshot != null) {
                 knownIndex = snapshot.index();
             }
             if (header.origin() instanceof ClusterHeader.Beside beside) {
@@ -114,13 +113,13 @@ public final class ClusterFile implements AutoCloseable {
     }
 
     /**
-     * The index at which a new cluster's log begins. Clients reject a server whose index is below one that they have seen, and they may have seen any index for
-     * a database that has contents or comes from another cluster. An empty database begins at 1, so that a cluster created by mistake is rejected.
+     * The index at which a new cluster's log begins. Clients reject a server whose index is below one that they have seen, and they may have seen any:
+     * even an empty cluster may get the data of another one, by a restore or a migration.
      *
      * @param dateMs the time, in ms since 1970
      */
     public long firstIndex(long dateMs) {
-        return knownIndex == 0 ? 1 : Math.max(knownIndex, dateMs * INDEXES_PER_MS);
+        return Math.max(knownIndex, dateMs * INDEXES_PER_MS);
     }
 
     /** Whether a path leads to the file. */

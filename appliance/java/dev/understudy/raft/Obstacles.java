@@ -15,12 +15,14 @@ public final class Obstacles {
     /** A failure that has not been repeated for this long is over. Longer than a call that times out. */
     private static final long EXPIRY_NS = TimeUnit.SECONDS.toNanos(8);
 
+    /** The wording of one cause may vary from attempt to attempt, so another reason is not logged sooner. */
+    private static final long LOG_PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final Map<String, Obstacle> byMember = new ConcurrentHashMap<>();
 
     /** @param logged the last reason that was logged, without its numbers; or null */
-    private record Obstacle(String reason, long sinceNs, long lastNs, String logged) {
+    private record Obstacle(String reason, long sinceNs, long lastNs, String logged, long loggedNs) {
         boolean isExpired(long nowNs) {
             return nowNs - lastNs > EXPIRY_NS;
         }
@@ -31,13 +33,14 @@ public final class Obstacles {
         long nowNs = System.nanoTime();
         Obstacle before = byMember.get(member);
         if (before == null || before.isExpired(nowNs)) {
-            before = new Obstacle(reason, nowNs, nowNs, null);
+            before = new Obstacle(reason, nowNs, nowNs, null, nowNs - LOG_PAUSE_NS);
         }
-        String logged = nowNs - before.sinceNs < REPORT_AFTER_NS ? null : reason.replaceAll("[-0-9a-f]*[0-9][-0-9a-f]*", "");
-        if (logged != null && !logged.equals(before.logged)) {
+        String pattern = reason.replaceAll("[-0-9a-f]*[0-9][-0-9a-f]*", "");
+        boolean isLogged = nowNs - before.sinceNs >= REPORT_AFTER_NS && nowNs - before.loggedNs >= LOG_PAUSE_NS && !pattern.equals(before.logged);
+        if (isLogged) {
             LOG.warn("{}", reason);
         }
-        byMember.put(member, new Obstacle(reason, before.sinceNs, nowNs, logged));
+        byMember.put(member, new Obstacle(reason, before.sinceNs, nowNs, isLogged ? pattern : before.logged, isLogged ? nowNs : before.loggedNs));
     }
 
     public void clear(String member) {

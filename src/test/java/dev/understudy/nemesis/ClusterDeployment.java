@@ -209,6 +209,7 @@ final class ClusterDeployment implements Deployment {
         }
         removalRequested.clear();
         survivor.tool("recover-cluster", survivor.database().toString());
+        Files.delete(Path.of(survivor.database() + ".lost"));
         startAndAwait(survivor);
         workload.resumeWriters();
         List<HostedNode> joining = new ArrayList<>();

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.harness.pair.Ledger;
+import dev.understudy.harness.pair.Waiting;
 import dev.understudy.pacemaker.Agent;
 import dev.understudy.pacemaker.Cluster;
 import dev.understudy.pacemaker.Incident;
 import dev.understudy.pacemaker.Trial;
-import dev.understudy.harness.pair.Ledger;
-import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

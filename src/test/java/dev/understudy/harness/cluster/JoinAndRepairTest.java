@@ -180,7 +180,7 @@ class JoinAndRepairTest {
 
     /** Each is a way to begin another cluster with the database of a stopped member. */
     @ParameterizedTest
-    @ValueSource(strings = {"recover-cluster", "create-cluster", "cluster-to-standalone"})
+    @ValueSource(strings = {"recover-cluster", "create-cluster", "cluster-to-standalone", "restore"})
     void theIndexNeverGoesBack(String way) throws IOException {
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
             for (int serial = 1; serial <= 20; serial++) {
@@ -193,6 +193,9 @@ class JoinAndRepairTest {
                 recreate(cluster.member(0), way, directory.resolve("old-" + round));
                 cluster.server(0).start();
                 cluster.awaitConnected(0);
+                if (way.equals("restore")) {
+                    Program.of(ServerKind.PEER.client(), "restore", cluster.server(0).remote()).input(directory.resolve("old-" + round)).output();
+                }
                 assertTrue(cluster.row(0).path("index").asLong() > seen, seen + " before " + cluster.row(0));
             }
             assertEquals(22, cluster.entries(cluster.join()).size());
@@ -207,7 +210,10 @@ class JoinAndRepairTest {
             return;
         }
         Path next = Path.of(scratch + ".next");
-        if (way.equals("cluster-to-standalone")) {
+        if (way.equals("restore")) {
+            Cluster.tool("cluster-to-standalone", scratch.toString(), file.toString()).output();
+            Cluster.tool("create-cluster", next.toString(), LedgerSchema.in(file.getParent()).toString(), member.address()).output();
+        } else if (way.equals("cluster-to-standalone")) {
             Cluster.tool(way, scratch.toString(), file.toString()).output();
             // Open vSwitch's tool knows nothing of the index either.
             Program.of(ServerKind.PEER.tool(), "create-cluster", next.toString(), scratch.toString(), member.address()).output();

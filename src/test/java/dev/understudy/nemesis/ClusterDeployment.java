@@ -3,6 +3,8 @@ package dev.understudy.nemesis;
 import dev.understudy.harness.pair.Client;
 import dev.understudy.harness.pair.Waiting;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

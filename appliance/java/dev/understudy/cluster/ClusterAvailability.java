@@ -5,6 +5,7 @@ import dev.understudy.raft.Member;
 import dev.understudy.raft.MemberSupervisor;
 import dev.understudy.transact.DatabaseOwner;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -142,8 +143,8 @@ final class ClusterAvailability implements AutoCloseable {
     private void tellConnected() {
         LOG.debug("raft_is_connected: {}", connected);
         if (!connected) {
-            history.note(writer.dateMs(), "backup", epoch, supervisor.failure() instanceof String failure ? failure
-                    : supervisor.isSidelined() ? "its disk is stalled" : "no majority");
+            history.note(writer.dateMs(), "backup", epoch,
+                    Objects.requireNonNullElse(supervisor.failure(), supervisor.isSidelined() ? "its disk is stalled" : "no majority"));
         }
     }
 

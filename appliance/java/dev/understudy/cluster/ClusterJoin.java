@@ -75,9 +75,10 @@ final class ClusterJoin {
         for (String address : addresses) {
             try {
                 byte[] answer = members.ask(address, ClusterMessage.JOIN.with(self.id(), self.address(), self.database()));
+                String refusal = ClusterMessage.refusal(answer);
                 if (Arrays.equals(answer, ClusterMessage.YES)) {
                     return null;
-                } else if (ClusterMessage.refusal(answer) instanceof String refusal) {
+                } else if (refusal != null) {
                     return address + " does not take this server into the cluster: " + refusal;
                 }
                 reasons.add(address + " knows of no leader");

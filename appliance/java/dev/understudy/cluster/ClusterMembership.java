@@ -336,7 +336,8 @@ final class ClusterMembership implements AutoCloseable {
      */
     boolean change(MemberChange change) {
         byte[] answer = ask(change);
-        if (ClusterMessage.refusal(answer) instanceof String refusal) {
+        String refusal = ClusterMessage.refusal(answer);
+        if (refusal != null) {
             throw new AdministrationException(refusal);
         }
         return Arrays.equals(answer, ClusterMessage.YES);

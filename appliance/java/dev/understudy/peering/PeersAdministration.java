@@ -178,7 +178,9 @@ public final class PeersAdministration implements PairAdministration {
             return no("not ready yet");
         } else if (!participation.roleStatus().isActive()) {
             return no("this server is not active, " + participation.roleStatus().epoch().active() + " is");
-        } else if (participation.copy().stall() instanceof String stall) {
+        }
+        String stall = participation.copy().stall();
+        if (stall != null) {
             return no(stall + "; a switchover needs this disk, so promote the backup instead, there: understudy promote " + database);
         } else if (target != null) {
             return participation.switchOver(new ServerId(target));

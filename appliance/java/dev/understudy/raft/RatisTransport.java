@@ -109,7 +109,8 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
         // The addresses of voters are configured, and may have changed since the log has named them.
         Map<String, String> configured = settings.kind() == LogKind.REGISTERS ? settings.founders() : Map.of();
         for (RaftPeer peer : peers) {
-            targets.put(peer.getId(), configured.get(peer.getId().toString()) instanceof String address ? new Address(address).target() : peer.getAddress());
+            String address = configured.get(peer.getId().toString());
+            targets.put(peer.getId(), address == null ? peer.getAddress() : new Address(address).target());
         }
     }
 

@@ -246,11 +246,14 @@ public final class VotedRegisters implements AutoCloseable {
 
     private VoterTrouble findTrouble() {
         Member member = voter.member();
-        if (DiskWatch.stall(settings.directory()) instanceof String stall) {
+        String stall = DiskWatch.stall(settings.directory());
+        String failure = voter.failure();
+        String obstacle = member == null ? null : member.obstacle();
+        if (stall != null) {
             return new VoterTrouble("the voter here cannot vote: " + stall, "check the disk: dmesg; iostat -x 1");
-        } else if (voter.failure() instanceof String failure) {
+        } else if (failure != null) {
             return new VoterTrouble("the voter here has stopped: " + failure, "see whether the disk is full or read-only: df -h " + settings.directory());
-        } else if (member != null && member.obstacle() instanceof String obstacle) {
+        } else if (obstacle != null) {
             return new VoterTrouble(obstacle, "check the network and the disks of both voters");
         } else if (!voter.isJoining()) {
             presentMs = nowMs();

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 class RacesTest {
     private static final int INTERLEAVINGS = 300;
     /** Lincheck switches threads only at objects that it has seen escape, and it does not look into lambdas. */
+    @SuppressWarnings("UnusedVariable")
     private static volatile Object escaped;
     private static final AppendEntriesRequestProto REQUEST = AppendEntriesRequestProto.newBuilder().setLeaderTerm(1).build();
     private static final AppendEntriesReplyProto APPENDED = AppendEntriesReplyProto.newBuilder().setMatchIndex(1).build();

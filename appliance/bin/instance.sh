@@ -53,6 +53,17 @@ if [ "$mode" = show ]; then
     exit
 fi
 
+# Whether the server can repair the loss of a database file: a member from its directory, a backup from the active server.
+# usage: is_repairable FILE OPTION...
+is_repairable() {
+    case " $* " in
+        *' --no-self-repair '*) return 1 ;;
+        *' --sync-from'*) [ ! -e "$1.understudy" ] || return 0 ;;
+    esac
+    set -- "$1".raft*/*/identity
+    [ -e "$1" ]
+}
+
 # What the caller has added comes first, and may have values that are no databases.
 [ -z "$remote" ] || added=$((added + 1))
 for argument; do
@@ -62,7 +73,7 @@ for argument; do
         witness:* | *:-* | *:relay:*) ;;
         *)
             # One that may not be looked at is another trouble, which the server names.
-            [ -e "$argument" ] || case $(LC_ALL=C stat "$argument" 2>&1) in
+            [ -e "$argument" ] || is_repairable "$argument" "$@" || case $(LC_ALL=C stat "$argument" 2>&1) in
                 *'No such file'*) die "$argument is missing: 'understudy setup $name $([ "$kind" = member ] && echo --join=HOST || echo --schema=FILE)' makes it anew" ;;
             esac
             ;;

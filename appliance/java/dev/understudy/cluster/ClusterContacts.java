@@ -82,7 +82,7 @@ final class ClusterContacts implements AutoCloseable {
             contacts.keySet().retainAll(others);
             others.forEach(other -> greet(member, other, text, contacts.computeIfAbsent(other, id -> new Contact())));
         } catch (IOException | IllegalStateException e) {
-            LOG.debug("{}: nobody to greet: {}", self.database(), e.getMessage());
+            LOG.debug("{}: no member to greet: {}", self.database(), e.getMessage());
         }
     }
 

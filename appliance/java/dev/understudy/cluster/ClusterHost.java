@@ -241,7 +241,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
             try {
                 member.transfer(next.id(), limitMs);
             } catch (IOException e) {
-                LOG.debug("{}: nobody took over: {}", self.database(), e.getMessage());
+                LOG.debug("{}: no member took over: {}", self.database(), e.getMessage());
             }
         }
     }

@@ -140,8 +140,8 @@ final class MemberResponder implements Responder {
 
     /**
      * Whether this member is giving up its vote in a cluster of two, and the candidate is the one that stays. Ratis lets such a member neither stand nor,
-     * after a
-     * restart, vote, so the change could never finish. The vote is safe without a look at the logs: the candidate is in every majority of both sets of members.
+     * after a restart, vote, so the change could never finish. The vote is safe without a look at the logs: the candidate is in every majority of both sets
+     * of members.
      */
     private static boolean isLastOtherVoter(RaftServer.Division division, RaftPeerId candidate) {
         RaftConfiguration members = division.getRaftConf();

@@ -38,8 +38,7 @@ final class MemberWatchdog {
 
     /**
      * Ratis finishes a wait that began under a longer election timer, and a leader does not check its majority while a server joins. Does what Ratis should
-     * have
-     * done by now.
+     * have done by now.
      */
     void enforceTimeouts(Member member) throws IOException {
         RaftServer.Division division = member.division();

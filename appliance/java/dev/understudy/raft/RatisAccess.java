@@ -14,26 +14,28 @@ import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Every private field and method of Ratis that this package uses. Each entry gives what it gains, as the figure of {@code make bench-cluster} without it, and
- * the lock that it needs. "The division's lock" is the monitor of the {@link RaftServer.Division}. Only {@link RatisInternals} uses them.
+ * Every private field and method of Ratis that this package uses. Each entry gives the lock that it needs, and how a figure of {@code make bench-cluster}
+ * changes without it. The figures of CPU time are means of two rounds, which differ by up to a quarter.
+ *
+ * <p>"The division's lock" is the monitor of the {@link RaftServer.Division}. Only {@link RatisInternals} uses them.
  */
 enum RatisAccess {
-    /** Installs {@link MemberLog}: GAIN_LOG. No lock: set before the member starts. */
+    /** Installs {@link MemberLog}; without it a write takes 1.9 times as long. No lock: set before the member starts. */
     LOG("ServerState", "log", MemoizedSupplier.class),
     /** Tells Ratis the members that {@link MemberLog} holds; needed by {@link #LOG}. No lock: called while the member starts. */
     SET_MEMBERS("ServerState", "setRaftConf", new Class<?>[] {LogEntryProto.class}),
     /** Leads to the holder of {@link #LOG}, {@link #GET_UPDATER} and {@link #SET_LEADER}. No lock. */
     GET_STATE("RaftServerImpl", "getState", new Class<?>[0]),
 
-    /** Lets a follower answer on the thread that has synced the log: GAIN_EXECUTOR. No lock: set before the member starts. */
+    /** Lets a follower answer on the thread that has synced the log; without it 14 % more CPU time a write. No lock: set before the member starts. */
     EXECUTOR("RaftServerImpl", "serverExecutor", ExecutorService.class),
 
-    /** Spares the updater a wake-up for each commit: GAIN_SIGNAL. No lock: the old signal is given once more afterwards. */
+    /** Spares the updater a wake-up for each commit; without it 33 % more CPU time a write. No lock: the old signal is given once more afterwards. */
     UPDATER_SIGNAL("StateMachineUpdater", "awaitForSignal", AwaitForSignal.class),
     /** Leads to the holder of {@link #UPDATER_SIGNAL}. No lock. */
     GET_UPDATER("ServerState", "getStateMachineUpdater", new Class<?>[0]),
 
-    /** Commits on the thread that has the answer of a follower, and at all in a cluster of one: GAIN_COMMIT. The division's lock. */
+    /** Commits on the thread that has the answer of a follower, and at all in a cluster of one; without it 24 % more CPU time a write. The division's lock. */
     UPDATE_COMMIT("LeaderStateImpl", "updateCommit", new Class<?>[0]),
     /** Begins a term without rewriting the file of members. No speed: that file would need free space at each election. No lock. */
     CHECK_READY("LeaderStateImpl", "checkReady", new Class<?>[] {LogEntryProto.class}),
@@ -42,7 +44,9 @@ enum RatisAccess {
     /** Leads to the holder of {@link #GET_LEADER}. No lock. */
     GET_ROLE("RaftServerImpl", "getRole", new Class<?>[0]),
 
-    /** Has a follower forget a leader whose process has ended, so that it votes at once: GAIN_ELECTION. The division's lock. */
+    /**
+     * Has a follower forget a leader whose process has ended, so that it votes at once; without it a failover takes 0.74 s, not 0.13 s. The division's lock.
+     */
     SET_LEADER("ServerState", "setLeader", new Class<?>[] {RaftPeerId.class, Object.class}),
     /** Has a follower stand at once, with a pre-vote; shares the gain of {@link #SET_LEADER}. The division's lock. */
     STAND("RaftServerImpl", "changeToCandidate", new Class<?>[] {boolean.class}),

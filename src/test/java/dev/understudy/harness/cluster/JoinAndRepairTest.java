@@ -34,9 +34,9 @@ class JoinAndRepairTest {
 
     @Test
     void aListenerOutlivesAPauseOfTheLeader() {
-        try (Cluster cluster = Cluster.ofLedger(directory, 4)) {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
             int leader = cluster.leader();
-            int listener = (leader + 1) % 4;
+            int listener = (leader + 1) % 3;
             cluster.control(leader, "cluster/add-listener", "Ledger", cluster.member(listener).address());
             Waiting.until(Cluster.LIMIT, () -> cluster.status(listener).contains("(self) (listener)"), () -> cluster.status(listener));
             signal(cluster, leader, "-STOP");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member whose disk hangs or fails neither stops the cluster nor promises what it has not stored. */
 @Timeout(180)
@@ -129,10 +129,11 @@ class SickMemberTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void theLeaderIsKickedThroughAFollowerUnderWrites(int members) {
-        try (Cluster cluster = Cluster.withSickDisks(directory, members, 1_000); Writers writers = new Writers(cluster.forClients(), 4, 1, 4, PATIENCE, 0)) {
-            IntStream.range(0, members).forEach(member -> cluster.disk(member).slow(Duration.ofMillis(20)));
+    @CsvSource({"2, 20", "3, 20", "3, 100"})
+    void theLeaderIsKickedThroughAFollowerUnderWrites(int members, int syncMs) {
+        try (Cluster cluster = Cluster.withSickDisks(directory, members, 1_000); Writers writers = new Writers(cluster.forClients(), 8, 1, 4, Cluster.LIMIT,
+                0)) {
+            IntStream.range(0, members).forEach(member -> cluster.disk(member).slow(Duration.ofMillis(syncMs)));
             writers.start();
             awaitWrites(writers);
             int kicked = cluster.leader();

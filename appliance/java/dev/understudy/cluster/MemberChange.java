@@ -48,7 +48,7 @@ record MemberChange(ClusterMessage message, String server, String address) {
             return address + " is the only server of the cluster that votes";
         }
         String missing = (present.isMajority(confirmed) ? next : present).voters().entrySet().stream().filter(voter -> !confirmed.contains(voter.getKey()))
-                .map(Map.Entry::getValue).filter(other -> !other.equals(address)).collect(Collectors.joining(", "));
+                .map(Map.Entry::getValue).filter(other -> message != ClusterMessage.JOIN || !other.equals(address)).collect(Collectors.joining(", "));
         return (message == ClusterMessage.JOIN ? "with " : "without ") + address + " the cluster would have no majority"
                 + (missing.isEmpty() ? "" : ": first start or kick " + missing);
     }

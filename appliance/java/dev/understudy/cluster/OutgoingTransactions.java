@@ -55,6 +55,10 @@ final class OutgoingTransactions implements Execution.Elsewhere {
 
     @Override
     public void forward(PendingTransaction transaction) {
+        if (transaction.client() instanceof IncomingTransactions.Client) {
+            // It was still queued when this server lost the lead. Its own member sends it to the next leader; a second sender would have it applied twice.
+            return;
+        }
         if (pending.hasRoomFor(transaction)) {
             add(transaction);
             send();

@@ -125,6 +125,10 @@ final class MemberResponder implements Responder {
         } catch (IOException | RuntimeException e) {
             String reason = Member.rootMessage(e);
             member.obstacles().failed(member.settings().self(), "this server cannot install the leader's snapshot: " + reason);
+            if (!member.division().getStateMachine().getLifeCycleState().isRunning()) {
+                // Ratis has begun to replace the old snapshot and never resumes. A restart checks what is left.
+                listener.failed("this server cannot install the leader's snapshot: " + reason);
+            }
             throw new IOException(reason, e);
         }
     }

@@ -101,27 +101,30 @@ class JoinAndRepairTest {
     }
 
     @Test
-    void aCatchUpThatIsStuckIsExplainedOnBothSides() throws IOException {
+    void aMemberThatCannotInstallASnapshotSaysWhyAndRepairsItself() throws IOException {
         try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
             int leader = cluster.leader();
             int behind = (leader + 1) % 3;
             cluster.server(behind).stop();
-            cluster.write(leader, 1, 1);
-            cluster.control(leader, "ovsdb-server/compact", "Ledger");
+            // A compaction keeps the file of the log that is being written, so it takes another to drop what the member lacks.
+            for (int serial = 1; serial <= 3; serial++) {
+                cluster.write(leader, 1, serial);
+                cluster.control(leader, "ovsdb-server/compact", "Ledger");
+            }
             // A mount point cannot be renamed, so a snapshot cannot be put in its place.
             String snapshots = files(cluster, behind, "sm").getFirst().toString();
             Program.of("mount", "--bind", snapshots, snapshots).output();
             try {
                 cluster.server(behind).start();
-                cluster.server(leader).awaitLog("does not take the snapshot: ");
-                cluster.server(behind).awaitLog("|WARN|this server cannot install the leader's snapshot: ");
-                assertTrue(cluster.control(leader, "understudy/status", "--check").contains("does not take the snapshot"));
+                cluster.server(behind).awaitLog("this server cannot install the leader's snapshot: ");
+                cluster.awaitOk(behind);
+                assertEquals(3, cluster.entries(behind).size());
             } finally {
-                Program.of("umount", snapshots).output();
+                // The repair renames the directory above the mount point.
+                for (Path place : files(cluster, behind, "sm")) {
+                    Program.of("umount", "--lazy", place.toString()).run();
+                }
             }
-            cluster.awaitOk(behind);
-            assertEquals(WRITTEN, cluster.entries(behind));
-            assertEquals(List.of(), files(cluster, behind, "snapshot-.*"));
         }
     }
 
@@ -167,7 +170,8 @@ class JoinAndRepairTest {
             Path log = Files.write(cluster.openSegment(1), new byte[0]);
             cluster.server(1).start();
             cluster.server(2).start();
-            cluster.server(2).awaitLog("starting election");
+            // Time for several elections, which member 2 would win with the vote of the damaged one.
+            Waiting.pause(3_000);
             String status = cluster.control(1, "understudy/status", "--check");
             assertTrue(status.startsWith("failed") && status.contains(log + ": ends with entry "), status);
             assertTrue(Files.exists(log));

@@ -13,7 +13,7 @@ import java.io.IOException;
  * @param name its own name
  * @param incarnation which run of it this is
  * @param members its list of members, as text
- * @param subject for {@link Purpose#QUESTION} the member that it asks about, else empty
+ * @param subject for {@link Purpose#QUESTION} the member that it asks about; for {@link Purpose#PROBE} its own name if it is leaving; else empty
  */
 record Greeting(Purpose purpose, String name, Incarnation incarnation, String members, String subject) {
     /** No greeting is longer. */
@@ -34,6 +34,11 @@ record Greeting(Purpose purpose, String name, Incarnation incarnation, String me
     /** The same for another purpose. */
     Greeting with(Purpose other, String otherSubject) {
         return new Greeting(other, name, incarnation, members, otherSubject);
+    }
+
+    /** Whether the member is leaving. Earlier releases take such a greeting for a plain probe. */
+    boolean isGoodbye() {
+        return purpose == Purpose.PROBE && subject.equals(name);
     }
 
     byte[] encode() {

@@ -121,11 +121,19 @@ public final class Group implements GroupView, AutoCloseable {
 
     private GroupPort door(Handshake handshake, GreetingResponder reception, RepeatedWarnings complaints) throws GroupException {
         try {
-            return new GroupPort(own, handshake, reception::answer, worker, complaints);
+            return new GroupPort(own, handshake, (greeting, from) -> answer(reception, greeting, from), worker, complaints);
         } catch (IOException problem) {
             worker.shutdownNow();
             throw new GroupException("cannot listen on " + settings.own() + ": " + problem.getMessage());
         }
+    }
+
+    private GreetingAnswer answer(GreetingResponder reception, Greeting greeting, InetSocketAddress from) {
+        GreetingAnswer answer = reception.answer(greeting, from);
+        if (greeting.isGoodbye() && !answer.isRefusal()) {
+            later(() -> roster.left(greeting.incarnation()));
+        }
+        return answer;
     }
 
     private void begin() {
@@ -407,6 +415,10 @@ public final class Group implements GroupView, AutoCloseable {
         } catch (Exception alone) {
             LOG.debug("nobody to take leave of: {}", alone.toString());
         }
+        // JGroups may drop that message, which earlier releases need: its view can lack a member, and closing discards what is not sent yet.
+        members().stream().filter(member -> !member.isSelf() && member.presence() == Presence.PRESENT)
+                .map(member -> CompletableFuture.runAsync(() -> probe.sayGoodbye(member.address(), PROBE_LIMIT_MS), Thread::startVirtualThread))
+                .toList().forEach(CompletableFuture::join);
         joined.leave();
     }
 }

@@ -46,6 +46,11 @@ final class LivenessProbe {
         return dial(member, greeting.with(Greeting.Purpose.PROBE, ""), limitMs);
     }
 
+    /** Tells a member that this one is leaving. Returns when the member knows, or after the limit. */
+    void sayGoodbye(MemberAddress member, int limitMs) {
+        dial(member, greeting.with(Greeting.Purpose.PROBE, greeting.name()), limitMs);
+    }
+
     /** Whether a member cannot reach another one. */
     Outcome ask(MemberAddress member, String subject, int limitMs) {
         return dial(member, greeting.with(Greeting.Purpose.QUESTION, subject), limitMs);

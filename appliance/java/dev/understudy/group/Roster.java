@@ -124,12 +124,7 @@ final class Roster {
             return;
         }
         switch (told.kind()) {
-            case GOODBYE -> {
-                if (run.equals(entry.run) && entry.member.presence() != Presence.LEFT) {
-                    LOG.info("member {} has left", entry.member.name());
-                    change(entry, Presence.LEFT);
-                }
-            }
+            case GOODBYE -> left(run);
             case PUBLICATION -> {
                 if (entry.isNews(run)) {
                     begin(entry, run);
@@ -139,6 +134,15 @@ final class Roster {
                     publish(entry, told.publication());
                 }
             }
+        }
+    }
+
+    /** A run of a member has announced that it is leaving. */
+    void left(Incarnation run) {
+        Entry entry = entryOf(run);
+        if (entry != null && !entry.member.isSelf() && run.equals(entry.run) && entry.member.presence() != Presence.LEFT) {
+            LOG.info("member {} has left", entry.member.name());
+            change(entry, Presence.LEFT);
         }
     }
 

@@ -64,6 +64,22 @@ class GroupTest {
     }
 
     @Test
+    void aMemberThatGetsNothingThroughJGroupsStillHearsOfALeave() throws Exception {
+        Lab lab = Lab.of(directory, "a", "b");
+        Group a = open(lab, "a");
+        Group b = open(lab, "b");
+        Lab.awaitAll(List.of(a, b));
+        CountDownLatch end = new CountDownLatch(1);
+        hang(a, end);
+        try {
+            b.close();
+            Lab.awaitPresence(a, "b", Presence.LEFT);
+        } finally {
+            end.countDown();
+        }
+    }
+
+    @Test
     void whatAMemberPublishesArrivesWhenItChanges() throws Exception {
         Lab lab = Lab.of(directory, "a", "b");
         AtomicReference<Publication> told = new AtomicReference<>(Lab.publication("a", 1, "a", 7));

@@ -53,15 +53,15 @@ if [ "$mode" = show ]; then
     exit
 fi
 
-# Whether the server can repair the loss of a database file: a member from its directory, a backup from the active server.
+# Whether the server can repair the loss of a database file: a member from the others, a backup from the active server.
 # usage: is_repairable FILE OPTION...
 is_repairable() {
     case " $* " in
         *' --no-self-repair '*) return 1 ;;
         *' --sync-from'*) [ ! -e "$1.understudy" ] || return 0 ;;
     esac
-    set -- "$1".raft*/*/identity
-    [ -e "$1" ]
+    set -- "${1%/*}/.${1##*/}.member" "$1".raft*/*/identity
+    [ -e "$1" ] || [ -e "$2" ]
 }
 
 # What the caller has added comes first, and may have values that are no databases.

@@ -138,14 +138,15 @@ static void path_of(int fd, char path[PATH_MAX]) {
     path[length < 0 ? 0 : length] = '\0';
 }
 
-/* Log files and the hint "synced" are never relied on after a crash. */
+/* Log files and the hints "synced" and ".NAME.member" are never relied on after a crash. */
 static bool is_ignored(int fd) {
     char path[PATH_MAX];
     path_of(fd, path);
     const char *slash = strrchr(path, '/');
     const char *name = slash ? slash + 1 : path;
     const char *suffix = strrchr(name, '.');
-    return !strcmp(name, "synced") || !strcmp(name, "log") || !strcmp(name, "console") || (suffix && !strcmp(suffix, ".log"));
+    return !strcmp(name, "synced") || !strcmp(name, "log") || !strcmp(name, "console")
+        || (suffix && (!strcmp(suffix, ".log") || !strcmp(suffix, ".member")));
 }
 
 /* A file as it was before an operation. */

@@ -1,5 +1,6 @@
 package dev.understudy.cluster;
 
+import dev.understudy.disk.DamagedFileException;
 import dev.understudy.engine.Changes;
 import dev.understudy.monitor.History;
 import dev.understudy.raft.Member;
@@ -21,6 +22,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Replaces the log of a clustered database by a snapshot when it has grown, while everything goes on. The last transactions stay in the log, and the snapshot
@@ -38,6 +40,8 @@ final class ClusterCompaction {
     private static final long KEPT_LIMIT_BYTES = 4L << 20;
     /** No client resumes from further back, and a start has to apply them all. */
     private static final int KEPT_LIMIT_TRANSACTIONS = History.TRANSACTIONS_LIMIT;
+    /** A compaction that takes longer is logged. */
+    private static final int REPORT_MS = 1_000;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     /**
@@ -73,6 +77,8 @@ final class ClusterCompaction {
     private volatile boolean isUrgent;
     /** At how much of the limits the next compaction comes. */
     private double share = share();
+    /** Whether a compaction is to come though the log is short. */
+    private boolean isOwed;
 
     /**
      * @param isAvailable whether the start is over
@@ -149,6 +155,23 @@ final class ClusterCompaction {
         }
     }
 
+    /** Has the file rewritten as soon as that is possible. The last transactions stay in its log. */
+    void compactSoon() {
+        if (!isOwed) {
+            isOwed = true;
+            writer.run(this::payOwed);
+        }
+    }
+
+    private void payOwed() {
+        if (running == null && supervisor.member() != null) {
+            isOwed = false;
+            compact(false);
+        } else {
+            writer.later(this::payOwed);
+        }
+    }
+
     private boolean isLogNeeded() {
         Member member = supervisor.member();
         return member != null && member.isLogNeeded();
@@ -181,7 +204,7 @@ final class ClusterCompaction {
             kept.forEach(entry -> growth.replaceEarly(entry.transactions()));
         }
         LoggedDatabase.Past database = new LoggedDatabase.Past(writer.transactor().releasedContents(), newestFirst, ephemeral, base.position());
-        Thread.ofPlatform().daemon().name("raft-compact").start(() -> run(base, database, done));
+        Thread.ofPlatform().daemon().name("raft-compact").start(() -> run(base, all, database, done));
         return done;
     }
 
@@ -208,7 +231,7 @@ final class ClusterCompaction {
         });
     }
 
-    private void run(Passed base, LoggedDatabase.Past database, CompletableFuture<Void> done) {
+    private void run(Passed base, boolean all, LoggedDatabase.Past database, CompletableFuture<Void> done) {
         Throwable failure = null;
         try {
             Member member = supervisor.member();
@@ -216,8 +239,13 @@ final class ClusterCompaction {
                 throw new IOException("not a member");
             }
             Pace pace = new Pace(() -> isUrgent || isLogNeeded());
+            long startMs = writer.nowMs();
             member.compact(base.term(), base.index(), pace,
                     file -> growth.setSnapshotBytes(LoggedDatabase.write(file, database, writer.dateMs(), growth.snapshotBytes(), pace)));
+            long tookMs = writer.nowMs() - startMs;
+            // Open vSwitch's line, which diagnostic tools count.
+            LoggerFactory.getLogger("ovsdb").atLevel(tookMs > REPORT_MS ? Level.INFO : Level.DEBUG)
+                    .log("{}: Database compaction took {}ms", writer.served().name(), tookMs);
             onCompacted.run();
         } catch (IOException | RuntimeException e) {
             LOG.warn("{}: the log was not replaced by a snapshot: {}", writer.served().name(), e.getMessage());
@@ -227,6 +255,10 @@ final class ClusterCompaction {
         writer.run(() -> {
             running = null;
             growth.endReplacing();
+            // The entries that were to stay have rotted on the disk. A snapshot of everything does without them.
+            if (reason instanceof DamagedFileException && !all) {
+                compactAll();
+            }
         });
         if (reason == null) {
             done.complete(null);

@@ -123,8 +123,11 @@ final class ClusterContacts implements AutoCloseable {
         String server = reader.readString();
         reader.nextElement();
         Member member = supervisor.member();
-        if (member != null && member.hasRemoved(server, reader.readLong())) {
+        long newestMembers = reader.readLong();
+        if (member != null && member.hasRemoved(server, newestMembers)) {
             return ClusterMessage.NO;
+        } else if (reader.nextElement() && status() instanceof MemberStatus status && status.members().stream().anyMatch(peer -> peer.id().equals(server))) {
+            return ClusterMessage.LISTED;
         }
         return leads.getAsBoolean() ? Long.toString(electionTimer.ms()).getBytes(StandardCharsets.US_ASCII) : ClusterMessage.YES;
     }

@@ -1,8 +1,9 @@
 package dev.understudy.cluster;
 
 import dev.understudy.clusterfile.ClusterFile;
+import dev.understudy.clusterfile.MemberDirectory;
+import dev.understudy.clusterfile.MemberLogFile;
 import dev.understudy.disk.FilePaths;
-import dev.understudy.disk.LocalDisk;
 import dev.understudy.disk.Quarantine;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
@@ -26,7 +27,6 @@ import dev.understudy.record.Position;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.schema.SchemaReader;
-import dev.understudy.socket.Remote;
 import dev.understudy.storage.LoggedDatabase;
 import dev.understudy.transact.DatabaseOwner;
 import dev.understudy.transact.Execution;
@@ -35,7 +35,6 @@ import dev.understudy.transact.ServedDatabase;
 import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -98,7 +97,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         this.means = means;
         this.owner = owner;
         this.locks = locks;
-        this.file = open(path, means);
+        this.file = ClusterFile.open(path, means.locks());
         this.self = new ClusterIdentity(file, UuidAtom.of(uuids.nextHigh(), uuids.nextLow()).toString());
         this.execution = means.execution().apply(self.database());
         this.writer = new ClusterWriter(execution);
@@ -116,20 +115,6 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         Database place = new Database(ServedDatabase.placeFor(self.database()), uuids);
         copy.begin(new LoggedDatabase(place, EphemeralColumns.NONE, new Position(UuidAtom.ZERO, 0, UuidAtom.ZERO)), 0, 0);
         install(place, UuidAtom.ZERO);
-    }
-
-    private static ClusterFile open(Path path, ClusterResources means) {
-        ClusterFile file = ClusterFile.open(path, means.locks(), new LocalDisk());
-        try {
-            String address = file.header().localAddress();
-            if (address.startsWith("unix:") && Remote.parse(address, means.runDirectory()).place() instanceof Remote.FilePlace socket) {
-                file.makeWayFor(socket.path());
-            }
-            return file;
-        } catch (OvsdbException e) {
-            file.close();
-            throw e;
-        }
     }
 
     /**
@@ -246,7 +231,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         }
     }
 
-    /** The directory that holds the file and, further down, the log. */
+    /** The directory that holds the file. */
     Path directory() {
         return FilePaths.directory(file.path());
     }
@@ -254,34 +239,35 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     /** The damaged files that repairs have kept. Waits for the disk. */
     List<Path> quarantined() {
         return Stream.concat(Quarantine.list(directory(), file.path().getFileName() + ".").stream(),
-                Quarantine.list(ClusterFile.directory(file.path()), "").stream()).toList();
+                Quarantine.list(MemberDirectory.of(file.path()), "").stream()).toList();
     }
 
-    /** Finds out what {@link #gone} reports, and how large the files are. Waits for the disk. */
+    /** Finds out what {@link #gone} reports, and how large the file is. Waits for the disk. */
     void look() {
-        sizeBytes = file.sizeBytes();
-        Member now = supervisor.member();
-        gone = now != null && !now.isInPlace() ? ClusterFile.directory(file.path()) : Files.exists(file.path()) ? null : file.path();
+        sizeBytes = file.path().toFile().length();
+        gone = file.isInPlace() && (sizeBytes > 0 || supervisor.member() == null) ? null : file.path();
     }
 
-    /** The file or the directory, if it has been removed while this server runs; else null. */
+    /** The file, if it has been removed or replaced while this server runs; else null. */
     Path gone() {
         return gone;
     }
 
     // ---- what the cluster says ----
 
+    /** The file of a founder has its snapshot already. */
     @Override
-    public boolean begin(Path standalone) throws IOException {
-        return file.extract(standalone, uuids, writer.dateMs());
+    public boolean begin(Path standalone) {
+        return false;
     }
 
     @Override
-    public void restored(Path standalone, long term, long index) {
+    public void restored(Path path, long term, long index) throws IOException {
         DatabaseSchema schema = isLoaded ? served().schema() : null;
-        LoggedDatabase next = LoggedDatabase.read(standalone, uuids, schema);
+        MemberLogFile log = file.log();
+        LoggedDatabase next = log.load(uuids, schema);
         isLoaded = true;
-        compaction.restored(standalone.toFile().length());
+        compaction.restored(log.snapshot().layout().lengthBytes());
         if (next.database().schema() == schema) {
             CompletableFuture<DatabaseSnapshot> present = new CompletableFuture<>();
             served().model().withSnapshot(present::complete, null);
@@ -311,7 +297,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         Entry entry = decode(index, text);
         int size = Math.min(text.length, WAITING_LIMIT_BYTES);
         waiting.acquireUninterruptibly(size);
-        boolean isLong = text.length > LONG_ENTRY_BYTES || entry instanceof Entry.Conversion;
+        boolean isLong = text.length > LONG_ENTRY_BYTES || entry instanceof Entry.Conversion || entry instanceof Entry.Imported;
         writer.execution().executeInOrderHere(isLong, () -> {
             waiting.release(size);
             guarded(() -> copy.committed(term, index, entry));
@@ -418,8 +404,8 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     }
 
     @Override
-    public void snapshotDamaged() {
-        compaction.compactAll();
+    public void needsCompaction() {
+        writer.run(compaction::compactSoon);
     }
 
     @Override
@@ -499,6 +485,11 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         @Override
         public LoggedDatabase convert(LoggedDatabase log, byte[] schema) {
             return conversion.apply(log, schema);
+        }
+
+        @Override
+        public Database empty(byte[] schema) {
+            return new Database(SchemaReader.read(new JsonReader(schema)), uuids);
         }
 
         @Override

@@ -2,11 +2,14 @@ package dev.understudy.cluster;
 
 import dev.understudy.clusterfile.ClusterFile;
 import dev.understudy.clusterfile.ClusterHeader;
+import dev.understudy.clusterfile.MemberSummary;
 import dev.understudy.configuration.AdministrationException;
+import dev.understudy.disk.DamagedFileException;
+import dev.understudy.disk.FilePaths;
 import dev.understudy.disk.IoErrors;
 import dev.understudy.json.JsonReader;
-import dev.understudy.raft.DamagedFileException;
 import dev.understudy.raft.Entry;
+import dev.understudy.raft.FileConversion;
 import dev.understudy.raft.LogKind;
 import dev.understudy.raft.Member;
 import dev.understudy.raft.MemberClient;
@@ -21,7 +24,6 @@ import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -43,6 +45,8 @@ import org.slf4j.LoggerFactory;
 /** This server's membership of a cluster: how it starts, joins, is repaired and leaves. Thread-safe. */
 final class ClusterMembership implements AutoCloseable {
     private static final int RETRY_MS = 500;
+    /** For how many of those periods a server that is leaving keeps a lead that it was given. */
+    private static final int LEAD_ROUNDS = 2;
     private static final int ANSWER_LIMIT_MS = 5_000;
     /** How long the members have to show that they can commit. Less than a member waits for the leader's answer. */
     private static final int CONFIRM_LIMIT_MS = 2_500;
@@ -167,11 +171,7 @@ final class ClusterMembership implements AutoCloseable {
     }
 
     private boolean isAlone() {
-        return switch (file.header().origin()) {
-            case ClusterHeader.Joining joiner -> false;
-            case ClusterHeader.Member founder -> true;
-            case ClusterHeader.Beside beside -> beside.servers().size() == 1;
-        };
+        return file.header().origin() instanceof ClusterHeader.Member member && member.servers().size() == 1;
     }
 
     /** What may take any time. */
@@ -230,28 +230,16 @@ final class ClusterMembership implements AutoCloseable {
     }
 
     private void participate() throws IOException {
-        ClusterHeader.Origin origin = file.header().origin();
-        if (origin instanceof ClusterHeader.Beside && Files.notExists(file.directory())) {
-            throw new DamagedFileException(file.directory(), "is missing, and with it what this server has told its cluster");
-        }
+        new FileConversion(file, new RandomUuids(), System.currentTimeMillis()).open();
         owner.start(settings(clusterId));
-        if (origin instanceof ClusterHeader.Member founder) {
-            try {
-                file.saveMembers(clusterId, founder.servers());
-            } catch (OvsdbException e) {
-                throw new IOException(e.getMessage(), e);
-            }
-        }
-        file.saveIdentity();
     }
 
     private MemberSettings settings(UuidAtom cluster) {
         String address = self.address();
         Credentials credentials = address.startsWith("unix:") ? null
-                : address.startsWith("ssl:") && means.secret() == null ? means.credentials().apply(file.directory()) : means.secret();
-        return new MemberSettings(LogKind.DATABASE, cluster, self.id(), address, means.runDirectory(), file.directory(),
-                file.header().origin() instanceof ClusterHeader.Beside, isAlone() ? Map.of(self.id(), address) : Map.of(),
-                file.firstIndex(System.currentTimeMillis()), file.electionTimerMs(), credentials);
+                : address.startsWith("ssl:") && means.secret() == null ? means.credentials().apply(file.keys()) : means.secret();
+                return new MemberSettings(LogKind.DATABASE, cluster, self.id(), address, means.runDirectory(), FilePaths.directory(file.path()), file,
+                        hasJoined, isAlone() ? Map.of(self.id(), address) : Map.of(), file.electionTimerMs(), credentials);
     }
 
     private void join() throws InterruptedException {
@@ -260,6 +248,14 @@ final class ClusterMembership implements AutoCloseable {
         // A query for the cluster may carry any id as that of the cluster.
         try (MemberClient strangers = new MemberClient(settings(file.header().serverId()))) {
             clusterId = join.find(strangers, addresses, clusterId);
+        }
+        file.setClusterId(clusterId);
+        if (file.form() == MemberSummary.Form.JOINING) {
+            try (MemberClient others = new MemberClient(settings(clusterId))) {
+                repair.renewIfListed(others, clusterId, System.currentTimeMillis());
+            } catch (IOException e) {
+                LOG.warn("{}: cannot take a new server id: {}", self.database(), e.getMessage());
+            }
         }
         supervisor.restartSoon();
         supervisor.awaitMember();
@@ -286,7 +282,6 @@ final class ClusterMembership implements AutoCloseable {
         try {
             file.saveMembers(clusterId, servers);
             hasJoined = true;
-            file.saveIdentity();
         } catch (OvsdbException e) {
             LOG.warn("{}: cannot save who the members are: {}", self.database(), e.getMessage());
             timer.schedule(() -> means.background().execute(this::saveMembers), ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS);
@@ -317,7 +312,14 @@ final class ClusterMembership implements AutoCloseable {
         }
         inBackground(() -> {
             String told = null;
+            int ledRounds = LEAD_ROUNDS;
             while (!isRemoved && !isClosed) {
+                // If the lead comes back, the others may be leaving too. Their removals would never finish under leaders that all hand over at once.
+                ledRounds = owner.leads() ? ledRounds + 1 : 0;
+                if (ledRounds <= LEAD_ROUNDS && owner.leads() || changes.isBusy()) {
+                    Thread.sleep(RETRY_MS);
+                    continue;
+                }
                 owner.handOver();
                 String refusal = ClusterMessage.refusal(ask(new MemberChange(ClusterMessage.REMOVE, self.id(), self.address())));
                 if (refusal != null && !refusal.equals(told)) {

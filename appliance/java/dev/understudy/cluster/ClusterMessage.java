@@ -33,6 +33,8 @@ enum ClusterMessage {
 
     static final byte[] YES = {'y'};
     static final byte[] NO = {'n'};
+    /** The answer to {@link #inquiry} if the server is a member. Earlier releases answer as to any greeting. */
+    static final byte[] LISTED = {'l'};
 
     private final String word;
 
@@ -68,6 +70,11 @@ enum ClusterMessage {
     /** @param newestMembers the number of the newest set of members that the server knows of */
     static byte[] greeting(String server, long newestMembers) {
         return new JsonWriter().beginObject().name(GREETING.word).beginArray().value(server).value(newestMembers).endArray().endObject().toByteArray();
+    }
+
+    /** A greeting that asks whether a server is a member. */
+    static byte[] inquiry(String server) {
+        return new JsonWriter().beginObject().name(GREETING.word).beginArray().value(server).value(0).value(true).endArray().endObject().toByteArray();
     }
 
     /** Why the leader refuses a change of members, if its answer says so; else null. */

@@ -14,7 +14,7 @@ import java.util.function.Function;
  * @param locks the locks of the process on database files
  * @param runDirectory what relative names of UNIX sockets are relative to
  * @param execution what transactions of a database are executed with, given its name
- * @param credentials what this server shows other members with {@code ssl:}, given the directory of the log
+ * @param credentials what this server shows other members with {@code ssl:}, given a file in which it may remember that
  * @param secret what it shows them instead, with {@code tcp:} too; or null
  * @param repairsItself whether a member with damaged files replaces itself
  * @param background where something may wait for other members or for the disk

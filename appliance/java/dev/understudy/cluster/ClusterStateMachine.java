@@ -6,6 +6,7 @@ import dev.understudy.monitor.ChangeDigest;
 import dev.understudy.raft.Entry;
 import dev.understudy.raft.FailureTest;
 import dev.understudy.raft.Proposals;
+import dev.understudy.record.EphemeralColumns;
 import dev.understudy.record.HistoryEntry;
 import dev.understudy.record.Position;
 import dev.understudy.schema.OvsdbException;
@@ -28,6 +29,8 @@ final class ClusterStateMachine {
     interface Owner {
         /** Applies a committed conversion; returns the converted database. */
         LoggedDatabase convert(LoggedDatabase log, byte[] schema);
+
+        Database empty(byte[] schema);
 
         /** Serves another database, of another schema. */
         void serve(LoggedDatabase next);
@@ -115,14 +118,38 @@ final class ClusterStateMachine {
                 case Entry.Transactions transactions -> apply(transactions);
                 case Entry.Conversion conversion -> {
                     takeBack();
-                    begin(owner.convert(log, conversion.schema()), entryTerm, index);
-                    owner.serve(log);
-                    proposals.begin(progress.leading(), progress.committed().id());
+                    converted(owner.convert(log, conversion.schema()), entryTerm, index);
                 }
+                case Entry.Imported imported -> apply(imported, entryTerm, index);
                 case Entry.ElectionTimer timer -> owner.setElectionTimer(timer.timerMs());
             }
         }
         passed(entryTerm, index);
+    }
+
+    private void converted(LoggedDatabase next, long entryTerm, long index) {
+        begin(next, entryTerm, index);
+        owner.serve(log);
+        proposals.begin(progress.leading(), progress.committed().id());
+        // Open vSwitch before 3.2 would misread the record of a conversion, so it does not stay in the file.
+        compaction.compactSoon();
+    }
+
+    /** Nothing has been executed here yet: such entries come before all others. */
+    private void apply(Entry.Imported entry, long entryTerm, long index) {
+        Position after = new Position(log.position().lineage(), log.position().index(), entry.id());
+        byte[] schema = entry.schema();
+        byte[] transaction = entry.transaction() == null ? new byte[] {'{', '}'} : entry.transaction();
+        if (schema == null) {
+            HistoryEntry applied = log.applyAt(after, transaction);
+            progress.setCommitted(after);
+            writer.transactor().applied(List.of(applied));
+        } else {
+            LoggedDatabase next = entry.transaction() == null ? owner.convert(log, schema)
+                    : new LoggedDatabase(owner.empty(schema), EphemeralColumns.NONE, after);
+            next.applyAt(after, transaction);
+            converted(next, entryTerm, index);
+        }
     }
 
     private void passed(long entryTerm, long index) {

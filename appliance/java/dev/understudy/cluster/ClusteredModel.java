@@ -53,6 +53,12 @@ final class ClusteredModel implements ServiceModel {
         return parts.availability().isAvailable();
     }
 
+    /** Before the first snapshot, the schema is a placeholder without tables. */
+    @Override
+    public boolean hasContents() {
+        return isAvailable() || !schema.tables().isEmpty();
+    }
+
     @Override
     public boolean isConnected() {
         return parts.availability().isConnected();

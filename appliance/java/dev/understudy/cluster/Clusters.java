@@ -159,8 +159,13 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
             return null;
         }
         List<MemberStatus.Peer> found = status.members().stream()
-                .filter(peer -> peer.address().equals(server) || server.length() >= 4 && peer.id().startsWith(server)).toList();
+                .filter(peer -> withoutBrackets(peer.address()).equals(withoutBrackets(server))
+                        || server.length() >= 4 && peer.id().startsWith(server)).toList();
         return found.size() == 1 ? found.getFirst() : null;
+    }
+
+    private static String withoutBrackets(String address) {
+        return address.replace("[", "").replace("]", "");
     }
 
     @Override

@@ -73,6 +73,11 @@ final class MemberChanges {
         return answer;
     }
 
+    /** Whether a change has been accepted and is not finished. */
+    boolean isBusy() {
+        return !open.isEmpty();
+    }
+
     private void carryOutInTurn(MemberChange change) throws IOException {
         turn.lock();
         try {

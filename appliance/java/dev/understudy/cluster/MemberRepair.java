@@ -4,6 +4,7 @@ import dev.understudy.clusterfile.ClusterFile;
 import dev.understudy.clusterfile.ClusterHeader;
 import dev.understudy.disk.Quarantine;
 import dev.understudy.engine.UuidSource;
+import dev.understudy.raft.DirectoryExport;
 import dev.understudy.raft.MemberClient;
 import dev.understudy.value.UuidAtom;
 import java.io.IOException;
@@ -44,11 +45,9 @@ final class MemberRepair {
 
     private List<String> others() {
         ClusterHeader header = file.header();
-        return switch (header.origin()) {
-            case ClusterHeader.Joining joining -> joining.remoteAddresses();
-            case ClusterHeader.Beside beside -> beside.servers().values().stream().filter(address -> !address.equals(header.localAddress())).toList();
-            case ClusterHeader.Member founder -> List.of();
-        };
+        return header.origin() instanceof ClusterHeader.Member member
+                ? member.servers().values().stream().filter(address -> !address.equals(header.localAddress())).toList()
+                : ((ClusterHeader.Joining) header.origin()).remoteAddresses();
     }
 
     /** Blocks while it asks the other members. */
@@ -58,16 +57,36 @@ final class MemberRepair {
             return Outcome.NO_LEADER;
         }
         UuidAtom old = file.header().serverId();
-        if (file.header().origin() instanceof ClusterHeader.Beside
+        if (file.header().origin() instanceof ClusterHeader.Member
                 && Arrays.equals(members.ask(leader, ClusterMessage.greeting(old.toString(), 0)), ClusterMessage.NO)) {
             return Outcome.REMOVED;
         }
-        // A crash after this step leaves a member whose directory is missing, which is repaired in the same way.
-        Path kept = Quarantine.keep(file.directory(), dateMs);
         UuidAtom next = UuidAtom.of(uuids.nextHigh(), uuids.nextLow());
-        file.rejoin(cluster, next, others());
+        Path kept = file.rejoin(cluster, next, others(), dateMs);
         Quarantine.report(file.header().name(), damage, kept, "joining the cluster as server " + next + " in place of " + old);
         return Outcome.REPLACED;
+    }
+
+    /**
+     * Gives a server that is about to join a new id, if it has no data and the cluster counts it as a member: its file was made with the id of a lost one.
+     * Blocks while it asks the other members.
+     */
+    void renewIfListed(MemberClient members, UuidAtom cluster, long dateMs) throws IOException {
+        UuidAtom old = file.header().serverId();
+        if (!DirectoryExport.hasSnapshot(file.path(), file.header()) && others().stream().anyMatch(address -> lists(members, address, old))) {
+            UuidAtom next = UuidAtom.of(uuids.nextHigh(), uuids.nextLow());
+            Path kept = file.rejoin(cluster, next, others(), dateMs);
+            Quarantine.report(file.header().name(), file.path() + ": names a member, but has none of its data", kept,
+                    "joining the cluster as server " + next + " in place of " + old);
+        }
+    }
+
+    private static boolean lists(MemberClient members, String address, UuidAtom server) {
+        try {
+            return Arrays.equals(members.ask(address, ClusterMessage.inquiry(server.toString())), ClusterMessage.LISTED);
+        } catch (IOException unreachable) {
+            return false;
+        }
     }
 
     private static boolean leads(MemberClient members, String address) {

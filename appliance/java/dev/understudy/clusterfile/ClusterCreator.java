@@ -98,9 +98,10 @@ public final class ClusterCreator {
      * @param name the name of the database
      * @param remoteAddresses where to find servers of the cluster
      * @param clusterId which cluster to join, or null for any that is found there
+     * @param serverId the id of the server, or null for a new one
      * @throws OvsdbException when an address is none, or the file cannot be made
      */
-    public void join(Path file, String name, String localAddress, List<String> remoteAddresses, UuidAtom clusterId) {
+    public void join(Path file, String name, String localAddress, List<String> remoteAddresses, UuidAtom clusterId, UuidAtom serverId) {
         ClusterAddress.check(localAddress);
         for (String remote : remoteAddresses) {
             ClusterAddress.check(remote);
@@ -114,7 +115,7 @@ public final class ClusterCreator {
         }
         header.name("local_address").value(localAddress).name("name").value(name).name("remote_addresses").beginArray();
         new LinkedHashSet<>(remoteAddresses).forEach(header::value);
-        writeUuid(header.endArray(), "server_id", newUuid());
+        writeUuid(header.endArray(), "server_id", serverId == null ? newUuid() : serverId);
         AppendBuffer records = new AppendBuffer(FileKind.CLUSTERED);
         records.add(header.endObject().toByteArray());
         creator.create(file, records);

@@ -1,22 +1,23 @@
 package dev.understudy.clusterfile;
 
+import dev.understudy.disk.DamagedFileException;
 import dev.understudy.disk.Disk;
 import dev.understudy.disk.FileLocks;
 import dev.understudy.disk.FilePaths;
 import dev.understudy.disk.IoErrors;
+import dev.understudy.disk.LocalDisk;
 import dev.understudy.disk.LogFile;
-import dev.understudy.disk.PrivateDirectory;
-import dev.understudy.engine.UuidSource;
+import dev.understudy.disk.Quarantine;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.record.AppendBuffer;
 import dev.understudy.record.FileKind;
-import dev.understudy.record.RecordFile;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.value.UuidAtom;
-import java.io.File;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -25,43 +26,42 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.SortedMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The file by which a member of a cluster is named. It begins as Open vSwitch's programs or ours make it to begin or join a cluster; once the member has
- * begun it only says who that is, and the log and the database are in a directory beside it, "NAME.raft". Open vSwitch's server refuses it then: it would
- * take what the file began with for the whole database. Locked while this is open. Thread-safe.
+ * The file of a running member, which holds all of its state. It is locked while this is open. This class knows who the member is, serializes all changes of
+ * the {@link MemberLogFile}, and replaces that by a new one. Thread-safe; only the methods that change something wait for the disk.
  */
 public final class ClusterFile implements AutoCloseable {
-    /** No file of a member lies deeper in its directory, and symbolic links may form a loop. */
-    private static final int DEPTH_LIMIT_DIRECTORIES = 6;
-    /** The member of the header with what only Understudy knows. */
-    static final String EXTENSION = "understudy";
-    static final String ELECTION_TIMER = "election_timer";
-    static final String LEFT = "left";
-
-    private static final String DIRECTORY_ENDING = ".raft";
-    private static final String OTHER_DIRECTORY_ENDING = DIRECTORY_ENDING + ".d";
-    private static final int ELECTION_TIMER_DEFAULT_MS = 1_000;
-    /** No cluster commits as many entries in a millisecond, so an index made of the date exceeds all that earlier clusters have reached. */
-    private static final long INDEXES_PER_MS = 1_000;
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final String name;
     private final Path path;
-    private final Disk disk;
+    private final Disk disk = new LocalDisk();
     private final FileLocks.Held lock;
-    private volatile ClusterHeader header;
-    /** The index of the snapshot in a founder's file, as {@link ClusterCreator} or Open vSwitch has written it. */
-    private long knownIndex;
-    /** The election timer that the file was made with, in ms. */
-    private volatile long electionTimerMs = ELECTION_TIMER_DEFAULT_MS;
+    private final MemberHint hint;
+    private volatile MemberIdentity identity;
+    private volatile MemberSummary.Form form;
+    private volatile Vote vote = Vote.NONE;
+    /** Null until it has been opened, and while the member has no snapshot. */
+    private volatile MemberLogFile log;
+    private volatile boolean isRenaming;
+    private boolean hasLeft;
+    private boolean isClosed;
 
-    private ClusterFile(Path given, FileLocks locks, Disk disk) {
+    /** A change of the log. */
+    public interface Change {
+        void apply(MemberLogFile log) throws IOException;
+    }
+
+    private ClusterFile(Path given, FileLocks locks) {
         this.name = given.toString();
         this.path = FilePaths.followLinks(given);
-        this.disk = disk;
         this.lock = locks.lock(path, name);
+        this.hint = new MemberHint(path);
         try {
-            read();
+            identify();
         } catch (RuntimeException e) {
             lock.close();
             throw e;
@@ -69,57 +69,82 @@ public final class ClusterFile implements AutoCloseable {
     }
 
     /**
-     * Opens the file of a member.
+     * Locks the file of a member and finds out who that is.
      *
-     * @throws OvsdbException when it is locked, damaged or missing, when the server has left its cluster, or when it is the log of a server of Open vSwitch's
+     * @throws OvsdbException when it is locked, when neither it nor its {@link MemberHint} names a member, or when the server has left its cluster
      */
-    public static ClusterFile open(Path given, FileLocks locks, Disk disk) {
-        return new ClusterFile(given, locks, disk);
+    public static ClusterFile open(Path given, FileLocks locks) {
+        return new ClusterFile(given, locks);
     }
 
-    private void read() {
-        try (RecordFile file = RecordFile.open(path, EnumSet.of(FileKind.CLUSTERED))) {
-            file.next();
-            header = ClusterReader.header(file.text());
-            if (header.origin() instanceof ClusterHeader.Member(var servers, ClusterHeader.Snapshot snapshot) && snapshot != null) {
-                knownIndex = snapshot.index();
+    private void identify() {
+        MemberSummary summary;
+        try {
+            summary = MemberSummary.read(path);
+        } catch (OvsdbException e) {
+            if (hint.identity() == null || !mayBeDamaged(path)) {
+                throw e;
             }
-            if (header.origin() instanceof ClusterHeader.Beside beside) {
-                electionTimerMs = beside.electionTimerMs();
-                if (beside.left()) {
-                    throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": server has left the cluster; it cannot be added back (use \"ovsdb-tool "
-                            + "join-cluster\" to add a new server)");
-                }
-                return;
-            }
-            while (file.next()) {
-                if (!(ClusterReader.record(file.text()) instanceof ClusterRecord.Entry entry) || entry.data() != null || entry.electionTimerMs() == 0) {
-                    throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": is the log of a server of Open vSwitch's, which cannot be in one cluster with "
-                            + "Understudy's (use \"ovsdb-tool create-cluster\" to begin another cluster with what it holds)");
-                }
-                electionTimerMs = entry.electionTimerMs();
-            }
+            summary = new MemberSummary(MemberSummary.Form.OWN, hint.identity(), false);
         }
+        if (summary.hasLeft()) {
+            throw left(name);
+        }
+        identity = summary.identity();
+        form = summary.form();
     }
 
-    /** What the file says of the member. */
+    /** Whether a file that cannot be used is missing or damaged. A wrong permission is neither. */
+    static boolean mayBeDamaged(Path file) {
+        return Files.notExists(file) || Files.isReadable(file) && Files.isWritable(file);
+    }
+
+    /** The error for the file of a server that has left. */
+    public static OvsdbException left(String name) {
+        return new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": server has left the cluster; it cannot be added back (use \"ovsdb-tool join-cluster\" to "
+                + "add a new server)");
+    }
+
+    /** Who the member is. The origin is {@link ClusterHeader.Joining} or {@link ClusterHeader.Member}. */
     public ClusterHeader header() {
-        return header;
+        return identity.header();
+    }
+
+    public MemberIdentity identity() {
+        return identity;
+    }
+
+    public MemberSummary.Form form() {
+        return form;
     }
 
     /** The election timer that the cluster began with, or that this member was told of last, in ms. */
     public long electionTimerMs() {
-        return electionTimerMs;
+        return identity.electionTimerMs();
     }
 
-    /**
-     * The index at which a new cluster's log begins. Clients reject a server whose index is below one that they have seen, and they may have seen any:
-     * even an empty cluster may get the data of another one, by a restore or a migration.
-     *
-     * @param dateMs the time, in ms since 1970
-     */
-    public long firstIndex(long dateMs) {
-        return Math.max(knownIndex, dateMs * INDEXES_PER_MS);
+    public Vote vote() {
+        return vote;
+    }
+
+    /** Null while the member has no snapshot. */
+    public MemberLogFile log() {
+        return log;
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** A hidden file beside this one, in which TLS settings from the database are remembered. */
+    public Path keys() {
+        return path.resolveSibling("." + path.getFileName() + ".keys");
+    }
+
+    /** Whether the file that is open still has its name. Waits for the disk, but not for a change. */
+    public boolean isInPlace() {
+        MemberLogFile open = log;
+        return open == null || open.isInPlace() || isRenaming || open != log;
     }
 
     /** Whether a path leads to the file. */
@@ -131,126 +156,233 @@ public final class ClusterFile implements AutoCloseable {
         }
     }
 
-    /** Where the log and the database of a member are; each server that the file named has a directory of its own there. */
-    public static Path directory(Path file) {
-        Path path = FilePaths.followLinks(file);
-        Path other = path.resolveSibling(path.getFileName() + OTHER_DIRECTORY_ENDING);
-        return Files.isDirectory(other) ? other : path.resolveSibling(path.getFileName() + DIRECTORY_ENDING);
-    }
-
-    /** Gives the usual name of the directory up to the member's own socket, if that is called so. */
-    public void makeWayFor(Path socket) {
-        Path usual = path.resolveSibling(path.getFileName() + DIRECTORY_ENDING);
-        Path other = path.resolveSibling(path.getFileName() + OTHER_DIRECTORY_ENDING);
-        try {
-            if (socket.getFileName().equals(usual.getFileName()) && Files.isSameFile(FilePaths.directory(socket), FilePaths.directory(usual))
-                    && !Files.isDirectory(other)) {
-                if (Files.isDirectory(usual)) {
-                    disk.rename(usual, other);
-                } else {
-                    PrivateDirectory.make(other);
-                }
-                disk.syncDirectory(FilePaths.directory(path));
-            }
-        } catch (IOException e) {
-            throw IoErrors.of(other + ": cannot keep the log there, though " + usual + " is this server's socket", e);
-        }
-    }
-
-    /** Where the log and the database of this member are. */
-    public Path directory() {
-        return directory(path).resolve(header.serverId().toString());
-    }
-
-    /** The file itself. */
-    public Path path() {
-        return path;
-    }
-
-    /** What the log and the database of this member take on the disk, as far as can be seen. Files may come and go meanwhile. */
-    public long sizeBytes() {
-        return sizeBytes(directory().toFile(), DEPTH_LIMIT_DIRECTORIES);
-    }
-
-    /** This runs each second, too seldom to be compiled soon. {@link Files#walk} would keep a processor for as long as several writes take. */
-    private static long sizeBytes(File file, int depth) {
-        File[] children = depth == 0 ? null : file.listFiles();
-        if (children == null) {
-            return file.length();
-        }
-        long bytes = 0;
-        for (File child : children) {
-            bytes += sizeBytes(child, depth - 1);
-        }
-        return bytes;
-    }
-
     /**
-     * Writes the database with which the cluster begins as a standalone file, durably.
+     * Reads a file in Understudy's form again, and drops what a power cut has torn.
      *
-     * @return false when there is none, because the server has still to join a cluster
+     * @return false when Open vSwitch's server has added entries; nothing has been changed then
+     * @throws DamagedFileException when the member may lack something that it has promised
      */
-    public boolean extract(Path standalone, UuidSource uuids, long dateMs) throws IOException {
-        if (!(header.origin() instanceof ClusterHeader.Member)) {
+    public synchronized boolean reopen() throws IOException {
+        closeLog();
+        if (Files.notExists(path)) {
+            throw new DamagedFileException(path, "is missing");
+        } else if (!mayBeDamaged(path)) {
+            throw new AccessDeniedException(path.toString());
+        }
+        MemberScan scan = new MemberScan(path);
+        if (scan.isContinued) {
             return false;
         }
-        Files.deleteIfExists(standalone);
-        new StandaloneExtract(new FileLocks(), disk, uuids).write(path, standalone, dateMs);
-        // Only this process knows of the new file, so nobody will ever want its lock.
-        Files.deleteIfExists(standalone.resolveSibling("." + standalone.getFileName() + ".~lock~"));
+        long droppedBytes = Files.size(path) - scan.end;
+        requireSynced(scan, droppedBytes > 0);
+        log = MemberLogFile.resume(path, scan);
+        vote = scan.vote;
+        if (droppedBytes > 0) {
+            LOG.warn("{}: torn at offset {}, as by a power cut: dropped {} bytes, which this server had not acknowledged", path, scan.end, droppedBytes);
+        }
+        saveHint();
         return true;
     }
 
-    /**
-     * Says from now on that the member's log and database are in the directory beside the file.
-     *
-     * @param servers the servers of the cluster, their addresses by id
-     * @throws OvsdbException "I/O error" when that fails, as all methods that save do
-     */
-    public synchronized void saveMembers(UuidAtom clusterId, SortedMap<UuidAtom, String> servers) {
-        save(clusterId, header.serverId(), new ClusterHeader.Beside(servers, electionTimerMs, false));
-    }
-
-    /** Does nothing for a server that has not joined yet. */
-    public synchronized void saveElectionTimer(long timerMs) {
-        if (header.origin() instanceof ClusterHeader.Beside beside) {
-            save(header.clusterId(), header.serverId(), new ClusterHeader.Beside(beside.servers(), timerMs, beside.left()));
-            electionTimerMs = timerMs;
-            saveIdentity();
-        }
-    }
-
-    /** The server has left the cluster, for good. */
-    public synchronized void saveLeft() {
-        if (header.origin() instanceof ClusterHeader.Beside beside) {
-            save(header.clusterId(), header.serverId(), new ClusterHeader.Beside(beside.servers(), electionTimerMs, true));
-            saveIdentity();
-        }
-    }
-
-    /** Names a new server from now on, which has the same address and is to join through the given addresses. */
-    public synchronized void rejoin(UuidAtom clusterId, UuidAtom serverId, List<String> remoteAddresses) {
-        save(clusterId, serverId, new ClusterHeader.Joining(remoteAddresses));
-    }
-
-    /** Keeps a member's {@link IdentityCopy} up to date. A failure is only logged, since the member runs without the copy. */
-    public synchronized void saveIdentity() {
-        if (header.origin() instanceof ClusterHeader.Beside) {
-            IdentityCopy.save(directory(), record(header), disk);
-        }
-    }
-
-    private void save(UuidAtom clusterId, UuidAtom serverId, ClusterHeader.Origin origin) {
-        ClusterHeader next = new ClusterHeader(clusterId, serverId, header.name(), header.localAddress(), origin);
-        if (next.equals(header)) {
+    private void requireSynced(MemberScan scan, boolean isTorn) throws DamagedFileException {
+        long synced = hint.index(header().serverId());
+        boolean lacksSynced = scan.lastIndex() < synced || scan.vote.term() < hint.term(header().serverId());
+        // A disk may write the unsynced end in any order, so a few intact records may follow a tear.
+        if (scan.tear != null && (lacksSynced || scan.followers > (synced < 0 ? 0 : MemberLogFile.UNSYNCED_LIMIT_ENTRIES))) {
+            throw new DamagedFileException(path, scan.tear);
+        } else if (!lacksSynced) {
             return;
         }
+        String loss = "ends with entry " + scan.lastIndex() + " in term " + scan.vote.term() + ", but there was more, up to entry " + synced + " at least";
+        if (isTorn || !(header().origin() instanceof ClusterHeader.Member member && member.servers().size() == 1)) {
+            throw new DamagedFileException(path, loss + " (if the files of all servers were replaced by older copies on purpose, remove " + hint.path() + ")");
+        }
+        LOG.warn("{}: {}: it is an older copy", path, loss);
+    }
+
+    /** Changes the log, durably. */
+    public synchronized void change(Change change) throws IOException {
+        if (log == null) {
+            throw new IOException(path + ": has no snapshot, or is closed");
+        }
+        change.apply(log);
+        log.sync();
+        saveHint();
+    }
+
+    private void saveHint() {
+        if (!hasLeft) {
+            hint.save(identity, log.lastIndex(), vote.term());
+        }
+    }
+
+    /** Notes that an entry is committed, so that a start can apply the log without a leader. It need not be durable, and a failure is only logged. */
+    public synchronized void saveCommitted(long index) {
         try {
-            replace(path, record(next), disk);
+            if (log != null && !hasLeft) {
+                log.appendCommitted(index);
+            }
+        } catch (IOException e) {
+            LOG.debug("{}: the commit index is not saved: {}", path, IoErrors.reason(e));
+            log.cleanQuietly();
+        }
+    }
+
+    /** Drops the entries from an index on. That is durable with the next entry. */
+    public synchronized void cut(long index) {
+        hint.lower(index - 1);
+        log.cut(index);
+    }
+
+    /** A server without a snapshot is in no majority yet, so its term is not saved before that arrives. */
+    public synchronized void saveVote(Vote next) throws IOException {
+        if (log != null) {
+            log.append(next);
+            log.sync();
+        }
+        vote = next;
+        if (log != null) {
+            saveHint();
+        }
+    }
+
+    /** Makes an empty file with the permissions of this one, in which its replacement is prepared. */
+    public Path prepare(String ending) throws IOException {
+        Path next = unfinished(ending);
+        disk.delete(next);
+        Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        if (Files.exists(path)) {
+            Files.setPosixFilePermissions(next, Files.getPosixFilePermissions(path));
+        }
+        return next;
+    }
+
+    /** The name that {@link #prepare} uses. */
+    public Path unfinished(String ending) {
+        return path.resolveSibling(path.getFileName() + ending);
+    }
+
+    /**
+     * Replaces the file by one that was converted from it.
+     *
+     * @param member who the member is by the new file
+     */
+    public synchronized void convert(MemberLogFile next, MemberIdentity member, Vote nextVote) throws IOException {
+        identity = member;
+        vote = nextVote;
+        replace(null, next, false);
+    }
+
+    /**
+     * Replaces the file, durably. There is always the old one or the new one. After a failure the old one is still in use, or every change fails.
+     *
+     * @param old the file that is open, or null. The caller closes it afterwards, since freeing its space may take long
+     * @param keepsEntries whether the entries behind the new snapshot are copied
+     */
+    public synchronized void replace(MemberLogFile old, MemberLogFile next, boolean keepsEntries) throws IOException {
+        if (isClosed || old != log) {
+            throw new ClosedChannelException();
+        }
+        if (keepsEntries) {
+            next.catchUpWith(old);
+        }
+        next.append(identity);
+        next.append(vote);
+        if (hasLeft) {
+            next.appendLeft();
+        }
+        next.sync();
+        hint.lower(next.lastIndex());
+        isRenaming = true;
+        try {
+            disk.rename(next.path(), path);
+            log = next.renamed(path);
+        } finally {
+            isRenaming = false;
+        }
+        form = MemberSummary.Form.OWN;
+        try {
+            disk.syncDirectory(FilePaths.directory(path));
+        } catch (IOException e) {
+            // A power cut may bring the old file back, so nothing may be written to the new one before the directory is synced.
+            try (old) {
+                log.close();
+            }
+            throw e;
+        }
+        saveHint();
+    }
+
+    /**
+     * The member has joined, or its cluster has other servers.
+     *
+     * @throws OvsdbException "I/O error" when that fails, as all methods that save the identity do
+     */
+    public synchronized void saveMembers(UuidAtom clusterId, SortedMap<UuidAtom, String> servers) {
+        ClusterHeader header = header();
+        save(new MemberIdentity(new ClusterHeader(clusterId, header.serverId(), header.name(), header.localAddress(), new ClusterHeader.Member(servers, null)),
+                electionTimerMs()));
+    }
+
+    /** A server that joins has found its cluster. That is saved with the first snapshot. */
+    public synchronized void setClusterId(UuidAtom clusterId) {
+        ClusterHeader header = header();
+        identity = new MemberIdentity(new ClusterHeader(clusterId, header.serverId(), header.name(), header.localAddress(), header.origin()),
+                electionTimerMs());
+    }
+
+    /** Does nothing for a server that has no snapshot yet. */
+    public synchronized void saveElectionTimer(long timerMs) {
+        if (log != null) {
+            save(new MemberIdentity(header(), timerMs));
+        }
+    }
+
+    private void save(MemberIdentity next) {
+        if (!next.equals(identity)) {
+            try {
+                change(open -> open.append(next));
+            } catch (IOException e) {
+                throw IoErrors.of(name + ": write failed", e);
+            }
+            identity = next;
+            saveHint();
+        }
+    }
+
+    /** The server has left the cluster, for good. A file that could not be opened stays as it is. */
+    public synchronized void saveLeft() {
+        try {
+            if (log != null) {
+                change(MemberLogFile::appendLeft);
+            }
         } catch (IOException e) {
             throw IoErrors.of(name + ": write failed", e);
+        } finally {
+            hasLeft = true;
+            hint.delete();
         }
-        header = next;
+    }
+
+    /**
+     * Quarantines the damaged state, and names a new server from now on, which has the same address and is to join through the given addresses.
+     *
+     * @param dateMs the time, in ms since 1970
+     * @return where the damaged state is now; null when it was missing
+     */
+    public synchronized Path rejoin(UuidAtom clusterId, UuidAtom serverId, List<String> remoteAddresses, long dateMs) throws IOException {
+        closeLog();
+        ClusterHeader next = new ClusterHeader(clusterId, serverId, header().name(), header().localAddress(), new ClusterHeader.Joining(remoteAddresses));
+        AppendBuffer record = new AppendBuffer(FileKind.CLUSTERED);
+        record.add(MemberIdentity.writeHeader(new JsonWriter(), next).toByteArray());
+        // A crash after this step leaves a member whose state is missing, which is repaired in the same way.
+        Path kept = Quarantine.keep(form == MemberSummary.Form.DIRECTORY || form == MemberSummary.Form.JOINING ? MemberDirectory.of(path, header().serverId())
+                : path, dateMs);
+        replace(path, Arrays.copyOf(record.bytes(), record.length()), disk);
+        identity = new MemberIdentity(next, electionTimerMs());
+        form = MemberSummary.Form.JOINING;
+        vote = Vote.NONE;
+        return kept;
     }
 
     /** Replaces a file, durably; there is always the old one or the new one. */
@@ -266,29 +398,19 @@ public final class ClusterFile implements AutoCloseable {
         disk.syncDirectory(FilePaths.directory(file));
     }
 
-    private static byte[] record(ClusterHeader header) {
-        JsonWriter text = new JsonWriter().beginObject();
-        text.name("cluster_id").value(header.clusterId().toString());
-        text.name("local_address").value(header.localAddress());
-        text.name("name").value(header.name());
-        if (header.origin() instanceof ClusterHeader.Beside beside) {
-            text.name("prev_servers").beginObject();
-            beside.servers().forEach((id, address) -> text.uuidName(id.high(), id.low()).value(address));
-            text.endObject();
-            text.name("server_id").value(header.serverId().toString());
-            text.name(EXTENSION).beginObject().name(ELECTION_TIMER).value(beside.electionTimerMs()).name(LEFT).value(beside.left()).endObject();
-        } else {
-            text.name("remote_addresses").beginArray();
-            ((ClusterHeader.Joining) header.origin()).remoteAddresses().forEach(text::value);
-            text.endArray().name("server_id").value(header.serverId().toString());
+    private void closeLog() throws IOException {
+        try (MemberLogFile _ = log) {
+            log = null;
         }
-        AppendBuffer record = new AppendBuffer(FileKind.CLUSTERED);
-        record.add(text.endObject().toByteArray());
-        return Arrays.copyOf(record.bytes(), record.length());
     }
 
     @Override
-    public void close() {
-        lock.close();
+    public synchronized void close() {
+        isClosed = true;
+        try (lock; hint) {
+            closeLog();
+        } catch (IOException e) {
+            LOG.debug("{}: cannot be closed: {}", path, IoErrors.reason(e));
+        }
     }
 }

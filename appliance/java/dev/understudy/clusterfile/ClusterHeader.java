@@ -14,6 +14,11 @@ import java.util.SortedMap;
  * @param origin what the server begins from
  */
 public record ClusterHeader(UuidAtom clusterId, UuidAtom serverId, String name, String localAddress, Origin origin) {
+    /** The same server with another origin. */
+    public ClusterHeader with(Origin other) {
+        return new ClusterHeader(clusterId, serverId, name, localAddress, other);
+    }
+
     /** What a server begins from. */
     public sealed interface Origin {}
 
@@ -33,7 +38,7 @@ public record ClusterHeader(UuidAtom clusterId, UuidAtom serverId, String name, 
     public record Member(SortedMap<UuidAtom, String> servers, Snapshot snapshot) implements Origin {}
 
     /**
-     * A member of one of Understudy's clusters: the log and the database are in a directory beside the file ({@link ClusterFile}).
+     * A member in format version 1: the log and the database are in a {@link MemberDirectory} beside the file.
      *
      * @param servers the servers of the cluster when this one became a member, their addresses by id
      * @param electionTimerMs the election timer, in ms

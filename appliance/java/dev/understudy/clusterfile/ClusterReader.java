@@ -37,7 +37,7 @@ public final class ClusterReader {
         members.require("local_address", JsonToken.STRING);
         String local = reader.readString();
         boolean joining = members.find("remote_addresses", JsonToken.ARRAY);
-        ClusterHeader.Origin origin = joining ? readJoining(local) : members.find(ClusterFile.EXTENSION, JsonToken.OBJECT) ? readBeside() : readMember();
+        ClusterHeader.Origin origin = joining ? readJoining(local) : members.find("understudy", JsonToken.OBJECT) ? readBeside() : readMember();
         UuidAtom clusterId = joining ? findUuid("cluster_id") : requireUuid("cluster_id");
         members.finish();
         return new ClusterHeader(UuidAtom.ZERO.equals(clusterId) ? null : clusterId, serverId, name, local, origin);
@@ -61,9 +61,9 @@ public final class ClusterReader {
 
     private ClusterHeader.Beside readBeside() {
         JsonMembers extension = new JsonMembers(reader, "header of a server of Understudy");
-        extension.require(ClusterFile.ELECTION_TIMER, JsonToken.NUMBER);
-        long timer = readNumber(ClusterFile.ELECTION_TIMER);
-        extension.require(ClusterFile.LEFT, JsonToken.BOOLEAN);
+        extension.require("election_timer", JsonToken.NUMBER);
+        long timer = readNumber("election_timer");
+        extension.require("left", JsonToken.BOOLEAN);
         boolean left = reader.readBoolean();
         extension.finish();
         members.require("prev_servers", JsonToken.OBJECT);

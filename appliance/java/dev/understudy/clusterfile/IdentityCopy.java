@@ -1,6 +1,5 @@
 package dev.understudy.clusterfile;
 
-import dev.understudy.disk.Disk;
 import dev.understudy.disk.FileLocks;
 import dev.understudy.disk.FilePaths;
 import dev.understudy.disk.IoErrors;
@@ -14,31 +13,15 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** A copy of a member's {@link ClusterFile} inside its directory. The file only names the member, so it can be restored from the copy with nothing lost. */
+/** The copy of a member's file in its {@link MemberDirectory}. In that format the file only names the member, so it can be restored with nothing lost. */
 public final class IdentityCopy {
     private static final String NAME = "identity";
 
-    private static final Logger LOG = LoggerFactory.getLogger("raft");
-
     private IdentityCopy() {}
-
-    static void save(Path directory, byte[] record, Disk disk) {
-        Path copy = directory.resolve(NAME);
-        try {
-            if (!Files.exists(copy) || !Arrays.equals(Files.readAllBytes(copy), record)) {
-                ClusterFile.replace(copy, record, disk);
-            }
-        } catch (IOException e) {
-            LOG.info("{}: cannot be written: {}", copy, IoErrors.reason(e));
-        }
-    }
 
     /**
      * Restores a database file that is missing or cannot be parsed, if the directory beside it holds exactly one member that has not left.
@@ -48,7 +31,7 @@ public final class IdentityCopy {
      */
     public static void restoreIfDamaged(Path given, FileLocks locks, long dateMs) {
         Path file = FilePaths.followLinks(given);
-        File[] members = ClusterFile.directory(file).toFile().listFiles(member -> UuidAtom.parse(member.getName()) != null);
+        File[] members = MemberDirectory.of(file).toFile().listFiles(member -> UuidAtom.parse(member.getName()) != null);
         // A wrong permission is not damage.
         if (members == null || Files.exists(file) && !Files.isReadable(file) || isStandaloneOrIntact(file)) {
             return;

@@ -9,7 +9,6 @@ import dev.understudy.engine.UuidSource;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonToken;
 import dev.understudy.record.AppendBuffer;
-import dev.understudy.record.FileKind;
 import dev.understudy.record.FileReplay;
 import dev.understudy.record.HistoryLimits;
 import dev.understudy.record.Position;
@@ -23,9 +22,7 @@ import dev.understudy.storage.DatabaseCreator;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
 
 /**
@@ -49,42 +46,18 @@ public final class StandaloneExtract {
     /**
      * Makes the file.
      *
+     * @param clustered the name of the file that is open
+     * @param log its summary
+     * @param upToIndex the last entry that is copied
      * @param dateMs the time for a record that has none of its own, in ms since 1970
      * @throws OvsdbException when the clustered file is damaged or has no database, or the new file exists already or cannot be made
      */
-    public void write(Path clustered, Path standalone, long dateMs) {
-        List<Long> numbers = lastingRecords(clustered);
-        creator.create(standalone, channel -> new Writing(clustered.toString(), channel, dateMs).write(clustered, numbers));
-    }
-
-    /** The numbers of the records whose data count. */
-    private static List<Long> lastingRecords(Path clustered) {
-        List<Long> numbers = new ArrayList<>();
-        List<Long> indexes = new ArrayList<>();
-        try (RecordFile file = open(clustered)) {
-            if (!file.next() || !(ClusterReader.header(file.text()).origin() instanceof ClusterHeader.Member member)) {
-                throw new OvsdbException(ErrorTag.OVSDB_ERROR, clustered + ": the server has not joined its cluster yet, so there are no data");
-            }
-            if (member.snapshot() != null) {
-                numbers.add(0L);
-                indexes.add(member.snapshot().index());
-            }
-            for (long number = 1; file.next(); number++) {
-                if (ClusterReader.record(file.text()) instanceof ClusterRecord.Entry entry) {
-                    while (!indexes.isEmpty() && Long.compareUnsigned(indexes.getLast(), entry.index()) >= 0) {
-                        indexes.removeLast();
-                        numbers.removeLast();
-                    }
-                    indexes.add(entry.index());
-                    numbers.add(number);
-                }
-            }
+    public void write(Path clustered, RecordFile file, ClusterLog log, long upToIndex, Path standalone, long dateMs) {
+        if (!(log.header().origin() instanceof ClusterHeader.Member)) {
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, clustered + ": the server has not joined its cluster yet, so there are no data");
         }
-        return numbers;
-    }
-
-    private static RecordFile open(Path clustered) {
-        return RecordFile.open(clustered, EnumSet.of(FileKind.CLUSTERED));
+        List<Long> numbers = log.lines().stream().filter(line -> line.index() <= upToIndex && line.id() != null).map(ClusterLog.Line::number).toList();
+        creator.create(standalone, channel -> new Writing(clustered.toString(), channel, dateMs).write(file, numbers));
     }
 
     /** The writing of one file. */
@@ -100,17 +73,13 @@ public final class StandaloneExtract {
             this.dateMs = dateMs;
         }
 
-        void write(Path clustered, List<Long> numbers) throws IOException {
+        void write(RecordFile file, List<Long> numbers) throws IOException {
             int done = 0;
-            try (RecordFile file = open(clustered)) {
-                for (long number = 0; done < numbers.size() && file.next(); number++) {
-                    if (number == numbers.get(done)) {
-                        done++;
-                        ClusterData data = data(file, number);
-                        if (data != null) {
-                            write(data, number);
-                        }
-                    }
+            file.rewind();
+            for (long number = 0; done < numbers.size() && file.next(); number++) {
+                if (number == numbers.get(done)) {
+                    done++;
+                    write(data(file, number), number);
                 }
             }
             if (log == null) {

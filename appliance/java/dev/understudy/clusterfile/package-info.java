@@ -1,13 +1,12 @@
 /**
- * The file of one server of a cluster, in Open vSwitch's clustered format (ovsdb(5)).
+ * The file of one server of a cluster, in Open vSwitch's clustered format (ovsdb(5)). It holds all of a member's state; docs/decisions/member-file.md has the
+ * mapping.
  *
- * <p>Open vSwitch's servers keep their part of the Raft log in it. Understudy's begin with such a file, which either side's tools make, and then have their log
- * and database in a directory beside it: {@link dev.understudy.clusterfile.ClusterFile} is the file of one that runs. {@link
- * dev.understudy.clusterfile.ClusterReader} understands the records of both, {@link dev.understudy.clusterfile.ClusterCreator} writes the first ones, {@link
- * dev.understudy.clusterfile.ClusterLogWriter} writes what a member of Understudy's has as Open vSwitch's would have it, and {@link
- * dev.understudy.clusterfile.StandaloneExtract} makes a standalone database of what either has.
+ * <p>{@link dev.understudy.clusterfile.ClusterFile} is the file of a running member, and {@link dev.understudy.clusterfile.MemberLogFile} its snapshot and
+ * entries. {@link dev.understudy.clusterfile.ClusterReader} parses the records of either program, {@link dev.understudy.clusterfile.ClusterCreator} writes the
+ * first ones, and {@link dev.understudy.clusterfile.StandaloneExtract} makes a standalone database of them.
  *
- * <p>Open vSwitch's server is never let to take a file for a whole database that is none any more: it refuses the file of a member that has begun. Nothing here
- * takes part in a cluster, or knows how its servers agree.
+ * <p>A file is only appended to, or replaced by a rename, so a copy is valid at any moment. Everything beside it may be deleted. Nothing here takes part in a
+ * cluster, or knows how its servers agree.
  */
 package dev.understudy.clusterfile;

@@ -22,7 +22,9 @@ final class ClusterReport {
             out.append("Remotes for joining: ").append(String.join(" ", state.remotes())).append('\n');
         }
         MemberStatus member = state.member();
-        out.append("Role: ").append(member.role()).append('\n');
+        // Between its attempts Ratis calls a member a follower. Probes know a lost majority by this role.
+        boolean isCandidate = state.condition() == ClusterState.Condition.DISCONNECTED && member.leader() == null && member.role().equals("follower");
+        out.append("Role: ").append(isCandidate ? "candidate" : member.role()).append('\n');
         out.append("Term: ").append(member.term()).append('\n');
         out.append("Leader: ").append(name(member.leader(), state)).append('\n');
         out.append("Vote: ").append(name(member.vote(), state)).append('\n');

@@ -166,6 +166,11 @@ public final class DiskWatch {
                 .orElse(null);
     }
 
+    /** Whether a directory's disk is stalled, or was in the last seconds. */
+    public static boolean wasStalled(Path directory) {
+        return SLOW.stream().anyMatch(operation -> operation.waitedMs >= STALL_MS && operation.isIn(directory));
+    }
+
     /** Whether an operation in a directory is slow now, or was in the last seconds. */
     public static boolean isSlow(Path directory) {
         return SLOW.stream().anyMatch(operation -> operation.isIn(directory));

@@ -50,6 +50,13 @@ public final class LogFile implements AutoCloseable {
         this.tail = tail;
     }
 
+    /** The same open file, under a name that it has been given since. This object is not used any more. */
+    public synchronized LogFile renamed(Path name) {
+        LogFile file = new LogFile(disk, name, channel, length, tail);
+        file.synced = synced;
+        return file;
+    }
+
     /** Whether its name still leads to it. Any thread that may wait for the disk. */
     public boolean isInPlace() {
         return identity.isInPlace();
@@ -139,6 +146,11 @@ public final class LogFile implements AutoCloseable {
 
     /** Reads bytes that were written; any thread. */
     public byte[] read(long offset, int count) throws IOException {
+        return read(channel, offset, count);
+    }
+
+    /** Reads bytes of any file. */
+    public static byte[] read(FileChannel channel, long offset, int count) throws IOException {
         byte[] bytes = new byte[count];
         for (int done = 0; done < count; ) {
             int read = channel.read(ByteBuffer.wrap(bytes, done, Math.min(count - done, WRITE_LIMIT_BYTES)), offset + done);

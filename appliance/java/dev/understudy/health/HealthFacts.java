@@ -23,11 +23,12 @@ public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote
      * The disk that holds a database.
      *
      * @param stall describes the operation that hangs; or null
+     * @param wasStalled whether an operation hung in the last seconds
      * @param isSlow whether an operation was slow in the last seconds
      * @param quarantined the damaged files that a repair has kept
      */
-    public record Disk(String stall, boolean isSlow, List<Path> quarantined) {
-        public static final Disk HEALTHY = new Disk(null, false, List.of());
+    public record Disk(String stall, boolean wasStalled, boolean isSlow, List<Path> quarantined) {
+        public static final Disk HEALTHY = new Disk(null, false, false, List.of());
     }
 
     /** What a server does for a database. */

@@ -79,6 +79,9 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         void disk(HealthFacts.Disk disk, HealthFacts.Part part) {
             if (disk.stall() != null) {
                 add("disk", Health.BROKEN, disk.stall(), promotion(part) + "check the disk: dmesg; iostat -x 1");
+            } else if (disk.wasStalled()) {
+                // Else a disk whose every sync takes seconds would look healthy at the start of each.
+                add("disk", Health.DEGRADED, "the disk was stalled a moment ago", "check the disk: dmesg; iostat -x 1");
             }
             if (!disk.quarantined().isEmpty()) {
                 String files = disk.quarantined().stream().map(Path::toString).collect(Collectors.joining(" "));
@@ -303,7 +306,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
             if (member.gone() != null) {
                 add("place", Health.DEGRADED, member.gone() + " was removed or replaced, and this server cannot be a member again when it ends",
-                        "save the database, then stop this server and have it join anew: ovsdb-client backup, ovsdb-tool join-cluster");
+                        "put it back, or have the server write it again: ovs-appctl ovsdb-server/compact " + database);
             }
             return roleStatus.isActive() || roleStatus.isFollowing();
         }

@@ -24,7 +24,7 @@ final class ElectionHistory {
     private static final long NEVER = 0;
 
     private final MetricRegistryInfo counters;
-    private final VoteFile vote;
+    private final Votes vote;
     /** Silent for voters, whose elections would be taken for those of a cluster. */
     private final Logger log;
     private long startedAtMs = NEVER;
@@ -38,12 +38,22 @@ final class ElectionHistory {
     private long ledTerm;
     /** For which term the log says that this member asked to be elected. */
     private long candidateTerm;
+    /** The last term in which the leader asked this member to take over. */
+    private long transferTerm;
 
-    ElectionHistory(RaftGroupMemberId member, VoteFile vote, LogKind kind) {
+    ElectionHistory(RaftGroupMemberId member, Votes vote, LogKind kind) {
         this.log = kind == LogKind.DATABASE ? LoggerFactory.getLogger("raft") : NOPLogger.NOP_LOGGER;
         this.counters = new MetricRegistryInfo(member.toString(), RatisMetrics.RATIS_APPLICATION_NAME_METRICS,
                 LeaderElectionMetrics.RATIS_LEADER_ELECTION_METRICS, LeaderElectionMetrics.RATIS_LEADER_ELECTION_METRICS_DESC);
         this.vote = vote;
+    }
+
+    /** The leader asks this member to take over. It may ask more than once. */
+    synchronized void transferReceived(String from, long term) {
+        if (term > transferTerm) {
+            transferTerm = term;
+            log.info("received leadership transfer from {} in term {}", Member.shortName(from), term);
+        }
     }
 
     /** Somebody leads now. */

@@ -1,6 +1,7 @@
 package dev.understudy.raft;
 
 import dev.understudy.json.JsonReader;
+import dev.understudy.json.JsonToken;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.value.UuidAtom;
 import java.util.ArrayList;
@@ -52,6 +53,38 @@ public sealed interface Entry {
         }
     }
 
+    /**
+     * An entry that Open vSwitch's server made, and did not know to be committed when its file was converted. Members convert their files independently, so
+     * the position after it has Open vSwitch's id, and the index of the position before it.
+     *
+     * @param data an array of a schema and a transaction, either of which may be null
+     */
+    record Imported(long term, UuidAtom id, byte[] data) implements Entry {
+        @Override
+        public UuidAtom before() {
+            return null;
+        }
+
+        /** Null when it has none. */
+        public byte[] schema() {
+            return element(0);
+        }
+
+        /** Null when it has none. */
+        public byte[] transaction() {
+            return element(1);
+        }
+
+        private byte[] element(int place) {
+            JsonReader reader = new JsonReader(data);
+            reader.beginArray();
+            for (int i = 0; reader.nextElement() && i < place; i++) {
+                reader.skipValue();
+            }
+            return reader.peek() == JsonToken.NULL ? null : readRaw(reader);
+        }
+    }
+
     /** An entry that never counts, in any release. Its commit shows who can commit. */
     static Entry barrier() {
         return new Transactions(0, UuidAtom.ZERO, UuidAtom.ZERO, List.of(), new byte[0], 0, 0);
@@ -78,6 +111,8 @@ public sealed interface Entry {
         }
         if (this instanceof Conversion entry) {
             writer.name("schema").raw(entry.schema);
+        } else if (this instanceof Imported entry) {
+            writer.name("after").value(entry.id.toString()).name("imported").raw(entry.data);
         } else {
             writer.name("election_timer").value(((ElectionTimer) this).timerMs);
         }
@@ -92,6 +127,7 @@ public sealed interface Entry {
         UuidAtom before = null;
         UuidAtom after = null;
         byte[] schema = null;
+        byte[] imported = null;
         List<Reply> replies = List.of();
         reader.beginObject();
         while (reader.nextMember()) {
@@ -101,10 +137,14 @@ public sealed interface Entry {
                 case "after" -> after = UuidAtom.parse(reader.readString());
                 case "replies" -> replies = readReplies(reader);
                 case "schema" -> schema = readRaw(reader);
+                case "imported" -> imported = readRaw(reader);
                 case "election_timer" -> timerMs = reader.readLong();
                 // Written by a later version: this member must not pretend to know what it means.
                 default -> throw new IllegalStateException("an entry of the log says \"" + reader.name() + "\", which this version does not know");
             }
+        }
+        if (imported != null) {
+            return new Imported(term, after, imported);
         }
         return schema != null ? new Conversion(term, before, schema) : timerMs != 0 ? new ElectionTimer(term, timerMs)
                 : new Transactions(term, before, after, replies, text, reader.position() + 1, text.length);

@@ -35,6 +35,23 @@ final class EntryChunks {
         return chunks;
     }
 
+    /** An entry as one piece, however long it is. */
+    static ByteString whole(byte[] entry) {
+        return UnsafeByteOperations.unsafeWrap(new byte[] {WHOLE}).concat(UnsafeByteOperations.unsafeWrap(entry));
+    }
+
+    static boolean isWhole(ByteString chunk) {
+        return chunk.byteAt(0) == WHOLE;
+    }
+
+    static boolean isStart(ByteString chunk) {
+        return isWhole(chunk) || chunk.byteAt(0) == FIRST;
+    }
+
+    static boolean isEnd(ByteString chunk) {
+        return isWhole(chunk) || chunk.byteAt(0) == LAST;
+    }
+
     /** Adds a piece that is in the log under a term; returns the entry that it completes, or null. */
     byte[] add(long term, ByteString chunk) {
         byte kind = chunk.byteAt(0);

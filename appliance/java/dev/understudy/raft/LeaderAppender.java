@@ -2,10 +2,10 @@ package dev.understudy.raft;
 
 import dev.understudy.rpc.RefusedCallException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +24,6 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.function.CheckedSupplier;
 import org.slf4j.Logger;
@@ -56,6 +55,7 @@ final class LeaderAppender extends LogAppenderBase {
     private final CatchUps catchUps;
     private final Proposer proposer;
     private final Obstacles obstacles;
+    private final Snapshots snapshots;
     private final Runnable checkSnapshot;
     private final String id;
     private final AtomicLong calls = new AtomicLong();
@@ -80,6 +80,7 @@ final class LeaderAppender extends LogAppenderBase {
         this.catchUps = member.catchUps();
         this.proposer = member.proposer();
         this.obstacles = member.obstacles();
+        this.snapshots = member.snapshots();
         this.checkSnapshot = member::checkSnapshot;
         this.id = follower.getId().toString();
     }
@@ -310,10 +311,9 @@ final class LeaderAppender extends LogAppenderBase {
 
     private void installOrWait() throws IOException, InterruptedException {
         try {
-            install(getServer().getStateMachine().getLatestSnapshot());
+            install();
             obstacles.clear(id);
-        } catch (RefusedCallException | IllegalStateException e) {
-            // Ratis throws the second when it cannot read the snapshot.
+        } catch (RefusedCallException | UncheckedIOException e) {
             obstacles.failed(id, describe("the snapshot", Member.rootMessage(e)));
             needsBeats = true;
             checkSnapshot.run();
@@ -322,22 +322,30 @@ final class LeaderAppender extends LogAppenderBase {
         }
     }
 
-    private void install(SnapshotInfo snapshot) throws IOException {
-        for (InstallSnapshotRequestProto part : newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)) {
-            InstallSnapshotReplyProto reply = call(() -> transport.installSnapshot(withMembersAtEnds(part)));
-            if (reply.getResult() != InstallSnapshotResult.SUCCESS && reply.getResult() != InstallSnapshotResult.ALREADY_INSTALLED) {
-                throw refusal(reply.getResult(), reply.getTerm());
+    /** @throws UncheckedIOException when the snapshot cannot be read */
+    private void install() throws IOException {
+        try (SnapshotParts parts = new SnapshotParts(snapshots)) {
+            while (parts.hasNext()) {
+                InstallSnapshotRequestProto part = parts.next(leaderRequest(parts.last()));
+                InstallSnapshotReplyProto reply = call(() -> transport.installSnapshot(part));
+                if (reply.getResult() != InstallSnapshotResult.SUCCESS && reply.getResult() != InstallSnapshotResult.ALREADY_INSTALLED) {
+                    throw refusal(reply.getResult(), reply.getTerm());
+                }
             }
+            getFollower().setSnapshotIndex(parts.last().getIndex());
         }
-        getFollower().setSnapshotIndex(snapshot.getIndex());
         getFollower().setAttemptedToInstallSnapshot();
         getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
 
-    /** Ratis names the members in each part of a snapshot, and whoever gets them syncs its files of members each time. */
-    private static InstallSnapshotRequestProto withMembersAtEnds(InstallSnapshotRequestProto part) {
-        boolean isEnd = part.getSnapshotChunk().getRequestIndex() == 0 || part.getSnapshotChunk().getDone();
-        return isEnd ? part : part.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
+    /** A request that names this leader, its term and the members. Ratis would name a later term too, in which another server leads. */
+    private InstallSnapshotRequestProto leaderRequest(TermIndex last) throws IOException {
+        synchronized (getServer()) {
+            if (!isRunning()) {
+                throw new IOException("this server does not lead any more");
+            }
+            return newInstallSnapshotNotificationRequest(last);
+        }
     }
 
     /** This server steps down if the member's term is a later one. */

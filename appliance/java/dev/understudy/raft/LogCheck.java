@@ -1,5 +1,7 @@
 package dev.understudy.raft;
 
+import dev.understudy.clusterfile.MemberLogFile;
+import dev.understudy.disk.DamagedFileException;
 import dev.understudy.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -86,7 +88,7 @@ final class LogCheck {
     private static boolean isFollowedLate(byte[] text, int from, int to, long damaged) {
         for (int offset = from; offset < to; offset++) {
             LogFormat.Found found = LogFormat.read(text, offset);
-            if (found != null && found.entry().getIndex() >= damaged + LogFiles.UNSYNCED_LIMIT_ENTRIES) {
+            if (found != null && found.entry().getIndex() >= damaged + MemberLogFile.UNSYNCED_LIMIT_ENTRIES) {
                 return true;
             }
         }

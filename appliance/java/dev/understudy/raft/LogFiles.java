@@ -1,8 +1,8 @@
 package dev.understudy.raft;
 
+import dev.understudy.disk.DamagedFileException;
 import dev.understudy.disk.LocalDisk;
 import dev.understudy.disk.LogFile;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -13,15 +13,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * Writes and reads the files of a member's log. What a method changes is on the disk when it returns, and wherever the power is cut, {@link LogCheck} accepts
  * what is left. One thread at a time changes them, and none after a failure; any thread may read meanwhile.
  */
-final class LogFiles implements Closeable {
-    /** How many entries are written at most before they are synced. */
-    static final int UNSYNCED_LIMIT_ENTRIES = 32;
-
+final class LogFiles implements LogStore {
     /** A start reads each file whole, also where a snapshot has replaced most of it. */
     private static final int SEGMENT_LIMIT_BYTES = 4 << 20;
     /** So many zeros are written ahead of the entries: a sync takes longer when the file has grown. */
@@ -46,8 +44,8 @@ final class LogFiles implements Closeable {
         this.synced = synced;
     }
 
-    /** Makes ready to write, behind what there is or behind a snapshot. */
-    void open(long snapshot) throws IOException {
+    @Override
+    public void open(long snapshot) throws IOException {
         if (!segments.isEmpty() && segments.getLast().next() <= snapshot + 1) {
             clear();
         } else if (!segments.isEmpty() && segments.getLast().isOpen()) {
@@ -75,8 +73,8 @@ final class LogFiles implements Closeable {
         writerBytes = writer.size();
     }
 
-    /** Adds entries, {@link #UNSYNCED_LIMIT_ENTRIES} at most. */
-    void append(List<LogEntryProto> entries) throws IOException {
+    @Override
+    public void append(List<LogEntryProto> entries) throws IOException {
         for (LogEntryProto entry : entries) {
             ByteBuffer text = LogFormat.write(entry);
             if (writer != null && segments.getLast().end() + text.remaining() > SEGMENT_LIMIT_BYTES) {
@@ -128,8 +126,8 @@ final class LogFiles implements Closeable {
         MemberFiles.sync(directory);
     }
 
-    /** Removes the entries from an index on, which the files have. */
-    void cut(long index) throws IOException {
+    @Override
+    public void cut(long index) throws IOException {
         synced.lower(index - 1);
         while (segments.getLast().first() > index) {
             removeLast();
@@ -146,30 +144,57 @@ final class LogFiles implements Closeable {
         writer.force(false);
     }
 
-    /** The index behind the first file, if a snapshot up to an entry stands for all of that and it is closed; else 0. */
-    synchronized long endOfReplaced(long snapshot) {
-        return !segments.isEmpty() && segments.getFirst().isClosed() && segments.getFirst().next() <= snapshot + 1 ? segments.getFirst().next() : 0;
+    @Override
+    public synchronized long start(long snapshot) {
+        return segments.isEmpty() ? snapshot + 1 : segments.getFirst().first();
     }
 
-    /** Removes the first file. Leaves it to the kernel when that is on the disk. */
-    void removeFirst() throws IOException {
-        remove(segments.getFirst());
-    }
-
-    /** Closes the open file if a snapshot stands for some of it. The next snapshot then replaces it, however little is written. */
-    void closeIfReplaced(long snapshot) throws IOException {
-        if (writer != null && segments.getLast().first() <= snapshot) {
+    /**
+     * Removes the first file if it is closed, and leaves it to the kernel when that is on the disk. Else closes the open file if the snapshot stands for some
+     * of it: the next snapshot then replaces it, however little is written.
+     */
+    @Override
+    public boolean removeReplaced(long snapshot) throws IOException {
+        if (!segments.isEmpty() && segments.getFirst().isClosed() && segments.getFirst().next() <= snapshot + 1) {
+            remove(segments.getFirst());
+            return true;
+        } else if (writer != null && segments.getLast().first() <= snapshot) {
             closeLast();
+        }
+        return false;
+    }
+
+    /** Also makes it durable that the snapshot has got its name, in the directory above. */
+    @Override
+    public void installed(boolean isContinued) throws IOException {
+        MemberFiles.sync(directory.getParent());
+        if (!isContinued) {
+            clear();
         }
     }
 
-    /** Makes it durable that a snapshot which was received has got its name, in the directory above. */
-    void syncSnapshot() throws IOException {
-        MemberFiles.sync(directory.getParent());
+    @Override
+    public long committed() {
+        return RaftLog.INVALID_LOG_INDEX;
+    }
+
+    @Override
+    public void saveCommitted(long index) {
+        // These files have no place for it. It is found again by asking.
+    }
+
+    @Override
+    public boolean savesMembers() {
+        return false;
+    }
+
+    @Override
+    public LogEntryProto firstMembers() {
+        return null;
     }
 
     /** Removes all files. A snapshot that is on the disk takes their place. */
-    void clear() throws IOException {
+    private void clear() throws IOException {
         synced.lower(0);
         while (!segments.isEmpty()) {
             removeLast();
@@ -191,8 +216,8 @@ final class LogFiles implements Closeable {
         Files.delete(segment.file());
     }
 
-    /** Null when the files do not have it. */
-    synchronized LogEntryProto read(long index) throws IOException {
+    @Override
+    public synchronized LogEntryProto read(long index) throws IOException {
         if (!has(read, index)) {
             closeReader();
             LogSegment segment = segments.stream().filter(one -> has(one, index)).findAny().orElse(null);

@@ -17,7 +17,7 @@ public interface LogListener {
     // ---- by one thread at a time, in the order of the log ----
 
     /**
-     * The database is now that of a standalone file, whatever it was before.
+     * The database is now that of a snapshot, whatever it was before: a standalone file, or the one in the member's own file.
      *
      * @param index the index of the last entry that the file stands for
      */
@@ -52,8 +52,8 @@ public interface LogListener {
     /** Ratis has stopped this member because it has no vote, which need not be committed yet. It is to be restarted; nothing has failed. */
     void needsRestart();
 
-    /** The snapshot that another member needs is damaged, and is to be replaced by a compaction. */
-    void snapshotDamaged();
+    /** The snapshot is to be written again: it is damaged, or the file has entries that were replaced. */
+    void needsCompaction();
 
     /** An invariant of the commit path is violated. This member must neither serve nor return. */
     void violated(String invariant);

@@ -1,8 +1,7 @@
 package dev.understudy.raft;
 
+import dev.understudy.disk.DamagedFileException;
 import dev.understudy.disk.DiskWatch;
-import dev.understudy.disk.FileIdentity;
-import dev.understudy.disk.PrivateDirectory;
 import dev.understudy.record.Pace;
 import dev.understudy.rpc.Address;
 import dev.understudy.rpc.QuietGrpc;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -70,10 +70,9 @@ public final class Member implements AutoCloseable {
     private final ElectionHistory elections;
     private final MemberLog log;
     private final LogDelivery delivery;
-    /** Stands for the whole directory: it is the one file there that is never replaced. */
-    private final FileIdentity mark;
+    private final MemberStorage storage;
     private final LogListener listener;
-    private final SnapshotStore snapshots;
+    private final Snapshots snapshots;
     private final RatisTransport transport;
     private final MemberWatchdog vitals = new MemberWatchdog();
     private final CatchUps catchUps = new CatchUps();
@@ -106,18 +105,15 @@ public final class Member implements AutoCloseable {
         this.electionTimerMs = settings.electionTimerMs();
         QuietGrpc.settle();
         Map<RatisAccess, AccessibleObject> accesses = RatisAccess.resolveAll(Member.class.getClassLoader());
-        VoteFile vote = new VoteFile(settings.groupDirectory(), settings.kind());
-        this.elections = new ElectionHistory(RaftGroupMemberId.valueOf(self, group), vote, settings.kind());
+        this.storage = MemberStorage.open(settings, listener);
+        this.elections = new ElectionHistory(RaftGroupMemberId.valueOf(self, group), storage.votes(), settings.kind());
         // A member that cannot go on ends, and not the process.
         ExitUtils.disableSystemExit();
-        PrivateDirectory.make(settings.directory());
-        RaftProperties properties = RatisSettings.properties(settings);
-        LogOutline outline = new LogOutline();
-        LogFiles files = MemberFiles.open(settings.groupDirectory(), settings, outline);
-        this.log = new MemberLog(RaftGroupMemberId.valueOf(self, group), properties, outline, files, vote, listener::failed, listener::violated);
+        RaftProperties properties = RatisSettings.properties(settings, storage.ratisDirectory());
+        this.log = new MemberLog(RaftGroupMemberId.valueOf(self, group), properties, storage.outline(), storage.log(), storage.votes(), listener::failed,
+                listener::violated);
         this.delivery = new LogDelivery(settings.kind(), log, listener, told, first -> asLeader().leadsFrom(first));
-        this.mark = FileIdentity.of(settings.groupDirectory().resolve(SyncedMark.FILE));
-        this.snapshots = new SnapshotStore(settings.groupDirectory());
+        this.snapshots = storage.snapshots();
         RatisStateMachine machine = new RatisStateMachine(settings, listener, delivery, snapshots, elections);
         this.transport = new RatisTransport(settings, this, new MemberResponder(this, listener));
         this.server = RaftServer.newBuilder()
@@ -138,6 +134,7 @@ public final class Member implements AutoCloseable {
         this.asLeader = new RatisLeader(starting, internals, log, delivery);
         try {
             log.onProposed(asLeader::proposed);
+            log.onMembers(entry -> machine.notifyConfigurationChanged(entry.getTerm(), entry.getIndex(), entry.getConfigurationEntry()));
             internals.install(log);
             server.start();
             internals.useSignal(delivery.signal());
@@ -145,6 +142,8 @@ public final class Member implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             close();
             throw new IOException(rootMessage(e), e);
+        } finally {
+            storage.started();
         }
     }
 
@@ -202,7 +201,7 @@ public final class Member implements AutoCloseable {
         return internals;
     }
 
-    SnapshotStore snapshots() {
+    Snapshots snapshots() {
         return snapshots;
     }
 
@@ -317,7 +316,7 @@ public final class Member implements AutoCloseable {
     /** The newest set of members that this one knows of. During a change, the set that it leads to. */
     public MemberSet members() throws IOException {
         RaftConfiguration members = division().getRaftConf();
-        return MemberSet.of(members.getCurrentPeers(), members.getCurrentPeers(RaftPeerRole.LISTENER), settings.isSsl());
+        return MemberSet.of(members.getCurrentPeers(), members.getCurrentPeers(RaftPeerRole.LISTENER), new Address(settings.address()));
     }
 
     /** The number of the newest set of members that this one knows of: later ones have greater numbers. */
@@ -406,7 +405,7 @@ public final class Member implements AutoCloseable {
     void checkSnapshot() {
         if (catchUps.compaction().isDone() && !snapshots.isWhole()) {
             LOG.warn("{}: is damaged; writing another snapshot", snapshots.latest().getFile().getPath());
-            listener.snapshotDamaged();
+            listener.needsCompaction();
         }
     }
 
@@ -483,17 +482,18 @@ public final class Member implements AutoCloseable {
         try {
             elections.look(division().getInfo());
             vitals.enforceTimeouts(this);
+            log.saveCommitted(transport.threads());
             String trouble = vitals.trouble(server, division(), delivery);
             String obstacle = trouble == null ? null : MemberFiles.obstacle(settings.directory());
             return obstacle == null ? trouble : trouble + ": " + obstacle;
-        } catch (IOException | IllegalStateException closing) {
+        } catch (IOException | IllegalStateException | RejectedExecutionException closing) {
             return null;
         }
     }
 
-    /** Whether its directory is still the one that it writes to. Asks the file system. */
+    /** Whether its file or directory is still the one that it writes to. Asks the file system. */
     public boolean isInPlace() {
-        return mark.isInPlace();
+        return storage.isInPlace();
     }
 
     /** How this member and, if it leads, the others stand. */

@@ -1,6 +1,7 @@
 package dev.understudy.raft;
 
 import dev.understudy.disk.DiskWatch;
+import dev.understudy.rpc.Address;
 import dev.understudy.rpc.Call;
 import dev.understudy.rpc.Caller;
 import dev.understudy.rpc.QuietGrpc;
@@ -110,7 +111,7 @@ public final class MemberClient implements AutoCloseable {
         LogInfoProto log = reply.getLogInfo();
         String leader = reply.getRole().hasLeaderInfo() ? id : reply.getRole().getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
         return new Info(log.hasLastEntry() || log.hasLastSnapshot() || log.hasCommitted(), leader.isEmpty() ? null : leader,
-                MemberSet.of(ProtoUtils.toRaftPeers(reply.getConf().getPeersList()), List.of(), settings.isSsl()));
+                MemberSet.of(ProtoUtils.toRaftPeers(reply.getConf().getPeersList()), List.of(), new Address(settings.address())));
     }
 
     /** Has the leader of the voters change who votes. Returns whether that is committed. */

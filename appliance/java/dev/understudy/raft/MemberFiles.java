@@ -1,5 +1,6 @@
 package dev.understudy.raft;
 
+import dev.understudy.disk.DamagedFileException;
 import dev.understudy.disk.IoErrors;
 import dev.understudy.disk.LocalDisk;
 import java.io.IOException;
@@ -96,7 +97,7 @@ final class MemberFiles {
 
     /** Why nothing of use can be written to a directory, if that is so; else null. */
     static String obstacle(Path directory) {
-        Path file = directory.resolve("probe");
+        Path file = directory.resolve(".probe-" + ProcessHandle.current().pid());
         try {
             replace(file, "?".repeat(PROBE_BYTES));
             return null;

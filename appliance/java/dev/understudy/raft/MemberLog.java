@@ -1,11 +1,15 @@
 package dev.understudy.raft;
 
+import dev.understudy.clusterfile.MemberLogFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
@@ -35,17 +39,22 @@ final class MemberLog extends RaftLogBase {
 
     private final Object disk = new Object();
     private final LogOutline outline;
-    private final LogFiles files;
-    private final VoteFile vote;
+    private final LogStore files;
+    private final Votes vote;
     private final Consumer<String> onFailure;
     private final Consumer<String> onViolation;
     /** The highest commit index that was seen. */
     private final AtomicLong committed = new AtomicLong(INVALID_LOG_INDEX);
     private volatile Consumer<LogEntryProto> onProposed;
+    private volatile Consumer<LogEntryProto> onMembers;
     /** The last entries, with all that are not on the disk yet. */
     private final List<LogEntryProto> recent = new ArrayList<>();
     private long recentBytes;
+    /** The first entry that the disk still has. Earlier ones are in the log while they are recent, for members that lag by a moment. */
+    private long storedFrom;
     private volatile long flushed;
+    private volatile long savedCommit = INVALID_LOG_INDEX;
+    private final AtomicBoolean isSavingCommit = new AtomicBoolean();
     /** The members that Ratis has in its file; null when that is not known. */
     private RaftConfigurationProto saved;
     /** Ratis waits for this before it answers the leader; or null. One thread at a time brings entries. */
@@ -59,7 +68,7 @@ final class MemberLog extends RaftLogBase {
      * @param onFailure told the reason when the files cannot be used
      * @param onViolation told which invariant is violated
      */
-    MemberLog(RaftGroupMemberId member, RaftProperties properties, LogOutline outline, LogFiles files, VoteFile vote, Consumer<String> onFailure,
+    MemberLog(RaftGroupMemberId member, RaftProperties properties, LogOutline outline, LogStore files, Votes vote, Consumer<String> onFailure,
             Consumer<String> onViolation) {
         super(member, () -> INVALID_LOG_INDEX, properties);
         this.outline = outline;
@@ -73,15 +82,22 @@ final class MemberLog extends RaftLogBase {
     protected void openImpl(long snapshot, Consumer<LogEntryProto> configurations) throws IOException {
         updateSnapshotIndex(snapshot);
         files.open(snapshot);
+        Optional.ofNullable(files.firstMembers()).ifPresent(configurations);
         outline.configurations().forEach(configurations);
         // Before a snapshot that was received, the files may have entries that were never committed.
         outline.dropBefore(snapshot + 1);
         flushed = outline.next() - 1;
+        updateCommitIndex(files.committed(), 0, false);
     }
 
     /** Has somebody told of each entry that this member adds as a leader. Before it starts. */
     void onProposed(Consumer<LogEntryProto> action) {
         onProposed = action;
+    }
+
+    /** Sets who is told of a committed change of members, if the store saves them and Ratis therefore does not see it. Before the member starts. */
+    void onMembers(Consumer<LogEntryProto> action) {
+        onMembers = action;
     }
 
     // ---- reading ----
@@ -120,7 +136,10 @@ final class MemberLog extends RaftLogBase {
         LogEntryProto configuration = outline.configuration(index);
         if (configuration != null && changesMembers(configuration)) {
             saved = configuration.getConfigurationEntry();
-            return configuration;
+            if (!files.savesMembers()) {
+                return configuration;
+            }
+            onMembers.accept(configuration);
         }
         // Once the log has ended, the updater must get past a gap too, or Ratis would never close.
         TermIndex place = end != null && outline.termIndex(index) == null ? new LogPlace(Long.MAX_VALUE, index) : outline.termIndex(index);
@@ -239,13 +258,22 @@ final class MemberLog extends RaftLogBase {
 
     private synchronized List<LogEntryProto> unwritten() {
         int from = (int) (flushed + 1 - outline.next() + recent.size());
-        return new ArrayList<>(recent.subList(from, Math.min(recent.size(), from + LogFiles.UNSYNCED_LIMIT_ENTRIES)));
+        return new ArrayList<>(recent.subList(from, Math.min(recent.size(), from + MemberLogFile.UNSYNCED_LIMIT_ENTRIES)));
     }
 
     private synchronized void written(long index) {
         flushed = index;
         while ((recent.size() > RECENT_LIMIT_ENTRIES || recentBytes > RECENT_LIMIT_BYTES) && recent.getFirst().getIndex() <= index) {
             recentBytes -= recent.removeFirst().getSerializedSize();
+        }
+        keepFrom(storedFrom);
+    }
+
+    private synchronized void keepFrom(long firstStored) {
+        storedFrom = firstStored;
+        long first = Math.min(firstStored, outline.next() - recent.size());
+        if (first > outline.start()) {
+            outline.dropBefore(first);
         }
     }
 
@@ -276,14 +304,6 @@ final class MemberLog extends RaftLogBase {
         flushed = Math.min(flushed, index - 1);
     }
 
-    private synchronized void forgetBefore(long index) {
-        while (!recent.isEmpty() && recent.getFirst().getIndex() < index) {
-            recentBytes -= recent.removeFirst().getSerializedSize();
-        }
-        outline.dropBefore(index);
-        flushed = Math.max(flushed, index - 1);
-    }
-
     /** Forgets all entries. {@link #flushed} never drops below what is committed meanwhile. */
     private synchronized void restartAfter(long snapshot) {
         recent.clear();
@@ -296,17 +316,15 @@ final class MemberLog extends RaftLogBase {
     @Override
     protected CompletableFuture<Long> purgeImpl(long snapshot) {
         updateSnapshotIndex(snapshot);
+        savedCommit = snapshot;
         // A file at a time, since writes wait meanwhile.
-        while (files.endOfReplaced(snapshot) > 0) {
+        AtomicBoolean hasMore = new AtomicBoolean(true);
+        while (hasMore.get()) {
             remove(() -> {
-                long next = files.endOfReplaced(snapshot);
-                if (next > 0) {
-                    forgetBefore(next);
-                    files.removeFirst();
-                }
+                hasMore.set(files.removeReplaced(snapshot));
+                keepFrom(files.start(snapshot));
             });
         }
-        remove(() -> files.closeIfReplaced(snapshot));
         return CompletableFuture.completedFuture(snapshot);
     }
 
@@ -320,11 +338,11 @@ final class MemberLog extends RaftLogBase {
     @Override
     public CompletableFuture<Long> onSnapshotInstalled(long snapshot) {
         remove(() -> {
-            files.syncSnapshot();
-            if (!contains(offered) || flushed < snapshot) {
+            boolean isContinued = contains(offered) && flushed >= snapshot;
+            if (!isContinued) {
                 restartAfter(snapshot);
-                files.clear();
             }
+            files.installed(isContinued);
         });
         return purgeImpl(snapshot);
     }
@@ -387,6 +405,18 @@ final class MemberLog extends RaftLogBase {
         return end;
     }
 
+    /** Has the store remember the commit index, on another thread. Does not block. */
+    void saveCommitted(Executor background) {
+        long index = getLastCommittedIndex();
+        if (index > savedCommit && end == null && isSavingCommit.compareAndSet(false, true)) {
+            background.execute(() -> {
+                files.saveCommitted(index);
+                savedCommit = index;
+                isSavingCommit.set(false);
+            });
+        }
+    }
+
     @Override
     public void persistMetadata(RaftStorageMetadata next) throws IOException {
         change(() -> vote.save(next));
@@ -415,6 +445,7 @@ final class MemberLog extends RaftLogBase {
         synchronized (disk) {
             try (files) {
                 if (isOpened()) {
+                    files.saveCommitted(getLastCommittedIndex());
                     super.close();
                 }
             }

@@ -28,6 +28,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -62,7 +63,7 @@ final class MemberResponder implements Responder {
             case APPEND -> append(division, AppendEntriesRequestProto.parseFrom(request)).thenApply(AppendEntriesReplyProto::toByteArray);
             case SNAPSHOT -> now(install(ratis, InstallSnapshotRequestProto.parseFrom(request)));
             case VOTE -> now(vote(division, RequestVoteRequestProto.parseFrom(request)));
-            case ELECTION -> now(ratis.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(request)));
+            case ELECTION -> now(takeOver(division, StartLeaderElectionRequestProto.parseFrom(request)));
             case MESSAGE -> message(division, RaftClientRequestProto.parseFrom(request));
             case CLUSTER -> cluster(GroupListRequestProto.parseFrom(request).getRpcRequest());
             case INFO -> now(ClientProtoUtils.toGroupInfoReplyProto(
@@ -117,7 +118,7 @@ final class MemberResponder implements Responder {
         requireSelf(request.getServerRequest());
         member.log().offered(TermIndex.valueOf(request.getSnapshotChunk().getTermIndex()));
         try {
-            InstallSnapshotReplyProto reply = member.snapshots().receive(request, ratis);
+            InstallSnapshotReplyProto reply = member.snapshots().receive(request, member.log().getLastCommittedIndex(), ratis);
             if (request.getSnapshotChunk().getDone()) {
                 member.obstacles().clear(member.settings().self());
             }
@@ -133,10 +134,17 @@ final class MemberResponder implements Responder {
         }
     }
 
+    private StartLeaderElectionReplyProto takeOver(RaftServer.Division division, StartLeaderElectionRequestProto request) throws IOException {
+        member.elections().transferReceived(request.getServerRequest().getRequestorId().toStringUtf8(), division.getInfo().getCurrentTerm());
+        return ((RaftServerProtocol) division).startLeaderElection(request);
+    }
+
     private RequestVoteReplyProto vote(RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
         RaftRpcRequestProto header = request.getServerRequest();
         requireSelf(header);
-        if (isLastOtherVoter(division, RaftPeerId.valueOf(header.getRequestorId()))) {
+        if (member.settings().file() != null && member.snapshots().latest() == null) {
+            throw new IOException("this server has not got the database yet, so it does not vote");
+        } else if (isLastOtherVoter(division, RaftPeerId.valueOf(header.getRequestorId()))) {
             return RequestVoteReplyProto.newBuilder().setServerReply(success(header)).setTerm(request.getCandidateTerm()).build();
         }
         return ((RaftServerProtocol) division).requestVote(request);

@@ -55,13 +55,13 @@ public record MemberSet(SortedMap<String, String> voters, SortedMap<String, Stri
         return 2 * voters.keySet().stream().filter(servers::contains).count() > voters.size();
     }
 
-    static MemberSet of(Collection<RaftPeer> voters, Collection<RaftPeer> listeners, boolean isSsl) {
-        return new MemberSet(addresses(voters, isSsl), addresses(listeners, isSsl));
+    static MemberSet of(Collection<RaftPeer> voters, Collection<RaftPeer> listeners, Address own) {
+        return new MemberSet(addresses(voters, own), addresses(listeners, own));
     }
 
-    private static SortedMap<String, String> addresses(Collection<RaftPeer> peers, boolean isSsl) {
+    private static SortedMap<String, String> addresses(Collection<RaftPeer> peers, Address own) {
         SortedMap<String, String> addresses = new TreeMap<>();
-        peers.forEach(peer -> addresses.put(peer.getId().toString(), Address.text(isSsl, peer.getAddress())));
+        peers.forEach(peer -> addresses.put(peer.getId().toString(), own.sibling(peer.getAddress())));
         return addresses;
     }
 

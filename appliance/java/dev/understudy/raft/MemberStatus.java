@@ -90,13 +90,14 @@ public record MemberStatus(String role, long term, String leader, String vote, l
         }
         long[] next = info.isLeader() ? info.getFollowerNextIndices() : new long[0];
         long[] match = info.isLeader() ? info.getFollowerMatchIndices() : new long[0];
+        Address own = new Address(member.settings().address());
         List<Peer> peers = new ArrayList<>();
         for (RaftPeerRole kind : new RaftPeerRole[] {RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER}) {
             for (RaftPeer peer : division.getRaftConf().getAllPeers(kind)) {
                 String id = Member.id(peer.getId());
                 int place = followers.indexOf(id);
                 long end = info.isLeader() && id.equals(member.settings().self()) ? division.getRaftLog().getNextIndex() : -1;
-                peers.add(new Peer(id, Address.text(member.settings().isSsl(), peer.getAddress()), kind == RaftPeerRole.FOLLOWER,
+                peers.add(new Peer(id, own.sibling(peer.getAddress()), kind == RaftPeerRole.FOLLOWER,
                         place < 0 || place >= next.length ? end : next[place], place < 0 || place >= match.length ? Math.max(-1, end - 1) : match[place], -1,
                         silent.getOrDefault(id, -1L), true));
             }

@@ -34,7 +34,7 @@ abstract class QuietListener implements LogListener {
     public void needsRestart() {}
 
     @Override
-    public void snapshotDamaged() {}
+    public void needsCompaction() {}
 
     @Override
     public void violated(String invariant) {

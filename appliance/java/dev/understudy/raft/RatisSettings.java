@@ -1,6 +1,7 @@
 package dev.understudy.raft;
 
 import dev.understudy.rpc.Call;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
@@ -21,15 +22,13 @@ final class RatisSettings {
     private static final int STEP_DOWN_WAIT_MS = 700;
     /** How much of the log goes into one message; more than the longest entry. */
     static final SizeInBytes APPEND_SIZE = SizeInBytes.valueOf("1280KB");
-    /** Ratis spends as much on each part as on writing 256 kB of it. */
-    private static final SizeInBytes SNAPSHOT_CHUNK_SIZE = SizeInBytes.valueOf("1MB");
 
     private RatisSettings() {}
 
-    static RaftProperties properties(MemberSettings settings) {
+    static RaftProperties properties(MemberSettings settings, Path directory) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, new RatisTransport.Type());
-        RaftServerConfigKeys.setStorageDir(properties, List.of(settings.directory().toFile()));
+        RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
         RaftServerConfigKeys.setStagingTimeout(properties, ms(Call.SNAPSHOT.silenceLimitMs()));
         RaftServerConfigKeys.setStagingCatchupGap(properties, JOIN_LACK_LIMIT_ENTRIES);
         RaftServerConfigKeys.setCloseThreshold(properties, PAUSE_LIMIT);
@@ -63,7 +62,6 @@ final class RatisSettings {
 
     private static void setLog(RaftProperties properties) {
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, APPEND_SIZE);
-        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SNAPSHOT_CHUNK_SIZE);
         // MemberResponder takes one message with entries at a time, without a further thread.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);

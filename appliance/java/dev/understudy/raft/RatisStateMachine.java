@@ -27,11 +27,11 @@ final class RatisStateMachine extends BaseStateMachine {
     private final MemberSettings settings;
     private final LogListener listener;
     private final LogDelivery delivery;
-    private final SnapshotStore snapshots;
+    private final Snapshots snapshots;
     private final ElectionHistory elections;
     private volatile RaftServer.Division division;
 
-    RatisStateMachine(MemberSettings settings, LogListener listener, LogDelivery delivery, SnapshotStore snapshots, ElectionHistory elections) {
+    RatisStateMachine(MemberSettings settings, LogListener listener, LogDelivery delivery, Snapshots snapshots, ElectionHistory elections) {
         this.settings = settings;
         this.listener = listener;
         this.delivery = delivery;
@@ -45,10 +45,7 @@ final class RatisStateMachine extends BaseStateMachine {
         getLifeCycle().startAndTransition(() -> {
             super.initialize(server, groupId, raftStorage);
             division = server.getDivision(groupId);
-            snapshots.open(raftStorage);
-            if (snapshots.latest() == null) {
-                snapshots.begin(SnapshotStore.beginning(settings.firstIndex()), listener);
-            }
+            snapshots.open(raftStorage, listener);
             if (snapshots.latest() != null) {
                 restore(snapshots.latest());
             }
@@ -58,13 +55,14 @@ final class RatisStateMachine extends BaseStateMachine {
     /** Called when a snapshot was received and before it is put in its place. */
     @Override
     public void pause() {
+        // Fails while the last snapshot is still being read, which must not be replaced yet.
+        getLifeCycle().transition(LifeCycle.State.PAUSING);
+        getLifeCycle().transition(LifeCycle.State.PAUSED);
         try {
-            snapshots.syncIncoming();
+            snapshots.accept();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        getLifeCycle().transition(LifeCycle.State.PAUSING);
-        getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
     /** Does not throw: an updater that fails while the member closes would keep it from closing. */
@@ -122,7 +120,7 @@ final class RatisStateMachine extends BaseStateMachine {
     public void notifyConfigurationChanged(long entryTerm, long index, RaftConfigurationProto configuration) {
         SortedMap<String, String> members = new TreeMap<>();
         Stream.concat(configuration.getPeersList().stream(), configuration.getListenersList().stream())
-                .forEach(peer -> members.put(peer.getId().toStringUtf8(), Address.text(settings.isSsl(), peer.getAddress())));
+                .forEach(peer -> members.put(peer.getId().toStringUtf8(), new Address(settings.address()).sibling(peer.getAddress())));
         listener.membersChanged(members);
     }
 

@@ -116,7 +116,7 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
 
     /** Whoever is at an address, as the log writes it. */
     Caller caller(String target) {
-        Caller caller = callers.computeIfAbsent(target, key -> settings.caller(Address.text(settings.isSsl(), key)));
+        Caller caller = callers.computeIfAbsent(target, key -> settings.caller(new Address(settings.address()).sibling(key)));
         if (isClosed) {
             caller.close();
         }

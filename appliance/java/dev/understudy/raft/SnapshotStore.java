@@ -1,10 +1,12 @@
 package dev.understudy.raft;
 
 import dev.understudy.disk.DiskWatch;
+import dev.understudy.disk.LogFile;
 import dev.understudy.record.Pace;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -26,7 +28,7 @@ import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.MD5FileUtil;
 
 /** The snapshots of a member, each a file with a checksum beside it. Thread-safe. */
-final class SnapshotStore {
+final class SnapshotStore implements Snapshots {
     /** The log of a new cluster begins behind an entry that stands for the database with which it begins, as that of Open vSwitch does. */
     static final TermIndex BEGINNING = TermIndex.valueOf(1, 1);
 
@@ -43,18 +45,17 @@ final class SnapshotStore {
         this.incoming = directory.resolve(RaftStorageDirectory.TMP_DIR_NAME);
     }
 
-    /** The position of the snapshot with which a log begins. Term 0 makes sure that the first leader's entry counts as the beginning of a term. */
-    static TermIndex beginning(long index) {
-        return index == BEGINNING.getIndex() ? BEGINNING : TermIndex.valueOf(0, index);
-    }
-
-    void open(RaftStorage files) throws IOException {
+    @Override
+    public void open(RaftStorage files, LogListener listener) throws IOException {
         storage.init(files);
-        reload();
+        Path first = fileFor(BEGINNING);
+        if (reload() == null && listener.begin(MemberFiles.unfinished(first))) {
+            publish(first, BEGINNING, Pace.full());
+        }
     }
 
-    /** Finds the latest snapshot in the directory, once no other thread changes that. */
-    SingleFileSnapshotInfo reload() throws IOException {
+    @Override
+    public SingleFileSnapshotInfo reload() throws IOException {
         latest.replace(() -> null, this::find);
         return latest.get();
     }
@@ -66,17 +67,18 @@ final class SnapshotStore {
         return found == null || known != null && known.getIndex() >= found.getIndex() ? known : found;
     }
 
-    StateMachineStorage storage() {
+    @Override
+    public StateMachineStorage storage() {
         return storage;
     }
 
-    /** Null when there is none. */
-    SingleFileSnapshotInfo latest() {
+    @Override
+    public SingleFileSnapshotInfo latest() {
         return latest.get();
     }
 
-    /** Whether the latest snapshot still matches its checksum. Reads all of it. */
-    boolean isWhole() {
+    @Override
+    public boolean isWhole() {
         FileInfo file = latest.get().getFile();
         try {
             return checksum(file.getPath(), Pace.full()).equals(file.getFileDigest());
@@ -85,20 +87,29 @@ final class SnapshotStore {
         }
     }
 
-    /** Writes the snapshot with which the log begins, if the listener has one. */
-    void begin(TermIndex last, LogListener listener) throws IOException {
-        Path file = fileFor(last);
-        if (listener.begin(MemberFiles.unfinished(file))) {
-            publish(file, last, Pace.full());
+    /** A file stays readable while it is open. */
+    @Override
+    public Source openLatest() throws IOException {
+        SingleFileSnapshotInfo snapshot = latest.get();
+        FileChannel channel = FileChannel.open(snapshot.getFile().getPath());
+        return new Stored(snapshot.getTermIndex(), channel.size(), snapshot.getFile().getFileDigest(), channel);
+    }
+
+    private record Stored(TermIndex last, long lengthBytes, MD5Hash checksum, FileChannel channel) implements Source {
+        @Override
+        public byte[] read(long offset, int count) throws IOException {
+            return LogFile.read(channel, offset, count);
+        }
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
         }
     }
 
-    /**
-     * Writes a snapshot that stands for the log up to an entry. An intact snapshot of the same entry stays: it may be on its way to another member.
-     *
-     * @return whether it is the latest now
-     */
-    boolean write(TermIndex last, Pace pace, Member.SnapshotWriter writer) throws IOException {
+    /** An intact snapshot of the same entry stays: it may be on its way to another member. */
+    @Override
+    public boolean write(TermIndex last, Pace pace, Member.SnapshotWriter writer) throws IOException {
         SingleFileSnapshotInfo present = latest.get();
         if (present != null && (present.getIndex() > last.getIndex() || present.getIndex() == last.getIndex() && isWhole())) {
             return false;
@@ -157,8 +168,9 @@ final class SnapshotStore {
         return MD5Hash.newInstance(digest.digest());
     }
 
-    /** Has Ratis store a part of a snapshot from the leader. One part at a time. Leaves nothing behind of a transfer that fails or is superseded. */
-    InstallSnapshotReplyProto receive(InstallSnapshotRequestProto part, RaftServerProtocol ratis) throws IOException {
+    /** Ratis stores the parts. */
+    @Override
+    public InstallSnapshotReplyProto receive(InstallSnapshotRequestProto part, long committed, RaftServerProtocol ratis) throws IOException {
         if (part.getSnapshotChunk().getRequestIndex() == 0) {
             removeIncoming();
         }
@@ -177,11 +189,9 @@ final class SnapshotStore {
         }
     }
 
-    /**
-     * Syncs a snapshot that was received, before it is put in its place. Ratis leaves that to the kernel, but counts this member at once: after a power cut it
-     * would have a log that begins nowhere.
-     */
-    void syncIncoming() throws IOException {
+    /** Ratis leaves the sync to the kernel: after a power cut the member would have a log that begins nowhere. */
+    @Override
+    public void accept() throws IOException {
         try (Stream<Path> received = Files.walk(incoming)) {
             for (Path path : received.toList()) {
                 MemberFiles.sync(path);

@@ -1,5 +1,6 @@
 package dev.understudy.raft;
 
+import dev.understudy.disk.DamagedFileException;
 import dev.understudy.disk.LocalDisk;
 import java.io.Closeable;
 import java.io.IOException;

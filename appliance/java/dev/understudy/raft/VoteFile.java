@@ -1,5 +1,6 @@
 package dev.understudy.raft;
 
+import dev.understudy.disk.DamagedFileException;
 import dev.understudy.disk.LocalDisk;
 import java.io.IOException;
 import java.io.StringReader;
@@ -17,7 +18,7 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
  * The term that a member has come to, and for whom it has voted in it. The file is overwritten in place with one sector, which a disk writes whole or not at
  * all. So an election waits for one short sync, and a vote needs no free space. Thread-safe; only a save waits for the disk.
  */
-final class VoteFile {
+final class VoteFile implements Votes {
     /** One sector: more than any vote takes, also with the comments that Ratis writes. Empty lines fill the rest. */
     private static final int LENGTH_BYTES = 512;
 
@@ -54,8 +55,8 @@ final class VoteFile {
         return id.isEmpty() ? null : id;
     }
 
-    /** What was saved last. */
-    RaftStorageMetadata get() throws IOException {
+    @Override
+    public RaftStorageMetadata get() throws IOException {
         if (vote == null) {
             vote = read();
         }
@@ -65,8 +66,8 @@ final class VoteFile {
         return vote;
     }
 
-    /** When that was, in ms since 1970; 0 when it was before this member's start. */
-    long savedAtMs() {
+    @Override
+    public long savedAtMs() {
         return savedAtMs;
     }
 
@@ -75,8 +76,8 @@ final class VoteFile {
         return text + "\n".repeat(LENGTH_BYTES - text.length());
     }
 
-    /** The saved term never goes back. Ratis' candidate saves without the division's lock, so an older term can come late; it is skipped. */
-    synchronized void save(RaftStorageMetadata next) throws IOException {
+    @Override
+    public synchronized void save(RaftStorageMetadata next) throws IOException {
         if (vote == null || !next.equals(vote) && next.getTerm() >= vote.getTerm()) {
             try (FileChannel channel = LocalDisk.channel(file, StandardOpenOption.WRITE)) {
                 if (channel.write(ByteBuffer.wrap(text(next).getBytes(StandardCharsets.ISO_8859_1))) < LENGTH_BYTES) {

@@ -14,7 +14,7 @@
  * <li>An entry counts only if it was committed in the term for which it was written, and follows the position that it was executed on. Every member finds
  *     that out alike. So whoever leads may execute ahead of what is committed, and an entry that comes late, or after a gap, changes nothing.
  * <li>Once a term has begun, nothing that was proposed in an earlier one and is not committed yet will ever be.
- * <li>A snapshot is a standalone file of the database, so nothing but {@code ovsdb-tool} is needed to read it.
+ * <li>A database's member keeps all of its state in one file ({@link dev.understudy.raft.FileStorage}), and sends its snapshot as a standalone file.
  * </ul>
  *
  * <p>This package must not know sessions, nor how transactions are executed.

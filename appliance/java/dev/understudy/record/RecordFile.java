@@ -9,11 +9,17 @@ import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.schema.SchemaReader;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +31,7 @@ public final class RecordFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("storage");
 
     private final FileChannel channel;
-    private final RecordReader records;
+    private RecordReader records;
     private final FileKind kind;
     /** The text of the current record, once it was asked for. */
     private JsonReader text;
@@ -69,6 +75,12 @@ public final class RecordFile implements AutoCloseable {
         }
     }
 
+    /** Goes back to before the first record. It is the same file, even if another one has its name by now. */
+    public void rewind() {
+        records = records.fromStart();
+        text = null;
+    }
+
     /** What kind of file it is, as its first line says. */
     public FileKind kind() {
         return kind;
@@ -84,6 +96,77 @@ public final class RecordFile implements AutoCloseable {
     /** Whether the current record is so long that it should not be held as a whole. */
     public boolean isLarge() {
         return records.isLarge();
+    }
+
+    /** Where the header line of the current record begins; after an error, that of the damaged record. */
+    public long offset() {
+        return records.recordOffset();
+    }
+
+    /** Where the current record ends, once it has been read or verified. */
+    public long end() {
+        return records.end();
+    }
+
+    /** Whether the text of the current record begins with some bytes. Its hash is not checked. */
+    public boolean beginsWith(byte[] prefix) {
+        return records.beginsWith(prefix);
+    }
+
+    /** Checks the hash of the current record. Needs little memory. */
+    public void verify() {
+        if (!records.isLarge()) {
+            records.whole();
+            return;
+        }
+        try (LargeRecord record = records.large()) {
+            records.finishLarge(record);
+        }
+    }
+
+    /** The text of the current record with its newline. Only its hash is checked. */
+    public byte[] bytes() {
+        JsonReader whole = records.whole();
+        return Arrays.copyOfRange(whole.text(), whole.position(), whole.position() + (int) records.header().length());
+    }
+
+    /** Counts the intact records that follow a damaged one and pass a test. Nothing can be read afterwards. */
+    public int countAfterDamage(Predicate<RecordFile> isCounted) {
+        int count = 0;
+        while (records.skipDamage()) {
+            try {
+                records.next();
+                boolean counts = isCounted.test(this);
+                verify();
+                count += counts ? 1 : 0;
+            } catch (OvsdbException damaged) {
+                LOG.debug("{}", damaged.getMessage());
+            }
+        }
+        return count;
+    }
+
+    /** The texts of records that stand one after the other in an array, without their newlines; null when one is damaged. */
+    public static List<ByteBuffer> split(byte[] records) {
+        List<ByteBuffer> texts = new ArrayList<>();
+        MessageDigest digest = Sha1.digest();
+        for (int at = 0; at < records.length; ) {
+            int lineEnd = at;
+            while (lineEnd < records.length && records[lineEnd] != '\n') {
+                lineEnd++;
+            }
+            RecordHeader header = RecordHeader.parse(records, at, lineEnd);
+            if (header == null || header.length() >= records.length - lineEnd) {
+                return null;
+            }
+            digest.update(records, lineEnd + 1, (int) header.length());
+            if (!Arrays.equals(digest.digest(), header.hash())) {
+                return null;
+            }
+            texts.add(ByteBuffer.wrap(records, lineEnd + 1, (int) header.length() - 1));
+            at = lineEnd + 1 + (int) header.length();
+        }
+        return texts;
     }
 
     /** The text of the current record, which is an object, hash and form checked. Valid until {@link #next}. */

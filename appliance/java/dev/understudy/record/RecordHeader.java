@@ -14,7 +14,7 @@ record RecordHeader(String magic, long length, byte[] hash) {
     /** The longest line that a reader accepts, its newline included. */
     static final int LINE_LIMIT_BYTES = 127;
     /** The longest line that {@link #write} makes. */
-    static final int WRITTEN_LIMIT_BYTES = 64;
+    static final int WRITTEN_LIMIT_BYTES = 68;
 
     private static final byte[] START = "OVSDB ".getBytes(StandardCharsets.US_ASCII);
     private static final int HASH_DIGITS = 2 * Sha1.LENGTH_BYTES;

@@ -9,6 +9,7 @@ import dev.understudy.schema.OvsdbException;
 import dev.understudy.vlog.LongWork;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -62,6 +63,11 @@ final class RecordReader {
         } catch (IOException e) {
             throw IoErrors.of(name + ": read error", e);
         }
+    }
+
+    /** Another reader of the same bytes. */
+    RecordReader fromStart() {
+        return new RecordReader(channel, name, accepted, size);
     }
 
     /** Tells from now on how far in the file this is. */
@@ -151,6 +157,28 @@ final class RecordReader {
         if (!accepted.contains(kind)) {
             throw error(kind == FileKind.CLUSTERED ? CLUSTERED : "cannot identify file type");
         }
+    }
+
+    /** Whether the text of the current record begins with some bytes. Its hash is not checked. */
+    boolean beginsWith(byte[] prefix) {
+        window.seek(bodyOffset);
+        return header.length() >= prefix.length && fill(prefix.length) >= prefix.length && windowHas(prefix);
+    }
+
+    private boolean windowHas(byte[] prefix) {
+        return Arrays.equals(window.bytes(), window.position(), window.position() + prefix.length, prefix, 0, prefix.length);
+    }
+
+    /** Skips to the next place after the start of the current record that looks like a header line; false when there is none. */
+    boolean skipDamage() {
+        byte[] start = ("OVSDB " + header.magic() + " ").getBytes(StandardCharsets.US_ASCII);
+        for (window.seek(recordOffset + 1); fill(start.length) >= start.length; window.skip(1)) {
+            if (windowHas(start)) {
+                end = window.offset();
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean isLarge() {

@@ -59,8 +59,13 @@ public record Address(String text) {
         return (host().indexOf(':') >= 0 ? "[" + host() + "]" : host()) + ":" + port();
     }
 
-    /** The text of an address in the log. */
-    public static String text(boolean isEncrypted, String target) {
-        return target.startsWith(UNIX + ":") ? UNIX + ":" + URI.create(target).getSchemeSpecificPart() : (isEncrypted ? "ssl:" : "tcp:") + target;
+    /** The text of an address in the log, in the form of this one: with the same method, and an IPv4 address in brackets if this has one so. */
+    public String sibling(String target) {
+        if (target.startsWith(UNIX + ":")) {
+            return UNIX + ":" + URI.create(target).getSchemeSpecificPart();
+        }
+        int colon = target.lastIndexOf(':');
+        boolean needsBrackets = !isUnix() && text.startsWith("[", "tcp:".length()) && host().indexOf(':') < 0 && !target.startsWith("[");
+        return (isSsl() ? "ssl:" : "tcp:") + (needsBrackets ? "[" + target.substring(0, colon) + "]" + target.substring(colon) : target);
     }
 }

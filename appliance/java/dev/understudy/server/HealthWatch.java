@@ -120,7 +120,8 @@ final class HealthWatch implements AutoCloseable {
     private HealthFacts.Disk disk(String database) {
         Path directory = directory(database);
         return directory == null ? HealthFacts.Disk.HEALTHY
-                : new HealthFacts.Disk(DiskWatch.stall(directory), DiskWatch.isSlow(directory), quarantined.getOrDefault(database, List.of()));
+                : new HealthFacts.Disk(DiskWatch.stall(directory), DiskWatch.wasStalled(directory), DiskWatch.isSlow(directory),
+                        quarantined.getOrDefault(database, List.of()));
     }
 
     /** How this server fares with each database that clients can know, by name. */

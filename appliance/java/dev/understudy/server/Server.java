@@ -4,6 +4,7 @@ import dev.understudy.cluster.ClusterAdministration;
 import dev.understudy.cluster.ClusterResources;
 import dev.understudy.cluster.Clusters;
 import dev.understudy.clusterfile.IdentityCopy;
+import dev.understudy.clusterfile.MemberHint;
 import dev.understudy.configuration.AdministrationException;
 import dev.understudy.configuration.DatabaseSettings;
 import dev.understudy.configuration.PairSettings;
@@ -142,7 +143,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         try {
             host = open(Path.of(file), pair);
         } catch (OvsdbException e) {
-            if (RecordFile.isOfCluster(e) && kind != DatabaseSettings.FileKind.STANDALONE) {
+            if ((RecordFile.isOfCluster(e) || MemberHint.namesMemberOf(Path.of(file))) && kind != DatabaseSettings.FileKind.STANDALONE) {
                 return clusters.add(file, options.tape().isLive(), databases::checkNew, this::added, this::removeDatabase);
             }
             throw new AdministrationException(!RecordFile.isOfCluster(e) ? e.getMessage()
@@ -157,6 +158,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
             host.close();
             throw e;
         }
+        MemberHint.remove(Path.of(file));
         hosts.put(host.served().name(), host);
         if (columnDiffs && !options.columnDiff()) {
             host.enableColumnDiffs();
@@ -236,7 +238,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
             observe(converted);
             if (databases.replace(database, converted)) {
                 sessions.forget(database);
-                serverDatabase.replace(converted); // Whoever has the answer, and looks, finds the new schema.
+                serverDatabase.update(converted); // Whoever has the answer, and looks, finds the new schema.
             }
         });
     }
@@ -245,21 +247,16 @@ public final class Server implements Administration, Sessions.Converter, Databas
     public void converted(ServedDatabase before, Consumer<String> unaware) {
         if (databases.get(before.name()) != before) {
             threads.administration().execute(() -> {
-                tellOfReplacement(before.name(), true);
+                tellOfReplacement(before.name());
                 unaware.accept("committed " + before.name() + " database schema conversion");
             });
         }
     }
 
-    /** @param sameRow whether clients are to see the same row of "_Server" as before */
-    private synchronized void tellOfReplacement(String name, boolean sameRow) {
+    private synchronized void tellOfReplacement(String name) {
         ServedDatabase now = databases.get(name);
         if (now != null) {
-            if (sameRow) {
-                serverDatabase.update(now);
-            } else {
-                serverDatabase.replace(now);
-            }
+            serverDatabase.update(now);
             tls.look();
             remotes.databasesChanged();
             participations.changed();
@@ -278,14 +275,14 @@ public final class Server implements Administration, Sessions.Converter, Databas
             } else {
                 sessions.closeUnaware("database " + after.name() + " schema changed");
             }
-            threads.administration().execute(() -> tellOfReplacement(after.name(), first));
+            threads.administration().execute(() -> tellOfReplacement(after.name()));
         }
     }
 
     @Override
     public void becameAvailable(ServedDatabase served) {
         sessions.closeUnaware("database " + served.name() + " connected to storage");
-        threads.administration().execute(() -> tellOfReplacement(served.name(), true));
+        threads.administration().execute(() -> tellOfReplacement(served.name()));
     }
 
     @Override

@@ -62,23 +62,10 @@ final class ServerDatabase {
 
     /** Tells of a database that is served from now on. */
     synchronized void add(ServedDatabase database) {
-        UuidAtom row = newRow(database);
+        UuidAtom row = UuidAtom.of(uuids.nextHigh(), uuids.nextLow());
+        rows.put(database.name(), row);
         Datum[] columns = columns(database);
         model.change((contents, transaction) -> transaction.insert(table, row, columns), "database added");
-    }
-
-    /** Tells, in one transaction, of a database that is another one than before, with the same name. */
-    synchronized void replace(ServedDatabase database) {
-        UuidAtom before = rows.get(database.name());
-        if (before == null) {
-            return;
-        }
-        UuidAtom row = newRow(database);
-        Datum[] columns = columns(database);
-        model.change((contents, transaction) -> {
-            transaction.delete(table, before);
-            transaction.insert(table, row, columns);
-        }, "database replaced");
     }
 
     /** Tells of what is otherwise now with a database that is told of already. */
@@ -94,12 +81,6 @@ final class ServerDatabase {
     synchronized void remove(ServedDatabase database) {
         UuidAtom row = rows.remove(database.name());
         model.change((contents, transaction) -> transaction.delete(table, row), "database removed");
-    }
-
-    private UuidAtom newRow(ServedDatabase database) {
-        UuidAtom row = UuidAtom.of(uuids.nextHigh(), uuids.nextLow());
-        rows.put(database.name(), row);
-        return row;
     }
 
     private Datum[] columns(ServedDatabase database) {

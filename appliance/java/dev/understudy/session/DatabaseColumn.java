@@ -24,7 +24,7 @@ record DatabaseColumn(String text, ServedDatabase database, TableSchema table, C
     }
 
     /**
-     * Finds a column; returns null as long as the database is not available, as nobody knows what columns it has.
+     * Finds a column; returns null while the database is not available and its copy lacks the column, which a later schema may have.
      *
      * @throws AdministrationException in the peer's words, when there is no such column
      */
@@ -37,10 +37,10 @@ record DatabaseColumn(String text, ServedDatabase database, TableSchema table, C
         if (database == null) {
             throw new AdministrationException("\"" + text + "\": no database named " + parts[0]);
         }
-        if (!database.model().isAvailable()) {
+        TableSchema table = database.schema().table(parts[1]);
+        if (!database.model().hasContents() || !database.model().isAvailable() && (table == null || table.column(parts[2]) == null)) {
             return null;
         }
-        TableSchema table = database.schema().table(parts[1]);
         if (table == null) {
             throw new AdministrationException("\"" + text + "\": no table named " + parts[1]);
         }

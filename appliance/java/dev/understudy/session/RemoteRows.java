@@ -45,13 +45,17 @@ final class RemoteRows {
         this.runDirectory = runDirectory;
     }
 
-    /** Adds what the column says to the remotes that are wanted, or to those that are wrong; of several rows with one target the last counts. */
-    void read(Map<String, RemoteConfiguration> wanted, Map<String, MalformedRemoteException> wrong) {
+    /**
+     * Adds what the column says to the remotes that are wanted, or to those that are wrong; of several rows with one target the last counts.
+     *
+     * @param direct the remotes that are configured outside of databases; a row with the same target overrides their settings
+     */
+    void read(Map<String, RemoteConfiguration> direct, Map<String, RemoteConfiguration> wanted, Map<String, MalformedRemoteException> wrong) {
         DatabaseSnapshot snapshot = source.snapshot();
         List<Atom> atoms = source.atoms(snapshot);
         if (source.column().type().key().type() == AtomType.STRING) {
             for (Atom target : atoms) {
-                add(wanted, wrong, ((StringAtom) target).text(), null);
+                add(direct, wanted, wrong, ((StringAtom) target).text(), null);
             }
         } else if (source.referredTable() != null) {
             rows(snapshot, atoms).forEach(row -> {
@@ -62,7 +66,7 @@ final class RemoteRows {
                     }
                     return;
                 }
-                add(wanted, wrong, target, row);
+                add(direct, wanted, wrong, target, row);
             });
         }
     }
@@ -78,25 +82,30 @@ final class RemoteRows {
         return rows;
     }
 
-    private void add(Map<String, RemoteConfiguration> wanted, Map<String, MalformedRemoteException> wrong, String target, Row row) {
+    private void add(Map<String, RemoteConfiguration> direct, Map<String, RemoteConfiguration> wanted, Map<String, MalformedRemoteException> wrong,
+            String target, Row row) {
         if (Remote.isInherited(target)) {
             wrong.put(target, MalformedRemoteException.inherited(target));
             return;
         }
         try {
-            RemoteOptions options = RemoteOptions.defaultsFor(Remote.parse(target, runDirectory));
-            wanted.put(target, row == null ? new RemoteConfiguration(options, SessionOptions.DEFAULT) : configuration(row, options));
+            RemoteConfiguration base = direct.getOrDefault(target,
+                    new RemoteConfiguration(RemoteOptions.defaultsFor(Remote.parse(target, runDirectory)), SessionOptions.DEFAULT));
+            wanted.put(target, row == null ? wanted.getOrDefault(target, base) : configuration(row, base));
         } catch (MalformedRemoteException e) {
             wrong.put(target, e);
         }
     }
 
-    private RemoteConfiguration configuration(Row row, RemoteOptions defaults) {
+    /** A row never lifts a restriction that the server was started with. */
+    private RemoteConfiguration configuration(Row row, RemoteConfiguration base) {
+        RemoteOptions defaults = base.connection();
         String role = text(row, "role");
         return new RemoteConfiguration(
                 new RemoteOptions(Math.clamp(integer(row, "inactivity_probe", defaults.probeIntervalMs()), 0, Integer.MAX_VALUE),
                         Math.clamp(integer(row, "max_backoff", defaults.maxBackoffMs()), 0, Integer.MAX_VALUE), dscp(row)),
-                new SessionOptions(value(row, "read_only") == BooleanAtom.TRUE, role == null ? "" : role));
+                new SessionOptions(value(row, "read_only") == BooleanAtom.TRUE || base.sessions().readOnly(),
+                        role == null || role.isEmpty() ? base.sessions().role() : role));
     }
 
     private int dscp(Row row) {

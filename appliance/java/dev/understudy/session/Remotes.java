@@ -146,12 +146,13 @@ public final class Remotes implements AutoCloseable {
                 .filter(column -> column != null).toList();
         sources = columns;
         Map<String, MalformedRemoteException> wrong = new TreeMap<>();
-        columns.forEach(column -> new RemoteRows(column, runDirectory).read(wanted, wrong));
         configured.forEach((text, settings) -> {
             if (!DatabaseColumn.looksLike(text)) {
                 addDirect(text, settings, wanted, wrong);
             }
         });
+        Map<String, RemoteConfiguration> direct = Map.copyOf(wanted);
+        columns.forEach(column -> new RemoteRows(column, runDirectory).read(direct, wanted, wrong));
         tellMalformed(wrong);
         for (String text : List.copyOf(live.keySet())) {
             if (!wanted.containsKey(text)) {

@@ -35,7 +35,7 @@ public final class TlsConfiguration {
     private final AtomicBoolean lookPlanned = new AtomicBoolean();
     /** What columns said last. It stays in use when they say nothing any more, as with the peer: new settings may come a moment later. */
     private final Map<String, String> found = new HashMap<>();
-    /** Where that is kept, by the logs of clusters. */
+    /** Where that is kept, by the names of the files. */
     private final Map<Path, SmallFile> memories = new HashMap<>();
     private volatile List<DatabaseColumn> sources = List.of();
 
@@ -52,14 +52,14 @@ public final class TlsConfiguration {
 
     /**
      * What this server shows other members of a cluster: at each handshake what the settings say then, so that they may come from such a database. What columns
-     * said is remembered beside the log, because a server of several needs it before it can read them again.
+     * said is also remembered in a file, because a member's copy may lack its last transactions until it has reached the others.
      *
-     * @param log the directory of the log
+     * @param file where that is remembered
      */
-    public synchronized Credentials forMembers(Path log) {
-        if (columnNames().findAny().isPresent() && !memories.containsKey(log)) {
-            SmallFile memory = SmallFile.beside(log, ".keys", new LocalDisk());
-            memories.put(log, memory);
+    public synchronized Credentials forMembers(Path file) {
+        if (columnNames().findAny().isPresent() && !memories.containsKey(file)) {
+            SmallFile memory = SmallFile.beside(file, "", new LocalDisk());
+            memories.put(file, memory);
             recall(memory);
             look();
         }

@@ -9,7 +9,7 @@ final class PortSyntax {
     private PortSyntax() {
     }
 
-    /** HOST[:PORT]; an IPv6 address stands in brackets, or alone without them. */
+    /** HOST[:PORT]; any host may stand in brackets, and an IPv6 address must unless it stands alone. */
     static PortPlace active(String text) {
         String host = text;
         String port = "";
@@ -66,7 +66,7 @@ final class PortSyntax {
             return host;
         }
         String bare = host.substring(1, host.length() - 1);
-        if (bare.indexOf(':') < 0 || !IpText.isAddress(bare)) {
+        if (bare.isEmpty() || bare.indexOf(':') >= 0 && !IpText.isAddress(bare)) {
             throw bad(text, "bad IPv6 address \"" + bare + "\"");
         }
         return bare;

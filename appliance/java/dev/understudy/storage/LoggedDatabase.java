@@ -163,6 +163,13 @@ public final class LoggedDatabase {
         chain.reset(toPosition);
     }
 
+    /** Applies a transaction whose position is given, and not derived from its text. */
+    public HistoryEntry applyAt(Position position, byte[] transaction) {
+        Changes changes = reader.apply(new JsonReader(transaction));
+        chain.reset(position);
+        return new HistoryEntry(position, changes);
+    }
+
     /**
      * Applies records to the database.
      *

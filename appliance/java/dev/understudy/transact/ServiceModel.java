@@ -30,6 +30,11 @@ public interface ServiceModel {
         return true;
     }
 
+    /** Whether there is a copy from which the server can take its own settings, though clients may not use it yet. */
+    default boolean hasContents() {
+        return isAvailable();
+    }
+
     /** Whether the database is connected to its storage, or to what it is a copy of. */
     default boolean isConnected() {
         return true;

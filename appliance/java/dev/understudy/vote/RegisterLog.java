@@ -161,7 +161,7 @@ final class RegisterLog implements LogListener {
     }
 
     @Override
-    public void snapshotDamaged() {
+    public void needsCompaction() {
         compact();
     }
 

@@ -1,11 +1,11 @@
 package dev.understudy.vote;
 
+import dev.understudy.disk.DamagedFileException;
 import dev.understudy.disk.IoErrors;
 import dev.understudy.disk.LocalDisk;
 import dev.understudy.disk.PrivateDirectory;
 import dev.understudy.disk.Quarantine;
 import dev.understudy.failover.Register;
-import dev.understudy.raft.DamagedFileException;
 import dev.understudy.raft.EmptyMember;
 import dev.understudy.raft.Member;
 import dev.understudy.raft.MemberClient;

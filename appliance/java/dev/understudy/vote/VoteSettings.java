@@ -73,7 +73,7 @@ public record VoteSettings(Electorate electorate, Path directory, byte[] secret,
     /** @param founds whether all voters are members until the log says otherwise */
     MemberSettings member(Credentials credentials, boolean wasMember, boolean founds) {
         return new MemberSettings(LogKind.REGISTERS, UuidAtom.of(REGISTERS.getMostSignificantBits(), REGISTERS.getLeastSignificantBits()), electorate.self(),
-                Objects.requireNonNullElse(address(), addresses().firstEntry().getValue()), directory, directory, wasMember, founds ? addresses() : Map.of(), 1,
-                ELECTION_TIMER_MS, credentials);
+                Objects.requireNonNullElse(address(), addresses().firstEntry().getValue()), directory, directory, null, wasMember,
+                founds ? addresses() : Map.of(), ELECTION_TIMER_MS, credentials);
     }
 }

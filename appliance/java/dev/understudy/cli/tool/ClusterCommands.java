@@ -6,13 +6,17 @@ import dev.understudy.cli.Option;
 import dev.understudy.cli.SchemaFile;
 import dev.understudy.clusterfile.ClusterCreator;
 import dev.understudy.clusterfile.ClusterHeader;
+import dev.understudy.clusterfile.ClusterLog;
 import dev.understudy.clusterfile.ClusterReader;
-import dev.understudy.clusterfile.ClusterRecord;
+import dev.understudy.clusterfile.MemberSummary;
 import dev.understudy.clusterfile.StandaloneExtract;
 import dev.understudy.disk.FileLocks;
 import dev.understudy.disk.IoErrors;
 import dev.understudy.engine.DatabaseSnapshot;
-import dev.understudy.raft.LogExport;
+import dev.understudy.json.JsonException;
+import dev.understudy.json.JsonReader;
+import dev.understudy.json.JsonToken;
+import dev.understudy.json.JsonWriter;
 import dev.understudy.record.EphemeralColumns;
 import dev.understudy.record.FileKind;
 import dev.understudy.record.RecordFile;
@@ -29,7 +33,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -48,6 +54,7 @@ final class ClusterCommands {
     private final ToolEnvironment surroundings;
     private long electionTimerMs;
     private UuidAtom clusterId;
+    private UuidAtom serverId;
 
     ClusterCommands(ToolEnvironment surroundings) {
         this.surroundings = surroundings;
@@ -70,12 +77,20 @@ final class ClusterCommands {
 
     /** {@code --cid}: which cluster to join. */
     Option clusterId() {
-        return Option.required("cid", value -> {
-            clusterId = UuidAtom.parse(value);
-            if (clusterId == null || clusterId.equals(UuidAtom.ZERO)) {
-                throw new FatalException(value + ": not a valid UUID");
-            }
-        });
+        return Option.required("cid", value -> clusterId = parseId(value));
+    }
+
+    /** {@code --sid}: the id of the server that joins. */
+    Option serverId() {
+        return Option.required("sid", value -> serverId = parseId(value));
+    }
+
+    private static UuidAtom parseId(String value) {
+        UuidAtom id = UuidAtom.parse(value);
+        if (id == null || id.equals(UuidAtom.ZERO)) {
+            throw new FatalException(value + ": not a valid UUID");
+        }
+        return id;
     }
 
     Command create() {
@@ -85,7 +100,7 @@ final class ClusterCommands {
             if (kind == FileKind.STANDALONE) {
                 createFrom(contents, arguments);
             } else if (kind == FileKind.CLUSTERED) {
-                createFromCluster(contents, arguments);
+                createFromCluster(contents, arguments, false);
             } else {
                 DatabaseSchema schema = readSchema(contents);
                 create(arguments, schema, EphemeralColumns.of(schema), null, 0);
@@ -103,34 +118,18 @@ final class ClusterCommands {
     }
 
     /** Begins another cluster with what a server of one has. */
-    private void createFromCluster(Path clustered, List<String> arguments) {
+    private void createFromCluster(Path clustered, List<String> arguments, boolean mayBeDamaged) {
         Path directory = null;
         try {
             directory = Files.createTempDirectory("ovsdb-tool");
             Path standalone = directory.resolve("standalone.db");
-            extract(clustered, standalone);
+            long reachedIndex = extract(clustered, standalone, mayBeDamaged);
             LoggedDatabase log = LoggedDatabase.read(standalone, surroundings.uuids(), null);
-            create(arguments, log.database().schema(), log.ephemeral(), log.database().snapshot(), reachedIndex(clustered) + INDEX_LEAP);
+            create(arguments, log.database().schema(), log.ephemeral(), log.database().snapshot(), reachedIndex + INDEX_LEAP);
         } catch (IOException e) {
             throw IoErrors.of(clustered + ": cannot be copied", e);
         } finally {
             delete(directory);
-        }
-    }
-
-    /** An index that no entry in the log of a cluster's server exceeds. */
-    private static long reachedIndex(Path clustered) throws IOException {
-        try (RecordFile file = RecordFile.open(clustered, EnumSet.of(FileKind.CLUSTERED))) {
-            file.next();
-            ClusterHeader header = ClusterReader.header(file.text());
-            if (!(header.origin() instanceof ClusterHeader.Member member)) {
-                return LogExport.indexBound(clustered, header);
-            }
-            long index = member.snapshot() == null ? 0 : member.snapshot().index();
-            while (file.next()) {
-                index = ClusterReader.record(file.text()) instanceof ClusterRecord.Entry entry ? Math.max(index, entry.index()) : index;
-            }
-            return index;
         }
     }
 
@@ -191,7 +190,7 @@ final class ClusterCommands {
             if (!Identifier.isValid(name)) {
                 throw new FatalException(name + ": not a valid schema name (use \"schema-name\" command to find the correct name)");
             }
-            creator().join(Path.of(arguments.getFirst()), name, arguments.get(2), arguments.subList(3, arguments.size()), clusterId);
+            creator().join(Path.of(arguments.getFirst()), name, arguments.get(2), arguments.subList(3, arguments.size()), clusterId, serverId);
             return 0;
         });
     }
@@ -213,6 +212,52 @@ final class ClusterCommands {
 
     Command localAddressOf() {
         return question("db-local-address", file -> header -> surroundings.print(header.localAddress()));
+    }
+
+    /** kube-ovn saves this, and passes it to {@link #rejoin} when the file is lost. */
+    Command raftHeader() {
+        return question("db-raft-header", file -> header -> {
+            JsonWriter text = new JsonWriter().beginObject();
+            if (header.clusterId() != null) {
+                text.name("cluster_id").value(header.clusterId().toString());
+            }
+            text.name("local_address").value(header.localAddress()).name("name").value(header.name()).name("server_id").value(header.serverId().toString());
+            return surroundings.print(text.endObject().toString());
+        });
+    }
+
+    Command rejoin() {
+        return new Command("rejoin-cluster", "db header local remote...", 4, Command.ANY, arguments -> {
+            Map<String, String> header = readHeader(arguments.get(1));
+            if (!header.containsKey("server_id") || !Identifier.isValid(header.getOrDefault("name", ""))) {
+                throw new FatalException(arguments.get(1) + ": does not name a server and its database (use \"db-raft-header\" to make such a file)");
+            }
+            creator().join(Path.of(arguments.getFirst()), header.get("name"), arguments.get(2), arguments.subList(3, arguments.size()),
+                    header.containsKey("cluster_id") ? parseId(header.get("cluster_id")) : null, parseId(header.get("server_id")));
+            return 0;
+        });
+    }
+
+    /** The strings in a JSON object. */
+    private static Map<String, String> readHeader(String file) {
+        Map<String, String> strings = new HashMap<>();
+        try {
+            JsonReader reader = new JsonReader(Files.readAllBytes(Path.of(file)));
+            reader.beginObject();
+            while (reader.nextMember()) {
+                String name = reader.name();
+                if (reader.peek() == JsonToken.STRING) {
+                    strings.put(name, reader.readString());
+                } else {
+                    reader.skipValue();
+                }
+            }
+        } catch (IOException e) {
+            throw IoErrors.of(file + ": open failed", e);
+        } catch (JsonException e) {
+            throw new FatalException(file + ": is not a JSON object: " + e.getMessage());
+        }
+        return strings;
     }
 
     private interface Question {
@@ -254,11 +299,11 @@ final class ClusterCommands {
                 if (Files.exists(last)) {
                     throw new FatalException(last + ": is left of an earlier recovery, and may be needed (move it away)");
                 }
-                if (electionTimerMs == 0 && header.origin() instanceof ClusterHeader.Beside beside) {
-                    electionTimerMs = beside.electionTimerMs();
+                if (electionTimerMs == 0) {
+                    electionTimerMs = MemberSummary.read(file).identity().electionTimerMs();
                 }
                 Files.deleteIfExists(next);
-                createFromCluster(file, List.of(next.toString(), name, header.localAddress()));
+                createFromCluster(file, List.of(next.toString(), name, header.localAddress()), true);
                 surroundings.disk().rename(file, last);
                 surroundings.disk().rename(next, file);
                 surroundings.disk().syncDirectory(file.getParent());
@@ -279,15 +324,28 @@ final class ClusterCommands {
                     throw new FatalException("Database is not clustered db.");
                 }
             }
-            extract(source, Path.of(arguments.getFirst()));
+            extract(source, Path.of(arguments.getFirst()), false);
             return 0;
         });
     }
 
-    private void extract(Path clustered, Path standalone) {
-        try (ReadableLog log = ReadableLog.of(clustered)) {
+    /**
+     * Writes a standalone file, and returns the last index of the log. A record at the end of one of Understudy's files may be incomplete, since the server may
+     * be writing it.
+     *
+     * @param mayBeDamaged whether what precedes any damage will do
+     */
+    private long extract(Path clustered, Path standalone, boolean mayBeDamaged) {
+        try (ReadableLog readable = ReadableLog.of(clustered); RecordFile file = RecordFile.open(readable.path(), EnumSet.of(FileKind.CLUSTERED))) {
+            ClusterLog log = ClusterLog.read(file);
+            if (log.failure() != null && mayBeDamaged) {
+                LOG.warn("{}; the rest of the file is left out", log.failure().getMessage());
+            } else if (log.failure() != null && !(log.isTorn() && log.ownTerm() >= 0)) {
+                throw log.failure();
+            }
             new StandaloneExtract(surroundings.locks(), surroundings.disk(), surroundings.uuids())
-                    .write(log.path(), standalone, surroundings.clock().millis());
+                    .write(readable.path(), file, log, Long.MAX_VALUE, standalone, surroundings.clock().millis());
+            return log.lines().getLast().index();
         }
     }
 }

@@ -2,8 +2,11 @@ package dev.understudy.cli.tool;
 
 import dev.understudy.clusterfile.ClusterHeader;
 import dev.understudy.clusterfile.ClusterReader;
+import dev.understudy.clusterfile.MemberLogFile;
+import dev.understudy.clusterfile.MemberSummary;
+import dev.understudy.disk.DamagedFileException;
 import dev.understudy.disk.IoErrors;
-import dev.understudy.raft.LogExport;
+import dev.understudy.raft.DirectoryExport;
 import dev.understudy.record.FileKind;
 import dev.understudy.record.RecordFile;
 import dev.understudy.schema.OvsdbException;
@@ -13,8 +16,8 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 
 /**
- * A database file whose records can be read one by one. That of a member of one of Understudy's clusters only says who the member is; then this is a copy of
- * what the member has, in the form that Open vSwitch's servers have it, which goes away when this is closed.
+ * A database file whose records can be read one by one. That of a cluster's member in format version 1 only says who the member is; then this is a copy of
+ * what the member has, in version 2, which goes away when this is closed.
  *
  * @param path where the records are
  * @param isCopy whether it is such a copy
@@ -28,7 +31,14 @@ record ReadableLog(Path path, boolean isCopy) implements AutoCloseable {
         Path copy = null;
         try {
             copy = Files.createTempFile("ovsdb-tool", ".log");
-            LogExport.write(file, header, copy);
+            MemberSummary member = MemberSummary.read(file);
+            DirectoryExport export = new DirectoryExport(file, member.identity(), true);
+            try (MemberLogFile log = export.write(copy)) {
+                log.append(export.vote());
+                if (member.hasLeft()) {
+                    log.appendLeft();
+                }
+            }
             return new ReadableLog(copy, true);
         } catch (IOException | RuntimeException e) {
             delete(copy);
@@ -41,7 +51,9 @@ record ReadableLog(Path path, boolean isCopy) implements AutoCloseable {
         ClusterHeader header = headerOf(file);
         if (header != null && header.origin() instanceof ClusterHeader.Beside) {
             try {
-                LogExport.verify(file, header);
+                new DirectoryExport(file, MemberSummary.read(file).identity(), true).verify();
+            } catch (DamagedFileException e) {
+                throw IoErrors.of(file + ": this server would not start", new IOException(e.withAdvice(), e));
             } catch (IOException e) {
                 throw IoErrors.of(file + ": this server would not start", e);
             }
@@ -52,7 +64,8 @@ record ReadableLog(Path path, boolean isCopy) implements AutoCloseable {
     /** What a clustered file begins with; null when it is none, or damaged, which whoever reads it will find. */
     private static ClusterHeader headerOf(Path file) {
         try (RecordFile records = RecordFile.open(file, EnumSet.of(FileKind.CLUSTERED))) {
-            return records.next() ? ClusterReader.header(records.text()) : null;
+            // The header of that version is short.
+            return records.next() && !records.isLarge() ? ClusterReader.header(records.text()) : null;
         } catch (OvsdbException e) {
             return null;
         }

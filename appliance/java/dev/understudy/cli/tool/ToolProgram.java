@@ -42,8 +42,8 @@ final class ToolProgram {
                 questions.compareVersions(),
                 new Command("help", "", 0, Command.ANY, arguments -> print(help())),
                 new Command("list-commands", "", 0, Command.ANY, arguments -> print(listCommands())),
-                clusters.toStandalone(), clusters.recover());
-        this.options = List.of(log.more(), transactions.role(), clusters.clusterId(), clusters.electionTimer(),
+                clusters.toStandalone(), clusters.recover(), clusters.raftHeader(), clusters.rejoin());
+        this.options = List.of(log.more(), transactions.role(), clusters.clusterId(), clusters.serverId(), clusters.electionTimer(),
                 new LogOptions(Vlog.system(), directories, program).verbose(),
                 Option.answer("help", 'h', this::help),
                 Option.answer("option", 'o', () -> Option.list(options())),

@@ -1,15 +1,12 @@
 package dev.understudy.cli.understudy;
 
 import dev.understudy.clusterfile.ClusterHeader;
-import dev.understudy.clusterfile.ClusterReader;
+import dev.understudy.clusterfile.MemberSummary;
 import dev.understudy.group.GroupException;
 import dev.understudy.group.MemberAddress;
-import dev.understudy.record.FileKind;
-import dev.understudy.record.RecordFile;
 import dev.understudy.schema.OvsdbException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -77,8 +74,14 @@ record Instance(String name, String kind, List<String> arguments) {
 
     /** Who this server is in the cluster of a database; null when the file is none of a cluster, or cannot be read. */
     static ClusterHeader membership(Path database) {
-        try (RecordFile file = RecordFile.open(database, EnumSet.of(FileKind.CLUSTERED))) {
-            return file.next() ? ClusterReader.header(file.text()) : null;
+        MemberSummary member = summary(database);
+        return member == null ? null : member.identity().header();
+    }
+
+    /** The same, with whether it has left. */
+    static MemberSummary summary(Path database) {
+        try {
+            return MemberSummary.read(database);
         } catch (OvsdbException e) {
             return null;
         }

@@ -5,6 +5,7 @@ import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
 import dev.understudy.clusterfile.ClusterHeader;
+import dev.understudy.clusterfile.MemberSummary;
 import dev.understudy.disk.IoErrors;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -106,7 +107,8 @@ final class RemoveCommand {
         for (Path database : instance.databases()) {
             String file = database.getFileName().toString();
             data.addAll(files(database.toAbsolutePath().getParent(),
-                    other -> other.equals(file) || other.startsWith(file) && BELONGING.matcher(other.substring(file.length())).matches()));
+                    other -> other.equals(file) || other.matches("\\." + Pattern.quote(file) + "\\.(member|keys)")
+                            || other.startsWith(file) && BELONGING.matcher(other.substring(file.length())).matches()));
         }
         String server = instance.option("server-name");
         if (server != null && instance.option("group") != null) {
@@ -131,8 +133,8 @@ final class RemoveCommand {
     private static List<String> farewell(Instance instance) {
         List<String> lines = new ArrayList<>();
         for (Path database : instance.kind().equals(Instance.WITNESS) ? List.<Path>of() : instance.databases()) {
-            ClusterHeader member = Instance.membership(database);
-            if (member != null && !(member.origin() instanceof ClusterHeader.Beside beside && beside.left())) {
+            if (Instance.summary(database) instanceof MemberSummary summary && !summary.hasLeft()) {
+                ClusterHeader member = summary.identity().header();
                 lines.add("It is still counted in its cluster. On another member: understudy appctl -t " + instance.name() + " cluster/kick " + member.name()
                         + " " + member.localAddress());
             }

@@ -151,10 +151,17 @@ class HealthJudgementTest {
 
     @Test
     void aStalledDiskIsAFailureThatNamesTheBackupToPromote() {
-        disk = new HealthFacts.Disk("the disk is stalled: fsync of T.db", true, List.of());
+        disk = new HealthFacts.Disk("the disk is stalled: fsync of T.db", true, true, List.of());
         peers.add(peer(B, "backup", true, true));
         assertIs(Health.BROKEN, false, "fsync of T.db; make b the active server, there: understudy promote T", active(A, B));
         assertFalse(active().isFit());
+    }
+
+    @Test
+    void aDiskIsNotHealthyBetweenTwoStalls() {
+        disk = new HealthFacts.Disk(null, true, true, List.of());
+        peers.add(peer(B, "backup", true, true));
+        assertIs(Health.DEGRADED, true, "the disk was stalled a moment ago", active(A, B));
     }
 
     @Test

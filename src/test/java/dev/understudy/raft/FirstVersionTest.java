@@ -92,7 +92,7 @@ class FirstVersionTest {
     }
 
     private static RaftServer start(MemberSettings settings, int port, Parameters parameters, Listener listener) throws IOException {
-        RaftProperties properties = RatisSettings.properties(settings);
+        RaftProperties properties = RatisSettings.properties(settings, settings.directory());
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
         GrpcConfigKeys.setUseEpoll(properties, false);
         GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.disk.DamagedFileException;
 import dev.understudy.harness.pair.Ports;
 import dev.understudy.harness.pair.Waiting;
 import dev.understudy.record.Pace;

@@ -123,14 +123,14 @@ class InstanceClusterTest {
                 member.awaitRows(rows);
             }
         }
-        // It restores a missing file by itself.
+        // It repairs the loss of its file by itself.
         leader.stop();
         Files.delete(leader.home.resolve("nb.db"));
         leader.start();
         leader.awaitRows(rows);
         // Its disk is lost, too.
         leader.stop();
-        Program.of("rm", "-r", "nb.db", "nb.db.raft").in(leader.home).output();
+        Program.of("rm", "nb.db", ".nb.db.member").in(leader.home).output();
         Program.Outcome start = leader.program(launcher("instance.sh"), "nb").run();
         assertTrue(start.err().endsWith("nb.db is missing: 'understudy setup nb --join=HOST' makes it anew\n"), start::toString);
         String configuration = Files.readString(leader.home.resolve("nb.conf"));

@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -126,6 +128,37 @@ class StoredExamplesTest {
                 awaitActors(member, written);
             }
             awaitWrite(two);
+        }
+    }
+
+    /** A power cut leaves the old file with a part of the new one, or the new file with a part of the old directory. */
+    @Test
+    void theConversionOfAMemberCanBeCutOffAtAnyStep() throws IOException {
+        Path version = EXAMPLES.resolve("version-1");
+        unpack(version, "cluster");
+        serve("c2", "cluster/2.db").close();
+        byte[] converted = Files.readAllBytes(directory.resolve("cluster/2.db"));
+        Program.of("rm", "-r", "cluster").in(directory).output();
+        unpack(version, "cluster");
+        Files.write(directory.resolve("cluster/1.db.converted.tmp"), Arrays.copyOf(converted, converted.length / 2));
+        Files.write(directory.resolve("cluster/2.db"), converted);
+        Program.of("find", "cluster/2.db.raft", "-name", "snapshot*", "-delete").in(directory).output();
+        try (ServerProcess one = serve("c1", "cluster/1.db"); ServerProcess two = serve("c2", "cluster/2.db")) {
+            for (ServerProcess member : List.of(one, two)) {
+                awaitActors(member, Set.of("first", "member 2", "member 3", "last"));
+            }
+        }
+        assertEquals("1.db\n2.db\n3.db\n3.db.raft\n", Program.of("ls", "cluster").in(directory).output());
+    }
+
+    @ParameterizedTest
+    @MethodSource("versions")
+    void theToolReadsAMemberThatHasNotBeenStarted(Path version) {
+        unpack(version, "cluster");
+        Program.of(ServerKind.OURS.tool(), "check-cluster", "cluster/1.db", "cluster/2.db", "cluster/3.db").in(directory).output();
+        Program.of(ServerKind.OURS.tool(), "cluster-to-standalone", "saved.db", "cluster/1.db").in(directory).output();
+        try (ServerProcess server = serve("s", "saved.db")) {
+            assertEquals(Set.of("first", "member 2", "member 3", "last"), actors(server));
         }
     }
 

@@ -21,6 +21,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -93,7 +94,7 @@ class RemotesTest {
             JsonNode row = client.transact("['C',{'op':'select','table':'Remote','where':[['target','==','" + target + "']]}]").at("/0/rows/0");
             status.clear();
             row.at("/status/1").forEach(pair -> status.put(pair.get(0).asText(), pair.get(1).asText()));
-            return row.get("is_connected").asBoolean() == connected && java.util.List.of(keys).equals(java.util.List.copyOf(status.keySet()));
+            return row.get("is_connected").asBoolean() == connected && List.of(keys).equals(List.copyOf(status.keySet()));
         }, () -> target + " has status " + status);
         return status;
     }
@@ -121,6 +122,22 @@ class RemotesTest {
             assertThrows(AdministrationException.class, () -> server.server.removeRemote("db:C,Root,remotes"));
             assertTrue(server.log().contains("remote deconfigured"), server.log());
             assertEquals(2, server.log().split("nonsense:x: connection attempt failed", -1).length, "told once, however often remotes change: " + server.log());
+        }
+    }
+
+    @Test
+    void aRowOverridesARemoteWithTheSameTarget() throws IOException {
+        try (TestServer server = serve(); JsonRpcClient client = server.connect()) {
+            Endpoint both = endpoint("both");
+            client.transact("['C',{'op':'insert','table':'Root','row':{'plain':'" + both.passive() + "'}}]");
+            addRemote(client, "{'target':'" + both.passive() + "','read_only':true}");
+            for (String remote : List.of("db:C,Root,remotes", "db:C,Root,plain", both.passive())) {
+                server.server.addRemote(remote);
+            }
+            await(true, both);
+            try (JsonRpcClient reader = JsonRpcClient.connect(both)) {
+                assertEquals("not allowed", reader.transact("['C',{'op':'insert','table':'Item','row':{}}]").at("/0/error").asText());
+            }
         }
     }
 

@@ -37,6 +37,9 @@ class RemoteTest {
             pssl:0:[::]                | PASSIVE | TLS | ::             | 0
             pssl:77:[fe80::1%eth0]     | PASSIVE | TLS | fe80::1%eth0   | 77
             ptcp:77:localhost          | PASSIVE | TCP | localhost      | 77
+            ptcp:77:[127.0.0.1]        | PASSIVE | TCP | 127.0.0.1      | 77
+            tcp:[192.0.2.1]:77         | ACTIVE  | TCP | 192.0.2.1      | 77
+            ssl:[db.example.com]:77    | ACTIVE  | TLS | db.example.com | 77
             """)
     void ports(String text, Direction direction, Transport transport, String host, int port) {
         assertEquals(new Remote(text, direction, transport, new PortPlace(host, port)), Remote.parse(text, RUN_DIRECTORY));
@@ -73,7 +76,7 @@ class RemoteTest {
             tcp:1.2.3.4:-1    | 1.2.3.4:-1: bad port number "-1"
             tcp:[::1          | [::1: port must be specified
             tcp:[::1]x        | [::1]x: port must be specified
-            tcp:[fred]:77     | [fred]:77: bad IPv6 address "fred"
+            tcp:[1:x]:77      | [1:x]:77: bad IPv6 address "1:x"
             ptcp:abc          | abc: bad port number "abc"
             ptcp:70000        | 70000: bad port number "70000"
             ptcp:99999999999  | 99999999999: bad port number "99999999999"

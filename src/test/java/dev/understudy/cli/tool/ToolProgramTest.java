@@ -92,8 +92,9 @@ class ToolProgramTest {
     @Test
     void theToolDescribesItself() throws IOException, InterruptedException {
         assertTrue(ours("-V").output().startsWith("ovsdb-tool (Open vSwitch) 4.0.0\nUnderstudy "));
-        assertSame("-o");
+        assertEquals(peers("-o").output(), ours("-o").output().replace("--sid=ARG\n", ""));
         Result theirs = peers("list-commands");
-        assertEquals(new Result(theirs.status(), theirs.output() + "  recover-cluster         db\n"), ours("list-commands"));
+        assertEquals(new Result(theirs.status(), theirs.output() + "  recover-cluster         db\n  db-raft-header          db\n"
+                + "  rejoin-cluster          db header local remote...\n"), ours("list-commands"));
     }
 }

@@ -11,18 +11,20 @@ import dev.understudy.real.JsonRpcClient;
 import dev.understudy.real.Program;
 import dev.understudy.real.ServerKind;
 import dev.understudy.real.ServerProcess;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Servers on the loopback that have one database in common, called by numbers from 0. */
 final class Cluster implements AutoCloseable {
@@ -148,11 +150,18 @@ final class Cluster implements AutoCloseable {
         return members.get(number);
     }
 
-    /** The file to which a server writes its log. */
-    Path openSegment(int number) throws IOException {
+    /** Cuts off the second half of a stopped member's log, as a disk that lies about its syncs would. Returns the file. */
+    Path loseEnd(int number) throws IOException {
         Path file = members.get(number).file;
-        try (Stream<Path> files = Files.walk(file.resolveSibling(file.getFileName() + ".raft"))) {
-            return files.filter(one -> one.getFileName().toString().startsWith("log_inprogress_")).findFirst().orElseThrow();
+        byte[] whole = Files.readAllBytes(file);
+        int log = new String(whole, StandardCharsets.ISO_8859_1).indexOf("understudy member");
+        return Files.write(file, Arrays.copyOf(whole, (log + whole.length) / 2));
+    }
+
+    /** The first line of a member's file, which changes with each snapshot. */
+    static String snapshotLine(Path file) throws IOException {
+        try (BufferedReader lines = Files.newBufferedReader(file)) {
+            return lines.readLine();
         }
     }
 

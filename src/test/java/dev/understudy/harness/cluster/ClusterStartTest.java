@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.clusterfile.MemberHint;
 import dev.understudy.harness.pair.Ledger;
 import dev.understudy.harness.pair.Waiting;
 import dev.understudy.real.Certificates;
@@ -40,21 +41,23 @@ class ClusterStartTest {
     @Test
     void whatAPowerCutTearsIsDroppedAndNothingElse() throws Exception {
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
+            byte[] hint = null;
             for (int i = 1; i <= 50; i++) {
                 cluster.write(0, 1, i);
+                hint = i == 48 ? Files.readAllBytes(MemberHint.of(cluster.member(0).file())) : hint;
             }
             cluster.server(0).kill();
-            Path log = cluster.openSegment(0);
+            Path log = cluster.member(0).file();
             byte[] whole = Files.readAllBytes(log);
             byte[] damaged = erase(whole, "\"serial\":2,");
             Files.write(log, damaged);
             Program.Outcome refusal = ServerProcess.plan(ServerKind.OURS, directory).database(cluster.member(0).file()).startAndFail();
-            assertTrue(refusal.status() == 1 && refusal.err().contains(log + ": damaged at offset ") && refusal.err().contains("join-cluster"),
+            assertTrue(refusal.status() == 1 && refusal.err().contains(log + ": is damaged: ") && refusal.err().contains("join-cluster"),
                     refusal.toString());
             assertArrayEquals(damaged, Files.readAllBytes(log));
-            // The last entry but one never reached the disk, though the last one did; so nothing says that it was synced.
+            // The last entry but one never reached the disk, though the last one did; so the hint does not say that either was synced.
             Files.write(log, erase(whole, "\"serial\":49,"));
-            Files.delete(log.getParent().resolveSibling("synced"));
+            Files.write(MemberHint.of(log), hint);
             cluster.server(0).start();
             cluster.server(0).awaitLog(log + ": torn at offset ");
             cluster.write(0, 1, 49);
@@ -72,13 +75,13 @@ class ClusterStartTest {
             cluster.write(0, 1, 1);
             cluster.server(0).kill();
             cluster.server(1).kill();
-            Path log = Files.write(cluster.openSegment(1), new byte[0]);
+            Path log = cluster.loseEnd(1);
             Program.Outcome refusal = ServerProcess.plan(ServerKind.OURS, directory).database(cluster.member(1).file()).option("--no-self-repair")
                     .startAndFail();
-            assertTrue(refusal.status() == 1 && refusal.err().contains(log + ": ends with entry ") && refusal.err().contains("join-cluster"),
+            assertTrue(refusal.status() == 1 && refusal.err().contains(log + ": is damaged: ") && refusal.err().contains("join-cluster"),
                     refusal.toString());
             Program.Outcome check = Cluster.tool("check-cluster", cluster.member(1).file().toString()).run();
-            assertTrue(check.status() == 1 && check.err().contains(log + ": ends with entry "), check.toString());
+            assertTrue(check.status() == 1 && check.err().contains(log.toString()), check.toString());
             cluster.server(2).start();
             cluster.server(0).start();
             cluster.awaitConnected(2);
@@ -87,7 +90,7 @@ class ClusterStartTest {
     }
 
     @Test
-    void theSocketOfAMemberMayBeCalledAsItsDirectoryUsuallyIs() {
+    void theSocketOfAMemberMayBeCalledAsTheDirectoryOfFormatOne() {
         Path schema = LedgerSchema.in(directory);
         Path first = directory.resolve("db");
         String address = "unix:" + first + ".raft";
@@ -105,12 +108,11 @@ class ClusterStartTest {
     @Test
     void whatAMemberStoresIsNotForEveryUser() throws IOException {
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
-            Path stored = cluster.openSegment(0).getParent().getParent().getParent();
-            assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(stored)));
-            cluster.server(0).stop();
-            Files.setPosixFilePermissions(stored, PosixFilePermissions.fromString("rwxr-xr-x"));
-            cluster.server(0).start();
-            assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(stored)));
+            Path file = cluster.member(0).file();
+            assertTrue(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)).endsWith("---"));
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+            cluster.control(0, "ovsdb-server/compact", "Ledger");
+            assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         }
     }
 

@@ -7,12 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.real.Json;
 import dev.understudy.real.JsonRpcClient;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,10 +34,10 @@ class CompactionTest {
     @Test
     void aClientResumesAfterARestartFromAsFarBackAsBefore() throws IOException {
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
-            Path snapshots = cluster.openSegment(0).getParent().resolveSibling("sm");
+            String first = Cluster.snapshotLine(cluster.member(0).file());
             List<String> ids = new ArrayList<>();
             try (JsonRpcClient client = cluster.server(0).connect()) {
-                while (!isCompacted(snapshots)) {
+                while (first.equals(Cluster.snapshotLine(cluster.member(0).file()))) {
                     writeRound(client);
                     ids.add(resume(cluster, NO_ID).get(1).asText());
                 }
@@ -67,13 +65,6 @@ class CompactionTest {
     private static JsonNode resume(Cluster cluster, String id) {
         try (JsonRpcClient client = cluster.server(0).connect()) {
             return client.call("monitor_cond_since", Json.of("['Ledger','m',{'Entry':[{'where':[['writer','==',0]]}]},'" + id + "']")).expectResult();
-        }
-    }
-
-    /** A new cluster has one snapshot. */
-    private static boolean isCompacted(Path snapshots) throws IOException {
-        try (Stream<Path> files = Files.list(snapshots)) {
-            return files.filter(file -> file.toString().endsWith(".md5")).count() > 1;
         }
     }
 }

@@ -193,9 +193,8 @@ public final class Faults implements AutoCloseable {
     }
 
     private void damage(Member member) throws IOException {
-        String log = member.database() + ".raft";
         member.kill();
-        Shell.run("find", log, "-name", "log_*", "-exec", "truncate", "--size=0", "{}", "+");
+        Files.write(member.database(), new byte[0]);
         member.launch(List.of());
     }
 

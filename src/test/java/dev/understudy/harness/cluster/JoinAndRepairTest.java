@@ -2,6 +2,7 @@ package dev.understudy.harness.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.Ledger;
@@ -9,12 +10,12 @@ import dev.understudy.harness.pair.Waiting;
 import dev.understudy.real.Program;
 import dev.understudy.real.ServerKind;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,16 +54,13 @@ class JoinAndRepairTest {
         Program.of("kill", signal, Long.toString(cluster.server(member).pid())).output();
     }
 
-    private static List<Path> files(Cluster cluster, int member, String name) throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of(cluster.member(member).file() + ".raft"))) {
-            return files.filter(file -> file.getFileName().toString().matches(name)).sorted().toList();
+    /** Changes the first byte of a text in a file, in place. */
+    private static void flipAByte(Path file, String text) throws IOException {
+        int offset = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
+        try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+            bytes.seek(offset);
+            bytes.write(text.charAt(0) ^ 1);
         }
-    }
-
-    private static void flipAByte(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        bytes[20] ^= 1;
-        Files.write(file, bytes);
     }
 
     @Test
@@ -80,11 +78,11 @@ class JoinAndRepairTest {
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
             cluster.write(0, 1, 1);
             cluster.control(0, "ovsdb-server/compact", "Ledger");
-            flipAByte(files(cluster, 0, "snapshot[^m]*").getLast());
+            flipAByte(cluster.member(0).file(), "compacting database");
             int joined = cluster.join();
             assertEquals(WRITTEN, cluster.entries(joined));
             cluster.server(0).awaitLog("is damaged; writing another snapshot");
-            assertEquals(List.of(), files(cluster, joined, ".*corrupt.*"));
+            assertFalse(Files.exists(Path.of(cluster.member(joined).file() + ".received.tmp")));
         }
     }
 
@@ -101,35 +99,33 @@ class JoinAndRepairTest {
     }
 
     @Test
-    void aMemberThatCannotInstallASnapshotSaysWhyAndRepairsItself() throws IOException {
+    void aMemberThatCannotInstallASnapshotSaysWhyOnBothSidesAndLosesNothing() {
         try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
             int leader = cluster.leader();
             int behind = (leader + 1) % 3;
             cluster.server(behind).stop();
-            // A compaction keeps the file of the log that is being written, so it takes another to drop what the member lacks.
-            for (int serial = 1; serial <= 3; serial++) {
+            // More than a leader keeps in memory.
+            for (int serial = 1; serial <= 100; serial++) {
                 cluster.write(leader, 1, serial);
-                cluster.control(leader, "ovsdb-server/compact", "Ledger");
             }
-            // A mount point cannot be renamed, so a snapshot cannot be put in its place.
-            String snapshots = files(cluster, behind, "sm").getFirst().toString();
-            Program.of("mount", "--bind", snapshots, snapshots).output();
+            cluster.control(leader, "ovsdb-server/compact", "Ledger");
+            // A mount point cannot be replaced.
+            String file = cluster.member(behind).file().toString();
+            Program.of("mount", "--bind", file, file).output();
             try {
                 cluster.server(behind).start();
                 cluster.server(behind).awaitLog("this server cannot install the leader's snapshot: ");
-                cluster.awaitOk(behind);
-                assertEquals(3, cluster.entries(behind).size());
+                cluster.server(leader).awaitLog(" does not take the snapshot: ");
             } finally {
-                // The repair renames the directory above the mount point.
-                for (Path place : files(cluster, behind, "sm")) {
-                    Program.of("umount", "--lazy", place.toString()).run();
-                }
+                Program.of("umount", "--lazy", file).output();
             }
+            cluster.awaitOk(behind);
+            assertEquals(100, cluster.entries(behind).size());
         }
     }
 
-    /** What befalls the files of a member that is stopped. */
-    enum Damage { LOG, SNAPSHOT, DIRECTORY, DATABASE_FILE }
+    /** What befalls the file of a member that is stopped. */
+    enum Damage { LOG, SNAPSHOT, FIRST_LINE, END, EMPTY, MISSING }
 
     @ParameterizedTest
     @EnumSource(Damage.class)
@@ -139,22 +135,24 @@ class JoinAndRepairTest {
             cluster.write(member, 1, 1);
             String before = cluster.control(member, "cluster/sid", "Ledger").strip();
             cluster.server(member).stop();
+            Path file = cluster.member(member).file();
             switch (damage) {
-                case LOG -> Files.write(cluster.openSegment(member), new byte[0]);
-                case SNAPSHOT -> flipAByte(files(cluster, member, "snapshot[^m]*").getLast());
-                case DIRECTORY -> Program.of("rm", "-r", cluster.member(member).file() + ".raft").output();
-                case DATABASE_FILE -> flipAByte(cluster.member(member).file());
+                case LOG -> flipAByte(file, "serial\":1");
+                case SNAPSHOT -> flipAByte(file, "tables");
+                case FIRST_LINE -> flipAByte(file, "OVSDB");
+                case END -> cluster.loseEnd(member);
+                case EMPTY -> Files.write(file, new byte[0]);
+                case MISSING -> Files.delete(file);
             }
             cluster.server(member).start();
             cluster.awaitOk(member);
             assertEquals(WRITTEN, cluster.entries(member));
             cluster.server(member).awaitLog("|WARN|Ledger: repairing itself: ");
-            // The database file only names the member, so its log is still good.
-            assertEquals(damage == Damage.DATABASE_FILE, cluster.control(member, "cluster/sid", "Ledger").strip().equals(before));
+            assertNotEquals(before, cluster.control(member, "cluster/sid", "Ledger").strip());
             int leader = cluster.leader();
             Waiting.until(Cluster.LIMIT, () -> cluster.status(leader).lines().filter(line -> line.contains(" at tcp:")).count() == 3,
                     () -> cluster.status(leader));
-            if (damage != Damage.DIRECTORY) {
+            if (damage != Damage.MISSING) {
                 Waiting.until(Cluster.LIMIT, () -> cluster.control(member, "understudy/status").contains(".damaged-"), () -> cluster.server(member).tail());
             }
         }
@@ -167,13 +165,13 @@ class JoinAndRepairTest {
             cluster.write(0, 1, 1);
             cluster.server(0).kill();
             cluster.server(1).kill();
-            Path log = Files.write(cluster.openSegment(1), new byte[0]);
+            Path log = cluster.loseEnd(1);
             cluster.server(1).start();
             cluster.server(2).start();
             // Time for several elections, which member 2 would win with the vote of the damaged one.
             Waiting.pause(3_000);
             String status = cluster.control(1, "understudy/status", "--check");
-            assertTrue(status.startsWith("failed") && status.contains(log + ": ends with entry "), status);
+            assertTrue(status.startsWith("failed") && status.contains(log + ": is damaged: "), status);
             assertTrue(Files.exists(log));
             assertFalse(cluster.row(2).path("leader").asBoolean());
             cluster.server(0).start();

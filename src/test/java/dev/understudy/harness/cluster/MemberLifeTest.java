@@ -7,13 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.clusterfile.ClusterFile;
 import dev.understudy.clusterfile.ClusterHeader;
 import dev.understudy.disk.FileLocks;
-import dev.understudy.disk.LocalDisk;
 import dev.understudy.harness.pair.Ledger;
 import dev.understudy.harness.pair.Waiting;
+import dev.understudy.raft.FileConversion;
+import dev.understudy.raft.LogKind;
 import dev.understudy.raft.LogListener;
 import dev.understudy.raft.Member;
 import dev.understudy.raft.MemberSettings;
 import dev.understudy.real.Program;
+import dev.understudy.transact.RandomUuids;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Proxy;
@@ -22,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -109,23 +112,17 @@ class MemberLifeTest {
         }
     }
 
-    /** As on a file system that needs space to overwrite a file. */
     @Test
-    void whoCannotSaveAVoteVotesAgainOnceItCan() throws IOException {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+    void whoCannotSaveAVoteVotesAgainOnceItCan() {
+        try (Cluster cluster = Cluster.withSickDisks(directory, 3, 1_000)) {
             int leader = cluster.leader();
             cluster.write(leader, 1, 1);
             List<Integer> others = followers(leader);
-            List<Path> votes = new ArrayList<>();
-            for (int other : others) {
-                votes.add(cluster.openSegment(other).resolveSibling("raft-meta"));
-                Program.of("mount", "--bind", "-o", "ro", votes.getLast().toString(), votes.getLast().toString()).output();
-                disks.add(votes.getLast());
-            }
+            others.forEach(other -> cluster.disk(other).fail());
             cluster.server(leader).kill();
-            Waiting.until(Cluster.LIMIT, () -> others.stream().anyMatch(other -> cluster.server(other).logText().contains("raft-meta: Read-only file system")),
+            Waiting.until(Cluster.LIMIT, () -> others.stream().anyMatch(other -> cluster.server(other).logText().contains("Input/output error")),
                     () -> status(cluster, others.getFirst()) + status(cluster, others.getLast()));
-            unmount();
+            others.forEach(other -> cluster.disk(other).heal());
             int next = cluster.leader();
             cluster.write(next, 1, 2);
             assertEquals(Set.of(new Ledger.Entry(1, 1), new Ledger.Entry(1, 2)), cluster.entries(next));
@@ -137,8 +134,6 @@ class MemberLifeTest {
         mount(1);
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
             cluster.write(0, 1, 1);
-            // The next entry then needs a new file.
-            cluster.control(0, "ovsdb-server/compact", "Ledger");
             cluster.server(0).stop();
             fill(disks.getFirst());
             cluster.server(0).start();
@@ -151,13 +146,15 @@ class MemberLifeTest {
 
     /** Adds an entry of a kind that does not exist yet to the log of the only member, which is stopped. */
     private static void addUnknownEntry(Path file) throws IOException {
-        try (ClusterFile named = ClusterFile.open(file, new FileLocks(), new LocalDisk())) {
+        try (ClusterFile named = ClusterFile.open(file, new FileLocks())) {
+            new FileConversion(named, new RandomUuids(), 0).open();
             ClusterHeader header = named.header();
             LogListener deaf = (LogListener) Proxy.newProxyInstance(LogListener.class.getClassLoader(), new Class<?>[] {LogListener.class},
                     (proxy, method, arguments) -> method.getReturnType() == boolean.class ? false : null);
-            MemberSettings settings = new MemberSettings(header.clusterId(), header.serverId(), header.localAddress(), file.getParent(), named.directory(),
-                    true, true, named.electionTimerMs(), null);
-            try (Member member = new Member(settings, deaf, 0)) {
+            String self = header.serverId().toString();
+            MemberSettings settings = new MemberSettings(LogKind.DATABASE, header.clusterId(), self, header.localAddress(), file.getParent(), file.getParent(),
+                    named, true, Map.of(self, header.localAddress()), named.electionTimerMs(), null);
+            try (Member member = new Member(settings, deaf, Long.MAX_VALUE)) {
                 byte[] entry = "{\"term\":1,\"tomorrow\":true}\n".getBytes(StandardCharsets.UTF_8);
                 Waiting.until(Cluster.LIMIT, () -> member.propose(member.term(), entry) != Member.NOT_TAKEN, () -> "not taken");
                 Waiting.until(Cluster.LIMIT, () -> member.status().committed() == member.status().last(), () -> "not committed");

@@ -98,16 +98,15 @@ class ObservationTest {
     }
 
     @Test
-    void aMemberSaysWhenItsFilesAreTakenAway() throws IOException {
+    void aMemberSaysWhenItsFileIsTakenAway() throws IOException {
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
             Path file = cluster.member(0).file();
             Path aside = directory.resolve("aside");
-            for (Path part : List.of(file, Path.of(file + ".raft"))) {
-                awaitStatus(cluster, 0, "database Ledger: ok");
-                Files.move(part, aside);
-                awaitStatus(cluster, 0, "database Ledger: degraded", part + " was removed or replaced");
-                Files.move(aside, part);
-            }
+            awaitStatus(cluster, 0, "database Ledger: ok");
+            Files.move(file, aside);
+            awaitStatus(cluster, 0, "database Ledger: degraded", file + " was removed or replaced");
+            Files.move(aside, file);
+            awaitStatus(cluster, 0, "database Ledger: ok");
         }
     }
 

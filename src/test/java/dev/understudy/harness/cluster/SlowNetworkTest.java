@@ -1,7 +1,6 @@
 package dev.understudy.harness.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.harness.pair.Client;
 import dev.understudy.harness.pair.Host;
@@ -11,17 +10,12 @@ import dev.understudy.harness.pair.Shell;
 import dev.understudy.harness.pair.Waiting;
 import dev.understudy.harness.pair.Wiring;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,14 +77,9 @@ class SlowNetworkTest {
         changeQueue(member.host(), "add", "tbf", "rate", RATE, "burst", "32kb", "latency", "2s");
     }
 
-    /** The names of a server's snapshots, with one that it is being sent. */
-    private static SortedSet<String> snapshots(Member member) throws IOException {
-        try (Stream<Path> files = Files.walk(member.host().disk())) {
-            return files.map(file -> file.getFileName().toString()).filter(name -> name.matches("snapshot\\.\\d+_\\d+"))
-                    .collect(Collectors.toCollection(TreeSet::new));
-        } catch (UncheckedIOException removedMeanwhile) {
-            return snapshots(member);
-        }
+    /** The hash of the rows in a server's snapshot. */
+    private static String snapshotHash(Member member) throws IOException {
+        return Pattern.compile("rows_line[^,]*").matcher(Files.readString(member.database())).results().findFirst().orElseThrow().group();
     }
 
     private static void awaitRows(Member member, int count) throws IOException {
@@ -115,15 +104,15 @@ class SlowNetworkTest {
         try (Wiring wiring = new Wiring(directory); Member first = member(wiring, "s0", "create-cluster")) {
             fillAndSlowDown(first);
             try (Member second = member(wiring, "s1", "join-cluster", address(first.host()))) {
-                Waiting.until(LIMIT, () -> !snapshots(second).isEmpty(), () -> "is sent nothing: " + second);
-                SortedSet<String> sent = snapshots(second);
-                SortedSet<String> before = snapshots(first);
+                Waiting.until(LIMIT, () -> Files.exists(Path.of(second.database() + ".received.tmp")), () -> "is sent nothing: " + second);
+                String before = Cluster.snapshotLine(first.database());
+                String sent = snapshotHash(first);
                 write(first, 2, LOG_DUE_ROWS);
                 changeQueue(first.host(), "del");
                 awaitRows(second, ROWS + LOG_DUE_ROWS);
-                assertTrue(snapshots(second).containsAll(sent), () -> "was sent another snapshot after " + sent);
+                assertEquals(sent, snapshotHash(second), "was sent another snapshot");
                 write(first, 3, 1);
-                Waiting.until(LIMIT, () -> !before.containsAll(snapshots(first)), () -> "keeps its log for good: " + first);
+                Waiting.until(LIMIT, () -> !before.equals(Cluster.snapshotLine(first.database())), () -> "keeps its log for good: " + first);
             }
         }
     }

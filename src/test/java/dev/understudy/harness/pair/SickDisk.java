@@ -96,7 +96,7 @@ public final class SickDisk {
         FIELD.setVolatile(header, MODE_OFFSET_BYTES, FAILING);
     }
 
-    /** The next sync fails with EIO. Syncs of log files and of the hint {@code synced} do not count. */
+    /** The next sync fails with EIO. Syncs of log files and of hints do not count. */
     public void failOnce() {
         FIELD.setVolatile(header, MODE_OFFSET_BYTES, FAILING_ONCE);
     }

@@ -1,4 +1,4 @@
-package dev.understudy.raft;
+package dev.understudy.disk;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ public final class DamagedFileException extends IOException {
 
     /** The message, and how a person replaces the member of a cluster. */
     public String withAdvice() {
-        return getMessage() + " (to replace this server, move the database file and its directory away, and use \"ovsdb-tool join-cluster\" with the same "
+        return getMessage() + " (to replace this server, move the database file away, and use \"ovsdb-tool join-cluster\" with the same "
                 + "address; if there is no other, \"ovsdb-tool recover-cluster\" begins another cluster with what can be read)";
     }
 }

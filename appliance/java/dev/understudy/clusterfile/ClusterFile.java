@@ -164,6 +164,16 @@ public final class ClusterFile implements AutoCloseable {
      */
     public synchronized boolean reopen() throws IOException {
         closeLog();
+        try {
+            return resume();
+        } catch (DamagedFileException e) {
+            // The notes that name the newest members may be among what is lost.
+            identity = hint.identityOr(identity);
+            throw e;
+        }
+    }
+
+    private boolean resume() throws IOException {
         if (Files.notExists(path)) {
             throw new DamagedFileException(path, "is missing");
         } else if (!mayBeDamaged(path)) {
@@ -194,7 +204,7 @@ public final class ClusterFile implements AutoCloseable {
             return;
         }
         String loss = "ends with entry " + scan.lastIndex() + " in term " + scan.vote.term() + ", but there was more, up to entry " + synced + " at least";
-        if (isTorn || !(header().origin() instanceof ClusterHeader.Member member && member.servers().size() == 1)) {
+        if (isTorn || !(hint.identity().header().origin() instanceof ClusterHeader.Member member && member.servers().size() == 1)) {
             throw new DamagedFileException(path, loss + " (if the files of all servers were replaced by older copies on purpose, remove " + hint.path() + ")");
         }
         LOG.warn("{}: {}: it is an older copy", path, loss);

@@ -88,6 +88,11 @@ public final class MemberHint implements AutoCloseable {
         return identity;
     }
 
+    /** What the hint knows of the same server; else what was given. */
+    MemberIdentity identityOr(MemberIdentity known) {
+        return isOf(known.header().serverId()) ? identity : known;
+    }
+
     /** The last entry that a server is known to have synced; -1 when none is. */
     long index(UuidAtom server) {
         return isOf(server) ? index : -1;

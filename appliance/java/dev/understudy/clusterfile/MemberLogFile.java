@@ -4,6 +4,7 @@ import dev.understudy.disk.DamagedFileException;
 import dev.understudy.disk.FilePaths;
 import dev.understudy.disk.LocalDisk;
 import dev.understudy.disk.LogFile;
+import dev.understudy.disk.SpareSpace;
 import dev.understudy.engine.UuidSource;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
@@ -35,6 +36,8 @@ public final class MemberLogFile implements Closeable {
     /** How many entries are written at most before they are synced. */
     public static final int UNSYNCED_LIMIT_ENTRIES = 32;
     static final byte[] COMMIT_PREFIX = "{\"commit_index\":".getBytes(StandardCharsets.US_ASCII);
+    /** How much space is kept behind the end, so that a full disk still takes an election and some writes. */
+    private static final int SPARE_BYTES = 2 << 20;
     /** How much is copied at once. */
     private static final int COPY_BYTES = 256 << 10;
 
@@ -46,6 +49,7 @@ public final class MemberLogFile implements Closeable {
     private volatile boolean hasReplacedData;
     /** The highest index of a record that the file calls committed. */
     private long commitIndex;
+    private volatile long reservedEnd;
 
     /** Writes the records of one entry. */
     public interface Encoding {
@@ -211,6 +215,14 @@ public final class MemberLogFile implements Closeable {
         record.truncate(0);
         record.add(text);
         file.write(record.bytes(), record.length());
+    }
+
+    /** Renews the spare space when half of it is used. Any thread that may wait for the disk. */
+    public void reserve() {
+        long length = file.length();
+        if (length + SPARE_BYTES / 2 > reservedEnd && SpareSpace.reserve(file.path(), length, SPARE_BYTES)) {
+            reservedEnd = length + SPARE_BYTES;
+        }
     }
 
     /** Removes what a failed write has left. */

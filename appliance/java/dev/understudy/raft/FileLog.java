@@ -8,6 +8,7 @@ import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
+import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -85,6 +86,11 @@ final class FileLog implements LogStore, Votes {
     public long committed() {
         MemberLogFile log = file.log();
         return log == null ? RaftLog.INVALID_LOG_INDEX : log.committed();
+    }
+
+    @Override
+    public void reserve() {
+        Optional.ofNullable(file.log()).ifPresent(MemberLogFile::reserve);
     }
 
     @Override

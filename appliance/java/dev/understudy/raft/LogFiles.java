@@ -179,6 +179,11 @@ final class LogFiles implements LogStore {
     }
 
     @Override
+    public void reserve() {
+        // Zeros are written ahead of the entries.
+    }
+
+    @Override
     public void saveCommitted(long index) {
         // These files have no place for it. It is found again by asking.
     }

@@ -32,6 +32,9 @@ interface LogStore extends Closeable {
     /** The last entry that was saved as committed; less than any entry when none was. */
     long committed();
 
+    /** Keeps some space for the next entries, if the store does not do that when it writes. Any thread that may wait for the disk. */
+    void reserve();
+
     /** Remembers that an entry is committed, if the store can. Any thread that may wait for the disk; a failure is ignored. */
     void saveCommitted(long index);
 

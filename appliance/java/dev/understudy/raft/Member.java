@@ -482,7 +482,7 @@ public final class Member implements AutoCloseable {
         try {
             elections.look(division().getInfo());
             vitals.enforceTimeouts(this);
-            log.saveCommitted(transport.threads());
+            log.maintain(transport.threads());
             String trouble = vitals.trouble(server, division(), delivery);
             String obstacle = trouble == null ? null : MemberFiles.obstacle(settings.directory());
             return obstacle == null ? trouble : trouble + ": " + obstacle;

@@ -54,7 +54,7 @@ final class MemberLog extends RaftLogBase {
     private long storedFrom;
     private volatile long flushed;
     private volatile long savedCommit = INVALID_LOG_INDEX;
-    private final AtomicBoolean isSavingCommit = new AtomicBoolean();
+    private final AtomicBoolean isMaintaining = new AtomicBoolean();
     /** The members that Ratis has in its file; null when that is not known. */
     private RaftConfigurationProto saved;
     /** Ratis waits for this before it answers the leader; or null. One thread at a time brings entries. */
@@ -316,7 +316,7 @@ final class MemberLog extends RaftLogBase {
     @Override
     protected CompletableFuture<Long> purgeImpl(long snapshot) {
         updateSnapshotIndex(snapshot);
-        savedCommit = snapshot;
+        savedCommit = INVALID_LOG_INDEX;
         // A file at a time, since writes wait meanwhile.
         AtomicBoolean hasMore = new AtomicBoolean(true);
         while (hasMore.get()) {
@@ -405,14 +405,15 @@ final class MemberLog extends RaftLogBase {
         return end;
     }
 
-    /** Has the store remember the commit index, on another thread. Does not block. */
-    void saveCommitted(Executor background) {
+    /** Has the store remember the commit index and renew its spare space, on another thread. Does not block. */
+    void maintain(Executor background) {
         long index = getLastCommittedIndex();
-        if (index > savedCommit && end == null && isSavingCommit.compareAndSet(false, true)) {
+        if (index > savedCommit && end == null && isMaintaining.compareAndSet(false, true)) {
             background.execute(() -> {
-                files.saveCommitted(index);
                 savedCommit = index;
-                isSavingCommit.set(false);
+                files.saveCommitted(index);
+                files.reserve();
+                isMaintaining.set(false);
             });
         }
     }

@@ -55,14 +55,16 @@ final class RatisStateMachine extends BaseStateMachine {
     /** Called when a snapshot was received and before it is put in its place. */
     @Override
     public void pause() {
-        // Fails while the last snapshot is still being read, which must not be replaced yet.
-        getLifeCycle().transition(LifeCycle.State.PAUSING);
-        getLifeCycle().transition(LifeCycle.State.PAUSED);
+        if (getLifeCycleState() != LifeCycle.State.RUNNING) {
+            throw new IllegalStateException("the last snapshot is still being read");
+        }
         try {
             snapshots.accept();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        getLifeCycle().transition(LifeCycle.State.PAUSING);
+        getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
     /** Does not throw: an updater that fails while the member closes would keep it from closing. */

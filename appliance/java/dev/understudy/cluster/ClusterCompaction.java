@@ -79,6 +79,8 @@ final class ClusterCompaction {
     private double share = share();
     /** Whether a compaction is to come though the log is short. */
     private boolean isOwed;
+    /** The last entry that a compaction has replaced. */
+    private long compactedIndex;
 
     /**
      * @param isAvailable whether the start is over
@@ -155,7 +157,7 @@ final class ClusterCompaction {
         }
     }
 
-    /** Has the file rewritten as soon as that is possible. The last transactions stay in its log. */
+    /** Has the file rewritten as soon as that is possible. */
     void compactSoon() {
         if (!isOwed) {
             isOwed = true;
@@ -166,7 +168,8 @@ final class ClusterCompaction {
     private void payOwed() {
         if (running == null && supervisor.member() != null) {
             isOwed = false;
-            compact(false);
+            // After an operator's compaction, the snapshot is later than the transactions that would stay.
+            compact(start.index() < compactedIndex);
         } else {
             writer.later(this::payOwed);
         }
@@ -194,6 +197,7 @@ final class ClusterCompaction {
         isUrgent = all;
         share = share();
         Passed base = all && !kept.isEmpty() ? kept.getLast() : start;
+        compactedIndex = Math.max(compactedIndex, base.index());
         growth.beginReplacing(all ? 0 : keptBytes);
         List<Changes> newestFirst = new ArrayList<>();
         if (base == start) {

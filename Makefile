@@ -15,6 +15,7 @@ help:
 	@echo "make test-packages  as root: build the packages, then install and use them as the manual says, on machines of their own with a real systemd"
 	@echo "make test-newest  the tests that compare with Open vSwitch, and some with OVN, beside the newest version that Debian has"
 	@echo "make test-pacemaker  as root: the tests with real Pacemaker clusters, which take a quarter of an hour"
+	@echo "make test-pacemaker3  the same on Pacemaker 3, from Debian 13"
 	@echo "make bench  build, then measure this server against the newest Open vSwitch's in turn (ROWS=, SERVERS=, ROUNDS=)"
 	@echo "make bench-night MINUTES=480  build, then see whether the memory of a server grows under hours of mixed load"
 	@echo "make bench-failover  build, then measure pairs of servers through faults, as root (ROWS=, SERVERS=, ROUNDS=, SEED=)"
@@ -63,6 +64,12 @@ target/stable-peer:
 test-pacemaker: tools
 	@src/test/bin/install-packages pacemaker
 	$(MVN) -B test -Dtest=PacemakerTest
+
+test-pacemaker3: target/pacemaker3
+	PACEMAKER_SYSTEM=$(CURDIR)/target/pacemaker3 $(MAKE) test-pacemaker
+
+target/pacemaker3:
+	src/test/bin/unpack-debian $@ trixie corosync corosync-qdevice pacemaker pacemaker-cli-utils crmsh pcs resource-agents
 
 bench: build target/newest-peer
 	@src/test/bin/install-packages
@@ -153,4 +160,4 @@ simulate: tools
 	$(MVN) -B -q test-compile
 	@exec "$$(appliance/bin/find-java)" -cp target/classes:target/test-classes dev.understudy.simulator.Simulation $(SEED) $(SEEDS)
 
-.PHONY: help run test test-all test-newest test-pacemaker test-packages packages class-lists bench bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade build simulate man clean tools
+.PHONY: help run test test-all test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade build simulate man clean tools

@@ -15,7 +15,14 @@ set -euo pipefail
 answer_limit_seconds=5
 bin=$(dirname "$(readlink -f "$0")")
 port=${UNDERSTUDY_PORT:-6641} http_port=${UNDERSTUDY_HTTP_PORT:-9641} raft_port=${UNDERSTUDY_RAFT_PORT:-6643}
+# shellcheck source=tls-options.sh
+. "$bin/tls-options.sh"
 read -r -a members <<< "${UNDERSTUDY_MEMBERS:-}"
+
+# Prints a host as a connection method needs it: an IPv6 address stands in brackets.
+bracketed() {
+    case $1 in \[*) echo "$1" ;; *:*) echo "[$1]" ;; *) echo "$1" ;; esac
+}
 
 die() {
     echo "container.sh: $1" >&2
@@ -36,7 +43,7 @@ are_all_new() {
     while :; do
         silent=
         for host; do
-            case $("$bin/ovsdb-client" --timeout="$answer_limit_seconds" "${tls[@]}" query "$scheme:$host:$port" "$question" 2> /dev/null) in
+            case $("$bin/ovsdb-client" --timeout="$answer_limit_seconds" "${tls[@]}" query "$scheme:$(bracketed "$host"):$port" "$question" 2> /dev/null) in
                 *00000000-0000-0000-0000-000000000000*) ;;
                 *'"cid"'*) return 1 ;;
                 *) silent="$silent $host" ;;
@@ -51,22 +58,26 @@ are_all_new() {
 make_member() {
     others=() addresses=()
     for host in "${members[@]}"; do
-        [ "$host" = "${UNDERSTUDY_HOST:-}" ] || others+=("$host") addresses+=("$scheme:$host:$raft_port")
+        [ "$host" = "${UNDERSTUDY_HOST:-}" ] || others+=("$host") addresses+=("$scheme:$(bracketed "$host"):$raft_port")
     done
     [ "${#others[@]}" -lt "${#members[@]}" ] || die "UNDERSTUDY_HOST='${UNDERSTUDY_HOST:-}' is none of UNDERSTUDY_MEMBERS"
+    address=$scheme:$(bracketed "$UNDERSTUDY_HOST"):$raft_port
     if [ "$UNDERSTUDY_HOST" = "${members[0]}" ] && are_all_new "${others[@]}"; then
-        "$bin/ovsdb-tool" create-cluster "$database" "$schema" "$scheme:$UNDERSTUDY_HOST:$raft_port"
+        "$bin/ovsdb-tool" create-cluster "$database" "$schema" "$address"
     else
-        "$bin/ovsdb-tool" join-cluster "$database" "$name" "$scheme:$UNDERSTUDY_HOST:$raft_port" "${addresses[@]}"
+        "$bin/ovsdb-tool" join-cluster "$database" "$name" "$address" "${addresses[@]}"
     fi
 }
 
 serve() {
-    schema=$1 scheme=tcp tls=()
+    schema=$1 scheme=tcp tls=() everywhere=
     shift
-    for option; do
-        case $option in --private-key=* | --certificate=* | --ca-cert=*) scheme=ssl tls+=("$option") ;; esac
-    done
+    while IFS= read -r option; do
+        tls+=("$option")
+        case $option in --private-key=* | --certificate=* | --*ca-cert=*) scheme=ssl ;; esac
+    done < <(printf '%s\n' "$@" | tls_options)
+    # With a global IPv6 address, listen on both families. The default is IPv4 alone.
+    ! grep -q -s -E '^([^ ]+ ){3}00 ' /proc/net/if_inet6 || everywhere=':[::]'
     # Process 1 ignores the signals that it does not ask for.
     trap 'exit 143' TERM INT
     name=$("$bin/ovsdb-tool" schema-name "$schema")
@@ -74,8 +85,9 @@ serve() {
     if [ ! -e "$database" ]; then
         if [ "${#members[@]}" = 0 ]; then "$bin/ovsdb-tool" create "$database" "$schema"; else make_member; fi
     fi
-    exec "$bin/ovsdb-server" "$database" --remote="p$scheme:$port" --remote="punix:$OVS_RUNDIR/db.sock" --http="$http_port" --pidfile -vsyslog:off \
-        -vconsole:info "$@"
+    export UNDERSTUDY_OWN_CGROUP=${UNDERSTUDY_OWN_CGROUP-yes}
+    exec "$bin/ovsdb-server" "$database" --remote="p$scheme:$port$everywhere" --remote="punix:$OVS_RUNDIR/db.sock" --http="$http_port" --pidfile \
+        -vsyslog:off -vconsole:info "$@"
 }
 
 case ${1:-}:${2:+given} in

@@ -25,7 +25,7 @@ data:
       timeout check 5s
       default-server check inter 500ms rise 1 fall 2 on-marked-down shutdown-sessions resolvers cluster init-addr libc,none
     listen north
-      bind :6641
+      bind "${POD_IP}:6641"
       option tcp-check
       tcp-check send '{"id":0,"method":"transact","params":["_Server",{"op":"select","table":"Database","where":[["model","==","clustered"]],"columns":["leader"]}]}'
       tcp-check expect min-recv 1 string '"leader":true'
@@ -33,7 +33,7 @@ data:
       server db-1 ovnkube-db-1.ovnkube-db.ovn-kubernetes.svc.cluster.local:6641
       server db-2 ovnkube-db-2.ovnkube-db.ovn-kubernetes.svc.cluster.local:6641
     listen south
-      bind :6642
+      bind "${POD_IP}:6642"
       option tcp-check
       tcp-check send '{"id":0,"method":"transact","params":["_Server",{"op":"select","table":"Database","where":[["model","==","clustered"]],"columns":["leader"]}]}'
       tcp-check expect min-recv 1 string '"leader":true'
@@ -55,6 +55,9 @@ spec:
       containers:
         - name: haproxy
           image: haproxy:lts
+          env:
+            # IPv4 or IPv6, as the cluster has it.
+            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
           volumeMounts:
             - {name: configuration, mountPath: /usr/local/etc/haproxy, readOnly: true}
       volumes:

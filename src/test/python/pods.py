@@ -145,7 +145,7 @@ def cluster():
 
     # Names are in a file here, which HAProxy reads at its start.
     (WORK / "haproxy.cfg").write_text(MANIFESTS["ConfigMap"]["data"]["haproxy.cfg"].replace("resolvers cluster init-addr", "init-addr"))
-    subprocess.Popen(["haproxy", "-q", "-f", WORK / "haproxy.cfg"])
+    subprocess.Popen(["haproxy", "-q", "-f", WORK / "haproxy.cfg"], env={**os.environ, "POD_IP": "127.0.0.1"})
     until("the leader's service takes a write", lambda: nbctl("127.0.0.1", "--may-exist", "ls-add", "before").returncode == 0)
     leader.delete()
     others = [pod for pod in pods if pod is not leader]

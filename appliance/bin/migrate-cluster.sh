@@ -15,6 +15,14 @@ new() {
     OVS_RUNDIR=/run/understudy "$bin/ovs-appctl" -T 30 -t "$new_control" "$@"
 }
 
+# Removes a remote or a database from the old server. If its TLS options name a database that is gone, it does so but may still report an error.
+# usage: take_away remote|db NAME
+take_away() {
+    ! refusal=$(old "ovsdb-server/remove-$1" "$2" 2>&1) || return 0
+    left=$(old "ovsdb-server/list-$1s") || die "$refusal"
+    ! echo "$left" | grep -x -F -e "$2" > /dev/null || die "$refusal"
+}
+
 # usage: leads old|new
 leads() {
     "$1" cluster/status "$served" | grep -q -x 'Role: leader'
@@ -22,7 +30,8 @@ leads() {
 
 # Does one operation to each table of the new cluster; fails when one does.
 on_each_table() {
-    operations=$("$bin/ovsdb-client" --timeout=60 --format=csv --no-headings list-tables "unix:$new_door" "$served" | sed "s/.*/,{\"table\":\"&\",\"where\":[],$1}/")
+    tables=$("$bin/ovsdb-client" --timeout=60 --format=csv --no-headings list-tables "unix:$new_door" "$served") || die "the new cluster does not answer"
+    operations=$(echo "$tables" | sed "s/.*/,{\"table\":\"&\",\"where\":[],$1}/")
     answer=$("$bin/ovsdb-client" --timeout=60 transact "unix:$new_door" "[\"$served\"$operations]") || die "the new cluster does not answer"
     case $answer in *'"error"'*) return 1 ;; esac
 }
@@ -60,15 +69,31 @@ give_back() {
     echo "$program: the old cluster goes on with all that it has acknowledged. Members that its cluster/status does not list have to join it anew" >&2
 }
 
+# Makes sure that the new server can take the old one's TLS clients. An instance reads its options only at the start.
+# usage: prepare_tls REMOTE       REMOTE has the database
+prepare_tls() {
+    if [ "$old_control" = "$name" ]; then
+        require_tls "$new_control" "$1"
+        return
+    fi
+    adopt_tls "$old_control" "$1"
+    [ -n "$added" ] || return 0
+    systemctl restart "understudy@$name"
+    new ovsdb-server/add-remote "punix:$new_door"
+    "$bin/ovsdb-client" --timeout=60 wait "unix:$new_door" "$served" connected
+}
+
 # Copies the database, and ends the old cluster. Writers wait from here until the new server has the remotes.
 move_database() {
     [ "$old_control" = "$name" ] && own=old peer=new || own=new peer=old
     leads "$peer" || die "begin on the host that leads Open vSwitch's cluster"
-    is_empty || die "the new cluster is not empty. If the database has moved already, stop and disable the old server"
-    ! new ovsdb-server/list-remotes | grep -v '^punix:' || die "the new cluster must have no clients yet: take these remotes away, on each host"
+    is_empty || die "the new cluster is not empty. If the database has moved already, stop and mask the old server"
+    listening=$(new ovsdb-server/list-remotes)
+    ! echo "$listening" | grep -v '^punix:' || die "the new cluster must have no clients yet: take these remotes away, on each host"
+    old ovsdb-server/add-remote "punix:$old_door"
+    prepare_tls "unix:$old_door"
     # Removing the old leader would cost an election timeout, and clients that want the new one can reach only this host at first.
     leads "$own" || "$own" cluster/failure-test force-election > /dev/null
-    old ovsdb-server/add-remote "punix:$old_door"
     mkfifo "$pipes/in" "$pipes/out"
     "$bin/understudy" mirror "unix:$old_door" "unix:$new_door" "$served" < "$pipes/in" > "$pipes/out" &
     mirror=$!
@@ -78,11 +103,11 @@ move_database() {
     echo "the new cluster follows the old one"
     { leads old && leads new; } || die "this host does not lead both clusters: try again"
     kick_others
-    for remote in $remotes; do old ovsdb-server/remove-remote "$remote"; done
+    for remote in $remotes; do take_away remote "$remote"; done
     exec 5>&-
     wait "$mirror" || die "the last writes could not be copied"
     trap 'close_doors; echo "$program: the database has moved, but not all of these remotes:" $remotes >&2' EXIT
-    old ovsdb-server/remove-db "$served"
+    take_away db "$served"
 }
 
 # Sets served and remotes. UNIX sockets are left to the caller.
@@ -92,7 +117,9 @@ move_cluster() {
     served=$(new ovsdb-server/list-dbs | grep -v '^_Server$') || die "the new server does not run: $new_control"
     databases=$(old ovsdb-server/list-dbs) || die "the old server does not run: $old_control"
     ! echo "$databases" | grep -v -x -e _Server -e "$served" || die "the old server has other databases than $served"
-    remotes=$(old ovsdb-server/list-remotes | sed '/[.]migrate-from$/d')
+    remotes=$(old ovsdb-server/list-remotes)
+    remotes=$(echo "$remotes" | sed '/[.]migrate-from$/d')
+    note_socket_owner
     pipes=$(mktemp -d)
     trap close_doors EXIT
     trap 'exit 1' HUP INT TERM
@@ -101,7 +128,8 @@ move_cluster() {
         move_database
     else
         ! is_empty || die "the database has not moved yet: do that on the host that leads Open vSwitch's cluster"
-        for remote in $remotes; do old ovsdb-server/remove-remote "$remote"; done
+        prepare_tls "unix:$new_door"
+        for remote in $remotes; do take_away remote "$remote"; done
     fi
     for remote in $remotes; do case $remote in punix:*) ;; *) new ovsdb-server/add-remote "$remote" ;; esac; done
     trap close_doors EXIT

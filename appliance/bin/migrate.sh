@@ -12,7 +12,8 @@ usage="usage: understudy migrate NAME --from=FILE
   --control=SOCKET  the control socket of a standalone server that runs: its database is followed, then writers are turned away there for a moment, and the
                     instance takes over with everything, on the same TCP ports and unix sockets
   --back-to=FILE    stop the instance and write its database to FILE, for Open vSwitch's server
-A cluster moves to an empty cluster that runs on the same hosts. Begin on the host that leads Open vSwitch's, then do the same on the others:
+A cluster needs no migration if you can stop all members and swap the programs. Otherwise it moves to an empty cluster that runs on the same hosts.
+Begin on the host that leads Open vSwitch's, then do the same on the others:
   --control=SOCKET  from the member of Open vSwitch's that has this control socket, to the member NAME
   --back-to=SOCKET  from the member NAME, to that of Open vSwitch's"
 
@@ -47,6 +48,11 @@ configuration=/etc/understudy/$name.conf
 database=/var/lib/understudy/$name.db
 ours=unix:/run/understudy/$name.sock
 links=/etc/tmpfiles.d/understudy-$name.conf
+owner_drop_in=/etc/systemd/system/understudy@$name.service.d/socket-owner.conf
+# shellcheck source=tls-options.sh
+. "$bin/tls-options.sh"
+# shellcheck source=migrate-access.sh
+. "$bin/migrate-access.sh"
 
 remote_options() {
     for remote in $remotes; do case $remote in punix:*) ;; *) echo "--remote=$remote" ;; esac; done
@@ -58,7 +64,12 @@ link_sockets() {
         socket=${remote#punix:}
         [ "$socket" = "$remote" ] || echo "L+ $(readlink -f "${socket%/*}")/${socket##*/} - - - - ${ours#unix:}"
     done >> "$links"
+    keep_socket_owner
     systemd-tmpfiles --create "$links"
+}
+
+forget_sockets() {
+    rm -f "$links" "$owner_drop_in"
 }
 
 if "$bin/ovsdb-tool" db-is-clustered "$database" 2> /dev/null; then
@@ -68,12 +79,12 @@ if "$bin/ovsdb-tool" db-is-clustered "$database" 2> /dev/null; then
         move_cluster "$control" "${control%/*}" "$name" /run/understudy
         link_sockets
         remote_options >> "$configuration"
-        echo "understudy@$name serves $served. Stop and disable the service of the other server, and go on with the next host."
+        echo "understudy@$name serves $served. Stop and mask the service of the other server (systemctl mask --now UNIT), and continue on the next host."
         exit
     elif [ -S "$back" ]; then
         move_cluster "$name" /run/understudy "$back" "${back%/*}"
         [ ! -e "$links" ] || while read -r _ socket _; do rm -f "$socket" && new ovsdb-server/add-remote "punix:$socket"; done < "$links"
-        rm -f "$links"
+        forget_sockets
         systemctl disable --now "understudy@$name"
         echo "understudy@$name is stopped, and the server at $back serves $served. Go on with the next host. From its next start on it needs:"
         remote_options
@@ -93,7 +104,7 @@ if [ -n "$back" ]; then
     "$bin/ovsdb-tool" compact "$database" "$back"
     trap - EXIT HUP INT TERM
     systemctl disable "understudy@$name"
-    rm -f "$links"
+    forget_sockets
     echo "understudy@$name is stopped; $back is for Open vSwitch's server to serve. $database stays."
     exit
 fi
@@ -127,8 +138,9 @@ theirs() {
 }
 served=$(theirs ovsdb-server/list-dbs | grep -v '^_Server$') || die "$control: no server of databases answers there"
 [ "$(echo "$served" | wc -l)" = 1 ] || die "the server has several databases ($(echo "$served" | tr '\n' ' ')): move each to a server of its own first"
-! theirs cluster/status "$served" > /dev/null 2>&1 || die "$served is a cluster: make a new one first, as /usr/share/doc/understudy/migration-cluster.md says"
+! theirs cluster/status "$served" > /dev/null 2>&1 || die "$served is a cluster: see /usr/share/doc/understudy/migration-cluster.md"
 remotes=$(theirs ovsdb-server/list-remotes)
+note_socket_owner
 door=${control%/*}/understudy-$name.sock
 
 # A door of our own, which stays open when the others are closed.
@@ -154,6 +166,7 @@ adopt
     echo "# Instance $name, which took the place of the server at $control. One option of ovsdb-server(1) a line, without quotes."
     remote_options
 } > "$configuration"
+adopt_tls "$control" "unix:$door"
 echo "--sync-from=unix:$door" >> "$configuration"
 echo "following the server at $control"
 systemctl start "understudy@$name"
@@ -169,10 +182,13 @@ done
 # From here until the end nobody can write: it takes as long as two dumps of the database.
 for remote in $remotes; do theirs ovsdb-server/remove-remote "$remote"; done
 contents() {
-    "$bin/ovsdb-client" --timeout=60 dump "$1" "$served" | sort | sha1sum
+    bash -o pipefail -c '"$@" | sort | sha1sum' bash "$bin/ovsdb-client" --timeout=60 dump "$1" "$served" || die "cannot read the database at $1"
 }
 tries=0
-until [ "$(contents "unix:$door")" = "$(contents "$ours")" ]; do
+while :; do
+    original=$(contents "unix:$door")
+    copy=$(contents "$ours")
+    [ "$original" != "$copy" ] || break
     tries=$((tries + 1))
     [ "$tries" -lt 20 ] || die "the two copies do not become equal"
     sleep 0.2
@@ -187,6 +203,7 @@ link_sockets
 theirs ovsdb-server/remove-remote "punix:$door"
 cat << END
 understudy@$name serves $served, with everything that was acknowledged.
-The other server runs on without clients, and must not come back at the next start: stop and disable its service.
+The other server runs on without clients, and must not come back at the next boot. Stop and mask its service: systemctl mask --now UNIT
+Disabling it is not enough, because another unit, such as ovn-central, may start it.
 To go back:  understudy migrate $name --back-to=FILE, and have it serve that file.
 END

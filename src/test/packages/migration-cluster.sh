@@ -7,7 +7,15 @@ cd /run/theirs || exit
 schema=/usr/share/ovn/ovn-sb.ovsschema
 south=tcp:127.0.0.1:6601,tcp:127.0.0.1:6602,tcp:127.0.0.1:6603
 ours() { env -u OVS_RUNDIR understudy "$@"; }
-serve() { ovsdb-server "$1.db" --remote="punix:/run/theirs/$1.sock" --unixctl="$1.ctl" --pidfile="$1.pid" --detach --no-chdir -vconsole:off; }
+serve() {
+    server=$1
+    shift
+    ovsdb-server "$server.db" --remote="punix:/run/theirs/$server.sock" --unixctl="$server.ctl" --pidfile="$server.pid" --detach --no-chdir -vconsole:off "$@"
+}
+# The TLS options are those of ovn-ctl.
+serve_south() {
+    serve "$1" --private-key=db:OVN_Southbound,SSL,private_key --certificate=db:OVN_Southbound,SSL,certificate --ca-cert=db:OVN_Southbound,SSL,ca_cert
+}
 north() { ovn-nbctl --timeout=60 --db=unix:/run/theirs/nb.sock "$@"; }
 
 # usage: their_cluster NAME PORTS
@@ -15,7 +23,7 @@ their_cluster() {
     ovsdb-tool --election-timer=5000 create-cluster "${1}1.db" "$schema" "tcp:127.0.0.1:${2}1"
     for i in 1 2 3; do
         [ $i = 1 ] || ovsdb-tool join-cluster "$1$i.db" OVN_Southbound "tcp:127.0.0.1:$2$i" "tcp:127.0.0.1:${2}1"
-        serve "$1$i"
+        serve_south "$1$i"
         ovsdb-client wait "unix:$1$i.sock" OVN_Southbound connected
     done
 }
@@ -27,13 +35,19 @@ check() {
     for i in 1 2 3; do
         ovn-sbctl --no-leader-only --db=tcp:127.0.0.1:660$i --bare --columns=name list Chassis | sort > there
         grep -q -x hv1 there
+        ovsdb-client --timeout=20 -p key.pem -c cert.pem -C cert.pem list-dbs ssl:127.0.0.1:670$i
         [ -z "$(comm -23 acknowledged there)" ]
     done
     awk 'NR > 1 && $2 - last > most { most = $2 - last } { last = $2 } END { print NR " writes, longest pause " most " s" }' ledger
 }
 
 their_cluster old 661
-for i in 1 2 3; do ovs-appctl -t /run/theirs/old$i.ctl ovsdb-server/add-remote ptcp:660$i; done
+for i in 1 2 3; do
+    for remote in ptcp:660$i pssl:670$i; do ovs-appctl -t /run/theirs/old$i.ctl ovsdb-server/add-remote "$remote"; done
+done
+openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=south -keyout key.pem -out cert.pem 2> /dev/null
+chgrp understudy key.pem && chmod 640 key.pem
+ovn-sbctl --db="$south" set-ssl "$PWD/key.pem" "$PWD/cert.pem" "$PWD/cert.pem"
 ovsdb-tool create nb.db /usr/share/ovn/ovn-nb.ovsschema && serve nb
 ovsdb-tool create db.db /usr/share/openvswitch/vswitch.ovsschema && serve db
 ovs-vsctl --no-wait init -- set Open_vSwitch . external-ids:system-id=hv1 "external-ids:ovn-remote=\"$south\"" external-ids:ovn-encap-type=geneve \
@@ -79,7 +93,17 @@ ovsdb-client wait unix:/run/theirs/old1.sock OVN_Southbound connected
 check restarted
 
 their_cluster back 663
-for i in 1 2 3; do ours migrate sb$i --back-to=/run/theirs/back$i.ctl; done
+# A server without the TLS options would lock clients out.
+ovs-appctl -t /run/theirs/back3.ctl exit
+while [ -e back3.pid ]; do sleep 0.1; done
+serve back3
+for i in 1 2; do ours migrate sb$i --back-to=/run/theirs/back$i.ctl; done
+ours migrate sb3 --back-to=/run/theirs/back3.ctl 2>&1 | grep 'clients may use TLS'
+ovs-appctl -t /run/theirs/back3.ctl exit
+while [ -e back3.pid ]; do sleep 0.1; done
+serve_south back3
+ovsdb-client wait unix:back3.sock OVN_Southbound connected
+ours migrate sb3 --back-to=/run/theirs/back3.ctl
 if systemctl is-active understudy@sb1; then exit 1; fi
 ovsdb-client list-dbs unix:/run/theirs/old1.sock
 check back

@@ -26,6 +26,22 @@ read_value() {
     esac
 }
 
+# Sets value to the option in line $1 as one word. Blanks may stand between an option and its value, as on a command line.
+read_option() {
+    option=${1%%[[:blank:]=]*}
+    rest=${1#"$option"}
+    case $option:$rest in
+        --*:[[:blank:]]* | -?:[[:blank:]]*)
+            rest=${rest#"${rest%%[![:blank:]]*}"}
+            case $rest in '' | '#'*) value=$option && return ;; esac
+            read_value "$rest"
+            case $option in --*) value=$option=$value ;; *) value=$option$value ;; esac
+            ;;
+        *=*) read_value "${1#*=}" && value=${1%%=*}=$value ;;
+        *) read_value "$1" ;;
+    esac
+}
+
 # Prints what the file says: one option, or one database, a line.
 instance_lines() {
     number=0 byte_order_mark=$(printf '\357\273\277') carriage_return=$(printf '\r')
@@ -36,7 +52,7 @@ instance_lines() {
         case $line in
             *"$carriage_return"*) malformed "there is a carriage return in the middle: save the file with the line ends of Unix" ;;
             '' | '#'*) continue ;;
-            -*=*) read_value "${line#*=}" && value=${line%%=*}=$value ;;
+            -*) read_option "$line" ;;
             # The name of a file may look as if a comment came after it.
             *) value=$line && { [ -e "$line" ] || read_value "$line"; } ;;
         esac

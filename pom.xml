@@ -266,6 +266,22 @@
         <version>3.6.4</version>
         <executions>
           <execution>
+            <!-- The first start of a program makes the links that name the processes. Later users may be unable to write to target. -->
+            <id>process-names</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>sh</executable>
+              <workingDirectory>${project.basedir}</workingDirectory>
+              <arguments>
+                <argument>-c</argument>
+                <argument>appliance/bin/ovs-appctl --version > /dev/null</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>rehearsal</id>
             <phase>process-test-classes</phase>
             <goals>
@@ -319,15 +335,38 @@
         <excludedGroups/>
       </properties>
     </profile>
+    <!-- The packages contain the Java runtime of the machine that builds them, and are labelled with its architecture. -->
+    <profile>
+      <id>amd64</id>
+      <activation>
+        <os>
+          <arch>amd64</arch>
+        </os>
+      </activation>
+      <properties>
+        <deb.architecture>amd64</deb.architecture>
+        <rpm.architecture>x86_64</rpm.architecture>
+      </properties>
+    </profile>
+    <profile>
+      <id>arm64</id>
+      <activation>
+        <os>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <deb.architecture>arm64</deb.architecture>
+        <rpm.architecture>aarch64</rpm.architecture>
+      </properties>
+    </profile>
     <profile>
       <!-- The packages for Debian and for Red Hat, of one directory in which everything lies as it will be installed. -->
       <id>packages</id>
       <properties>
         <rehearsal.skip>true</rehearsal.skip>
-        <deb.architecture>amd64</deb.architecture>
         <!-- gzip takes a tenth of the time, which is enough for tests. -->
         <package.compression>xz</package.compression>
-        <rpm.architecture>x86_64</rpm.architecture>
       </properties>
       <dependencies>
         <dependency>

@@ -12,6 +12,7 @@ import org.eclipse.packager.rpm.RpmTag;
 import org.eclipse.packager.rpm.RpmVersion;
 import org.eclipse.packager.rpm.build.BuilderContext;
 import org.eclipse.packager.rpm.build.BuilderOptions;
+import org.eclipse.packager.rpm.build.DigestAlgorithm;
 import org.eclipse.packager.rpm.build.FileInformation;
 import org.eclipse.packager.rpm.build.FileInformationProvider;
 import org.eclipse.packager.rpm.build.RpmBuilder;
@@ -47,11 +48,13 @@ public final class Rpm {
         int time = (int) Instant.parse(arguments[4]).getEpochSecond();
         BuilderOptions options = new BuilderOptions();
         options.setPayloadCoding(PayloadCoding.fromValue(arguments[5]).orElseThrow());
+        // The default is MD5, which a host in FIPS mode refuses.
+        options.setFileDigestAlgorithm(DigestAlgorithm.SHA256);
         options.setFileNameProvider(RpmFileNameProvider.DEFAULT_FILENAME_PROVIDER);
         try (RpmBuilder rpm = new RpmBuilder("understudy", numbers, arguments[3], Path.of(arguments[1]), options)) {
             describe(rpm.getInformation());
             rpm.setHeaderCustomizer(header -> header.putInt(RpmTag.BUILDTIME, time));
-            for (String required : List.of("glibc", "zlib", "shadow-utils")) {
+            for (String required : List.of("glibc", "zlib", "shadow-utils", "perl-interpreter")) {
                 rpm.addRequirement(required, "");
             }
             rpm.setPreInstallationScript(script("before-install"));

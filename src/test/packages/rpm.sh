@@ -6,10 +6,13 @@ PATH=/usr/lib/understudy/bin:$PATH
 rpm -K "$package" | grep 'digests OK'
 rpm -qlp "$package" | grep '^/etc/logrotate.d/understudy$'
 if rpm -qlp "$package" | grep -x -e /usr -e /usr/lib -e /etc; then exit 1; fi
+# 8 is SHA-256. Hosts in FIPS mode refuse MD5.
+[ "$(rpm -qp --queryformat '%{FILEDIGESTALGO} %{ARCH}' "$package")" = "8 $(uname -m)" ]
 rpm -qp --scripts "$package"
 [ "$(rpm -qcp "$package")" = /etc/logrotate.d/understudy ]
 
 rpm -i --nodeps "$package"
+rpm --verify --nodeps understudy
 [ "$(stat -c '%U:%G %a' /var/lib/understudy)" = 'understudy:understudy 750' ]
 [ "$(stat -c '%U:%G %a' /usr/lib/understudy/bin/ovsdb-server)" = 'root:root 755' ]
 setpriv --reuid=understudy --regid=understudy --init-groups ovsdb-tool create /var/lib/understudy/theatre.db /packages/theatre.ovsschema

@@ -91,7 +91,7 @@ set -- -vsyslog:off -vconsole:warn --pidfile --log-file "$@"
 
 find_java
 find_jar
-limit_young_generation
+limit_heap
 export LC_ALL=C.UTF-8
 install -d -o understudy -g understudy "$OVS_RUNDIR"
 # jsvc refuses options that begin with two dashes, and hands on this one. Split at blanks on purpose.

@@ -8,6 +8,7 @@
 #   UNDERSTUDY_JAVA         the Java 25 to use: a home directory or a java executable
 #   UNDERSTUDY_JVM_OPTIONS  further options for the JVM, split at blanks, after ours
 #   TMPDIR                  where temporary files go
+#   UNDERSTUDY_OWN_CGROUP   "yes": no other server shares this one's control group (the service and container.sh set this)
 #   UNDERSTUDY_AOT_OUTPUT   record this run and write an ahead-of-time cache there (the build does this)
 #
 # What the JVM is told, as system properties:
@@ -75,6 +76,32 @@ find_jar() {
     [ -r "$jar" ] || die "not built yet ($jar is missing): run 'make build' in the checkout"
 }
 
+# Replaces java by a link to it that has the program's name. The kernel takes the process name and argv[0] from the link, so pgrep(1) and pidof(1) find the
+# JVM from its start. The package ships the links. A checkout gets a set for each Java at its first start, if the user may write there.
+name_java() {
+    case $function in
+        appctl) link=ovs-appctl ;;
+        witness) link=understudy-witness ;;
+        understudy) link=understudy ;;
+        *) link=ovsdb-$function ;;
+    esac
+    links=$build/libexec
+    if [ ! -d "$build/runtime" ]; then
+        case $java in */../* | [!/]*) return ;; esac
+        links=$links${java%/bin/java}
+        if [ ! -h "$links/$link" ] && [ -w "$build" ]; then
+            (umask 022 && mkdir -p "$links" && link_names "$java" "$links") 2> /dev/null
+        fi
+    fi
+    # shellcheck disable=SC3013 # Every sh of Linux knows -ef.
+    [ ! "$links/$link" -ef "$java" ] || java=$links/$link
+}
+
+# usage: link_names JAVA DIRECTORY
+link_names() {
+    for link in ovsdb-server ovsdb-tool ovsdb-client ovs-appctl understudy understudy-witness; do ln -s "$1" "$2/$link"; done
+}
+
 # Sets detaching and monitoring to yes or no: whether the arguments ask for --detach and for --monitor (or an unambiguous
 # prefix of it), and not only for help or the version. And in_group and in_cluster: whether they name a group, and the file of a clustered database.
 read_daemon_options() {
@@ -132,6 +159,7 @@ start() {
     open_standard_streams
     find_java
     find_jar
+    name_java
     # The JVM would say on standard error that it has read them. What is meant for these programs has a name of its own, above.
     unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
     # Whatever the user's language: names of files are UTF-8, and messages of the system are those that scripts know.
@@ -170,7 +198,7 @@ tool="$common -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=70 -Dslf4j.provider=d
 # A server. docs/decisions/jvm-options.md says what was measured. The heap starts small, whatever the size of the
 # database files, and may grow to a share of the machine, or of its container; a server that has no memory left ends
 # at once, so that whoever watches it can act.
-server="$common -XX:+UseCompactObjectHeaders -XX:MaxRAMPercentage=70 -Xms64m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:-ShrinkHeapInSteps -XX:+ExitOnOutOfMemoryError --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false"
+server="$common -XX:+UseCompactObjectHeaders -Xms64m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:-ShrinkHeapInSteps -XX:+ExitOnOutOfMemoryError --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false"
 # Less work for the compilers, which take as much processor time as the server in its first seconds; and no classes generated for a first call by reflection.
 server="$server -XX:InlineSmallCode=1000 -XX:LoopUnrollLimit=0 -Djdk.reflect.useNativeAccessorOnly=true"
 # Only the second compiler uses the processor's instructions for SHA-1, which the check of a file needs from the start.
@@ -193,14 +221,47 @@ cluster="$cluster -XX:MaxTenuringThreshold=0"
 # As for SHA-1: a snapshot has a checksum of this kind.
 cluster="$cluster -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.MD5::implCompress,0.01"
 
-# A server's pauses, and the memory that its garbage passes through, shall not grow with the database. Of a heap that somebody has made small this would take
-# too much.
-limit_young_generation() {
+# The heap's share of the memory. OVN's two servers usually share a host or a container, and both must fit, with what a JVM needs beside its heap.
+shared_heap_percent=35
+own_heap_percent=70
+
+# Whether this process's own control group has a memory limit. A container may see its group as the root.
+has_memory_limit() {
+    [ -r /proc/self/cgroup ] || return 1
+    while IFS=: read -r _ controllers group; do
+        case $controllers in
+            '') hierarchy=/sys/fs/cgroup file=memory.max ;;
+            memory) hierarchy=/sys/fs/cgroup/memory file=memory.limit_in_bytes ;;
+            *) continue ;;
+        esac
+        [ ! -d "$hierarchy$group" ] || hierarchy=$hierarchy$group
+        [ -r "$hierarchy/$file" ] || continue
+        read -r limit < "$hierarchy/$file"
+        # Version 1 writes "no limit" as a number close to 2^63.
+        case $limit in max | 9223372036854??????) ;; *) return 0 ;; esac
+    done < /proc/self/cgroup
+    return 1
+}
+
+# Adds the limits of the heap to the options of a server.
+limit_heap() {
+    percent=$shared_heap_percent
+    if [ "${UNDERSTUDY_OWN_CGROUP:-}" = yes ] && has_memory_limit; then percent=$own_heap_percent; fi
+    server="$server -XX:MaxRAMPercentage=$percent"
+    # Pauses, and the memory that garbage passes through, shall not grow with the database. Of a heap that the user has made small this would take too much.
     case ${UNDERSTUDY_JVM_OPTIONS:-} in *-Xm* | *Size=* | *RAM*) ;; *) server="$server -XX:NewSize=21m -XX:MaxNewSize=64m" ;; esac
 }
 
 # A witness: its heap holds next to nothing, and what it does it does in a moment. With -Xms8m the JVM does not start, as the package's archive has no room then.
 witness="$common -XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1 -Xms16m -Xmx64m -XX:MaxDirectMemorySize=32m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:+ExitOnOutOfMemoryError --sun-misc-unsafe-memory-access=allow -Dslf4j.provider=dev.understudy.vlog.VlogServiceProvider -Dslf4j.internal.verbosity=WARN"
+
+# logrotate's service forbids memory that is both writable and executable, and no JVM starts under that rule. Its scripts send vlog/reopen, so Perl takes over
+# that command. Returns if the JVM can start.
+reopen_log_without_java() {
+    find_java
+    "$java" -Xint -XX:+UseSerialGC -XX:-UsePerfData -Xmx16m -version > /dev/null 2>&1 || ! command -v perl > /dev/null ||
+        exec perl "${self%/*}/reopen-log.pl" "$@"
+}
 
 # Starts a program: its cache and its main class have its name.
 # usage: launch server|tool|client|appctl|witness|understudy ARGUMENT...
@@ -216,7 +277,7 @@ launch() {
             cache=server.aot
             [ "$in_cluster" = no ] || cache=cluster.aot server="$server $cluster"
             [ "$in_group" = no ] || cache=member.aot
-            limit_young_generation
+            limit_heap
             start "$cache" dev.understudy.cli.server.ServerMain "$server" "$@"
             ;;
         witness)
@@ -232,6 +293,9 @@ launch() {
         understudy) start understudy.aot dev.understudy.cli.understudy.UnderstudyMain "$tool" "$@" ;;
         # It reads the logs of clusters with what would otherwise make the JVM complain.
         tool) start tool.aot dev.understudy.cli.tool.ToolMain "$tool --sun-misc-unsafe-memory-access=allow" "$@" ;;
-        appctl) start appctl.aot dev.understudy.cli.appctl.AppctlMain "$tool -Xrs" "$@" ;;
+        appctl)
+            case " $*" in *' vlog/reopen') reopen_log_without_java "$@" ;; esac
+            start appctl.aot dev.understudy.cli.appctl.AppctlMain "$tool -Xrs" "$@"
+            ;;
     esac
 }

@@ -6,8 +6,8 @@ set -u
 process=/proc/$1
 name=$(tr '\0' '\n' < "$process/cmdline" | sed -n 's/^-Dunderstudy.program=//p')
 held=$(sed -n 's/^VmRSS:[[:space:]]*\([0-9]*\)[0-9]\{3\} kB$/\1/p' "$process/status")
-message="$name has no memory left at $held MB: its databases do not fit into the heap, which may take 70 % of the machine's memory unless something else is \
-said. To let it take more: the line -J-Xmx8g in /etc/understudy/$name.conf, or UNDERSTUDY_JVM_OPTIONS=-Xmx8g in the environment."
+message="$name has no memory left at $held MB: its databases do not fit into the heap, which by default may take 35 % of the memory (70 % of a limit of \
+its own). To let it take more: the line -J-Xmx8g in /etc/understudy/$name.conf, or UNDERSTUDY_JVM_OPTIONS=-Xmx8g in the environment."
 echo "$message" >&2
 for file in "$process"/fd/*; do
     file=$(readlink "$file")

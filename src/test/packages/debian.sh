@@ -12,6 +12,8 @@ id understudy
 man -w understudy ovsdb-server | grep /usr/lib/understudy/man/man1/ovsdb-server.1.gz
 for program in server client tool appctl witness; do understudy "$program" --version; done
 
+[ "$(dpkg-deb --field "$package" Architecture)" = "$(dpkg --print-architecture)" ]
+
 # The manual has all pages to which it refers.
 (cd /usr/share/doc/understudy && find . -name '*.md' | while read -r page; do
     grep -o '][(][^):#]*' "$page" | cut -c 3- | while read -r link; do [ -e "${page%/*}/$link" ]; done
@@ -24,6 +26,7 @@ systemctl enable --now understudy@theatre
 process=$(systemctl show -P MainPID understudy@theatre)
 [ "$(stat -c %U "/proc/$process")" = understudy ]
 readlink "/proc/$process/exe" | grep '/usr/lib/understudy/runtime/bin/java$'
+[ "$(pidof ovsdb-server)" = "$process" ]
 grep -z -x -- -Xmx200m "/proc/$process/cmdline"
 grep -m 1 /usr/lib/understudy/server.jsa "/proc/$process/maps"
 [ "$(ovsdb-client list-dbs tcp:127.0.0.1:641)" = "$(printf 'Theatre\n_Server')" ]
@@ -32,6 +35,17 @@ ovs-appctl -t /run/understudy/theatre."$process".ctl version
 OVS_RUNDIR=/run/understudy understudy status -t theatre
 sleep 6
 systemctl show -P StatusText understudy@theatre | grep clients
+
+# Its log is reopened after a rotation, under the rule of logrotate's service that keeps a JVM from starting.
+printf '%s\n' '[Service]' Type=oneshot MemoryDenyWriteExecute=true 'ExecStart=/usr/sbin/logrotate --force /etc/logrotate.d/understudy' \
+    > /etc/systemd/system/rotate.service
+systemctl start rotate
+[ -e /var/log/understudy/theatre.log.1 ]
+readlink "/proc/$process"/fd/* | grep '/theatre.log$'
+
+# Without MemoryMax= it shares the machine's memory.
+grep -z -x -- -XX:MaxRAMPercentage=35 "/proc/$process/cmdline"
+grep -z -x UNDERSTUDY_OWN_CGROUP=yes "/proc/$process/environ"
 
 # An upgrade starts it anew, with its data.
 dpkg -i "$package"

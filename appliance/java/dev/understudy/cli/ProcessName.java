@@ -6,8 +6,9 @@ import java.nio.charset.StandardCharsets;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the kernel calls this process, in {@code /proc/PID/comm}: by itself "java". Scripts such as ovs-ctl and ovn-ctl take a daemon for
- * running only if it has the name of its program, and ps(1) and killall(1) know processes by it.
+ * What the kernel calls this process, in {@code /proc/PID/comm}: ovs-ctl and ovn-ctl consider a daemon running only if it has the name of its
+ * program. The launchers start the JVM through a link with the standard name. This class covers the rest: an instance, a renamed program, and a JVM
+ * without such a link.
  */
 public final class ProcessName {
     private ProcessName() {

@@ -127,6 +127,33 @@ class LauncherTest {
     }
 
     @Test
+    void aValueMayFollowItsOptionAfterABlank() throws Exception {
+        Path database = Files.createFile(directory.resolve("a.db"));
+        Outcome meant = instance("--remote=ptcp:6641\n--group=a=h:1\n--unixctl=a b\n-pkey.pem\n-J-Xmx4g\n--active\n" + database);
+        assertTrue(meant.output().contains("<--remote=ptcp:6641>\n<--group=a=h:1>\n<--unixctl=a b>\n<-pkey.pem>\n<--active>\n"), meant::toString);
+        assertEquals(meant, instance("--remote ptcp:6641 # a=b\n--group \t a=h:1\n--unixctl 'a b'\n-p key.pem\n-J -Xmx4g\n--active # a=b\n" + database));
+        assertTrue(instance("-vPATTERN:console:%p %m\n" + database).output().contains("<-vPATTERN:console:%p %m>"));
+    }
+
+    @Test
+    void twoServersFitIntoTheMemoryThatTheyShare() throws Exception {
+        String home = javaSaying("25", "for argument; do echo \"<$argument>\"; done").toString();
+        // The limit is the same for both versions of control groups.
+        String script = """
+                mount -t tmpfs groups /sys/fs/cgroup && mkdir /sys/fs/cgroup/memory
+                echo "$1" | tee /sys/fs/cgroup/memory.max > /sys/fs/cgroup/memory/memory.limit_in_bytes
+                exec "$0"
+                """;
+        for (String row : List.of("no 1073741824 35", "yes 1073741824 70", "yes max 35", "yes 9223372036854771712 35")) {
+            List<String> words = List.of(row.split(" "));
+            Outcome outcome = run(Map.of("UNDERSTUDY_JAVA", home, "UNDERSTUDY_OWN_CGROUP", words.get(0)),
+                    List.of("unshare", "--mount", "sh", "-euc", script, bin.resolve("ovsdb-server").toString(), words.get(1)));
+            assertEquals(List.of("<-XX:MaxRAMPercentage=" + words.get(2) + ">"), outcome.output().lines().filter(line -> line.contains("MaxRAM")).toList(),
+                    row + outcome.errors());
+        }
+    }
+
+    @Test
     void aLineOfAnInstanceThatCannotBeReadIsNamed() throws Exception {
         String file = directory.resolve("one.conf").toString();
         assertEquals(new Outcome(1, "", "instance.sh: " + file + ", line 2: the quotation mark \" is not closed\n"), instance("\n--remote=\"ptcp:1 # x\n"));

@@ -39,7 +39,7 @@ END
 
 # The service sees neither home directories nor /tmp.
 instance_can_read() {
-    case $(readlink -m "$1") in /home/* | /root/* | /tmp/* | /var/tmp/*) return 1 ;; esac
+    ! readlink -m "$1" | grep -E '^/(home|root|tmp|var/tmp)/' > /dev/null || return 1
     runuser -u understudy -- test -r "$1"
 }
 

@@ -88,6 +88,7 @@ if "$bin/ovsdb-tool" db-is-clustered "$database" 2> /dev/null; then
         systemctl disable --now "understudy@$name"
         echo "understudy@$name is stopped, and the server at $back serves $served. Go on with the next host. From its next start on it needs:"
         remote_options
+        echo "Running clients reject this cluster as stale until they restart. For OVN: ovn-appctl -t DAEMON sb-cluster-state-reset (or nb-...)" >&2
         exit
     fi
 fi

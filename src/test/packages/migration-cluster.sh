@@ -53,8 +53,8 @@ ovsdb-tool create db.db /usr/share/openvswitch/vswitch.ovsschema && serve db
 ovs-vsctl --no-wait init -- set Open_vSwitch . external-ids:system-id=hv1 "external-ids:ovn-remote=\"$south\"" external-ids:ovn-encap-type=geneve \
     external-ids:ovn-encap-ip=127.0.0.1 -- add-br br-int -- set bridge br-int datapath-type=dummy
 ovs-vswitchd --enable-dummy --disable-system --pidfile --detach -vconsole:off
-ovn-northd --ovnnb-db=unix:/run/theirs/nb.sock --ovnsb-db="$south" --detach -vconsole:off
-ovn-controller --detach -vconsole:off
+ovn-northd --ovnnb-db=unix:/run/theirs/nb.sock --ovnsb-db="$south" --pidfile --detach -vconsole:off
+ovn-controller --pidfile --detach -vconsole:off
 ovn-sbctl --db="$south" wait-until Chassis hv1
 
 # The first host of the new cluster is not the leader of the old one.
@@ -106,4 +106,5 @@ ovsdb-client wait unix:back3.sock OVN_Southbound connected
 ours migrate sb3 --back-to=/run/theirs/back3.ctl
 if systemctl is-active understudy@sb1; then exit 1; fi
 ovsdb-client list-dbs unix:/run/theirs/old1.sock
+for client in ovn-northd ovn-controller; do ovn-appctl -t $client sb-cluster-state-reset; done
 check back

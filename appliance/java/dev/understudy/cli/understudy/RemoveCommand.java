@@ -70,6 +70,7 @@ final class RemoveCommand {
         delete(instances.description(name));
         // Which 'understudy migrate' writes.
         delete(Path.of("/etc/tmpfiles.d/understudy-" + name + ".conf"));
+        delete(Path.of("/etc/systemd/system/understudy@" + name + ".service.d/socket-owner.conf"));
         // What one that was killed has left.
         files(directories.instancesRun(), file -> file.matches(Pattern.quote(name) + "\\.(pid|sock|\\d+\\.ctl)")).forEach(RemoveCommand::delete);
         System.out.println("removed " + name);

@@ -131,7 +131,7 @@ final class SetupCommand {
         model.check(given);
         List<String> lines = new ArrayList<>(List.of(
                 "# Instance " + name + ". One option of ovsdb-server(1) a line; 'systemctl restart understudy@" + name + "' makes a change known.",
-                "# Memory: at most 70 % of the machine. For another limit: -J-Xmx4g"));
+                "# Memory: at most 35 % of the machine. For another limit: -J-Xmx4g"));
         NextSteps steps = new NextSteps(name);
         if (model == DeploymentModel.WITNESS) {
             model.check(tlsFiles());

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -20,6 +21,16 @@ import org.slf4j.LoggerFactory;
 final class TlsCiphers {
     /** What the runtime's own constraints on keys and algorithms amount to. */
     private static final int SECURITY_LEVEL = 2;
+
+    /** A keyword only at the start of the string. */
+    private static final String DEFAULT = "DEFAULT";
+
+    /** Keywords that stand for the whole string when they begin it (RFC 6460). */
+    private static final Map<String, String> SUITE_B = Map.of(
+            "SUITEB128", "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-ECDSA-AES256-GCM-SHA384",
+            "SUITEB128ONLY", "ECDHE-ECDSA-AES128-GCM-SHA256",
+            "SUITEB128C2", "ECDHE-ECDSA-AES256-GCM-SHA384",
+            "SUITEB192", "ECDHE-ECDSA-AES256-GCM-SHA384");
 
     private static final Logger LOG = LoggerFactory.getLogger("stream_ssl");
 
@@ -41,7 +52,12 @@ final class TlsCiphers {
         List<Suite> available = SUITES.stream().filter(suite -> supported.contains(suite.standardName())).toList();
         LinkedHashSet<Suite> chosen = new LinkedHashSet<>();
         Set<Suite> banned = new HashSet<>();
-        for (String item : text.split("[:, ;]+")) {
+        String rules = SUITE_B.getOrDefault(text.split("[:, ;]", 2)[0], text);
+        if (rules.regionMatches(true, 0, DEFAULT, 0, DEFAULT.length())) {
+            rules = "ALL:" + rules.substring(DEFAULT.length());
+        }
+        // "!" and "@" also begin an item without a separator.
+        for (String item : rules.split("[:, ;]+|(?=[!@])")) {
             if (item.isEmpty()) {
                 continue;
             }
@@ -59,9 +75,6 @@ final class TlsCiphers {
                 case '-' -> group.forEach(chosen::remove);
                 case '+' -> group.stream().filter(chosen::remove).toList().forEach(chosen::add);
                 default -> group.stream().filter(suite -> !banned.contains(suite)).forEach(chosen::add);
-            }
-            if (item.contains("@")) {
-                command(item.substring(item.indexOf('@')), chosen);
             }
         }
         return chosen.stream().map(Suite::standardName).toList();
@@ -100,28 +113,25 @@ final class TlsCiphers {
         }
     }
 
-    /** The suites that belong to every part of a group; its command, if any, is not part of it. */
+    /** The suites that belong to every part of a group. */
     private static Predicate<Suite> group(String item) {
-        String name = item.contains("@") ? item.substring(0, item.indexOf('@')) : item;
-        List<String> parts = Arrays.asList(name.split("\\+"));
-        return suite -> suite.opensslName().equals(name) || suite.standardName().equals(name)
-                || parts.stream().allMatch(part -> suite.words().contains(part.toUpperCase(Locale.ROOT)));
+        List<String> parts = Arrays.asList(item.toUpperCase(Locale.ROOT).split("\\+", -1));
+        return suite -> suite.words().containsAll(parts);
     }
 
+    /** In OpenSSL's order of preference. */
     private static List<Suite> suites() {
         List<Suite> suites = new ArrayList<>();
-        for (String exchange : new String[] {"ECDHE-ECDSA", "ECDHE-RSA", "DHE-RSA", "RSA"}) {
-            suites.add(suite(exchange, "AES256-GCM", "SHA384", 256));
-            if (!exchange.equals("RSA")) {
-                suites.add(suite(exchange, "CHACHA20-POLY1305", "SHA256", 256));
+        for (List<String> exchanges : List.of(List.of("ECDHE-ECDSA", "ECDHE-RSA", "DHE-RSA"), List.of("RSA"))) {
+            exchanges.forEach(exchange -> suites.add(suite(exchange, "AES256-GCM", "SHA384", 256)));
+            if (!exchanges.contains("RSA")) {
+                exchanges.forEach(exchange -> suites.add(suite(exchange, "CHACHA20-POLY1305", "SHA256", 256)));
             }
-            suites.add(suite(exchange, "AES128-GCM", "SHA256", 128));
-        }
-        for (String exchange : new String[] {"ECDHE-ECDSA", "ECDHE-RSA", "DHE-RSA", "RSA"}) {
-            suites.add(suite(exchange, "AES256", exchange.startsWith("EC") ? "SHA384" : "SHA256", 256));
-            suites.add(suite(exchange, "AES128", "SHA256", 128));
-            suites.add(suite(exchange, "AES256", "SHA", 256));
-            suites.add(suite(exchange, "AES128", "SHA", 128));
+            exchanges.forEach(exchange -> suites.add(suite(exchange, "AES128-GCM", "SHA256", 128)));
+            exchanges.forEach(exchange -> suites.add(suite(exchange, "AES256", exchange.startsWith("EC") ? "SHA384" : "SHA256", 256)));
+            exchanges.forEach(exchange -> suites.add(suite(exchange, "AES128", "SHA256", 128)));
+            exchanges.forEach(exchange -> suites.add(suite(exchange, "AES256", "SHA", 256)));
+            exchanges.forEach(exchange -> suites.add(suite(exchange, "AES128", "SHA", 128)));
         }
         return List.copyOf(suites);
     }
@@ -133,19 +143,24 @@ final class TlsCiphers {
         String standardCipher = chacha ? "CHACHA20_POLY1305"
                 : cipher.substring(0, 3) + "_" + cipher.substring(3, 6) + (gcm ? "_GCM" : "_CBC");
         String standardName = "TLS_" + exchange.replace('-', '_') + "_WITH_" + standardCipher + "_" + hash;
-        Set<String> words = new HashSet<>(List.of("ALL", "HIGH", "DEFAULT", "TLSV1.2"));
-        String auth = exchange.endsWith("ECDSA") ? "ECDSA" : "RSA";
-        String agreement = exchange.contains("-") ? exchange.substring(0, exchange.indexOf('-')) : "RSA";
-        words.addAll(List.of("A" + auth, "K" + agreement, agreement, auth));
-        switch (agreement) {
-            case "ECDHE" -> words.addAll(List.of("EECDH", "KEECDH"));
-            case "DHE" -> words.addAll(List.of("EDH", "KEDH"));
-            default -> { }
+        Set<String> words = new HashSet<>(List.of(opensslName, standardName, "ALL", "HIGH"));
+        // "RSA" alone means the key exchange, and "ECDSA" alone the authentication.
+        words.addAll(exchange.endsWith("ECDSA") ? List.of("AECDSA", "ECDSA") : List.of("ARSA"));
+        words.addAll(switch (exchange) {
+            case "RSA" -> List.of("KRSA", "RSA");
+            case "DHE-RSA" -> List.of("KDHE", "KEDH", "DHE", "EDH", "DH");
+            default -> List.of("KECDHE", "KEECDH", "ECDHE", "EECDH", "ECDH");
+        });
+        // A version selects the suites that it introduced.
+        if (hash.equals("SHA")) {
+            words.addAll(exchange.startsWith("EC") ? List.of("TLSV1", "TLSV1.0") : List.of("SSLV3"));
+        } else {
+            words.add("TLSV1.2");
         }
         if (chacha) {
             words.add("CHACHA20");
         } else {
-            words.addAll(List.of("AES", "AES" + bits));
+            words.addAll(List.of("AES", "AES" + bits, "FIPS"));
             if (gcm) {
                 words.add("AESGCM");
             } else {

@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.real.Program;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The small languages of the TLS options. */
 class TlsCiphersTest {
@@ -58,6 +61,8 @@ class TlsCiphersTest {
             HIGH:!aRSA           ; ECDHE_ECDSA.*
             ALL:!AES             ; .*CHACHA20.*
             kDHE                 ; DHE.*
+            DH                   ; DHE.*
+            SSLv3                ; DHE.*_SHA
             AES128+SHA256        ; .*AES_128_CBC_SHA256
             CHACHA20             ; .*CHACHA20.*
             """)
@@ -67,6 +72,26 @@ class TlsCiphersTest {
         for (String name : chosen) {
             assertTrue(name.matches("TLS_" + pattern), text + " chose " + name);
         }
+    }
+
+    /** Suites that only one side has are left out of the comparison. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ALL", "DEFAULT", "HIGH", "MEDIUM", "LOW", "FIPS", "COMPLEMENTOFDEFAULT", "COMPLEMENTOFALL", "RSA", "kRSA", "aRSA", "ECDH", "kECDH",
+        "aECDH", "ECDHE", "kECDHE", "EECDH", "kEECDH", "AECDH", "DH", "kDH", "DHE", "kDHE", "EDH", "kEDH", "ADH", "ECDSA", "aECDSA", "DSS", "aNULL", "eNULL",
+        "PSK", "SSLv3", "TLSv1", "TLSv1.0", "TLSv1.2", "AES", "AES128", "AES256", "AESGCM", "AESCCM", "CHACHA20", "CBC", "SHA", "SHA1", "SHA256", "SHA384",
+        "MD5", "SUITEB128", "SUITEB128ONLY", "SUITEB128C2", "SUITEB192", "HIGH:!aNULL:!MD5", "HIGH:!RSA", "HIGH:!ECDH", "HIGH:!DH", "ECDH+AESGCM:DH+AESGCM",
+        "RSA+AES", "AESGCM!ECDSA", "ALL:!DEFAULT", "ECDSA:DEFAULT", "ALL:!TLSv1:!SSLv3", "ALL:+ECDSA", "AES128:AES256@STRENGTH", "ECDHE-RSA-AES128-SHA+AES"})
+    void selectsWhatOpenSslSelectsInItsOrder(String text) {
+        Set<String> both = new HashSet<>(SUPPORTED);
+        both.addAll(List.of("TLS_RSA_WITH_AES_256_GCM_SHA384", "TLS_RSA_WITH_AES_128_CBC_SHA256", "TLS_RSA_WITH_AES_128_CBC_SHA"));
+        both.removeIf(name -> TlsCiphers.isTls13(name) || name.contains("DSS"));
+        both.retainAll(openssl("ALL"));
+        assertTrue(both.size() > 10, both::toString);
+        assertEquals(openssl(text).stream().filter(both::contains).toList(), TlsCiphers.tls12(text, both));
+    }
+
+    private static List<String> openssl(String text) {
+        return Program.of("openssl", "ciphers", "-stdname", text).run().out().lines().map(line -> line.split(" ", 2)[0]).toList();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.understudy.rpc;
 
 import java.io.Closeable;
+import dev.understudy.tls.TlsErrors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -134,7 +135,7 @@ public final class Caller implements Closeable {
         } catch (SSLHandshakeException e) {
             // A server that stops meanwhile ends the connection without an alert.
             if (!(e.getCause() instanceof EOFException) && REFUSING.add(address)) {
-                LOG.warn("{} and this server do not accept each other as members: {}", address.text(), e.getMessage());
+                LOG.warn("{} and this server do not accept each other as members: {}", address.text(), TlsErrors.text(e));
             }
             throw giveUp(link, e);
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package dev.understudy.rpc;
 
+import dev.understudy.tls.JdkTls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +18,7 @@ public final class Grpc {
 
     /** TLS is the JDK's: the native library would be unpacked to a temporary directory. */
     public static GrpcTlsConfig.Builder tls(String name, Credentials credentials) {
+        JdkTls.configure();
         return GrpcTlsConfig.newBuilder().setName(name).setKeyManager(credentials.key()).setTrustManager(credentials.trust()).setMutualTls(true)
                 .setSslProvider(SslProvider.JDK);
     }

@@ -1,6 +1,7 @@
 package dev.understudy.rpc;
 
 import dev.understudy.socket.UnixAddress;
+import dev.understudy.tls.JdkTls;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -130,6 +131,7 @@ final class Link implements Closeable {
 
     /** One for each connection: a session that is resumed would not be held to the certificates of today. */
     private static SSLContext context(Credentials credentials) throws IOException {
+        JdkTls.configure();
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(new KeyManager[] {credentials.key()}, new TrustManager[] {credentials.trust()}, null);

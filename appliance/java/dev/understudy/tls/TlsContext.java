@@ -1,12 +1,12 @@
 package dev.understudy.tls;
 
-import dev.understudy.socket.IpText;
 import dev.understudy.socket.SystemErrors;
 import dev.understudy.tls.TlsSettings.TrustAnyone;
 import dev.understudy.tls.TlsSettings.TrustBootstrap;
 import dev.understudy.tls.TlsSettings.TrustFile;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -19,11 +19,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.StandardConstants;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
@@ -34,8 +35,7 @@ public final class TlsContext {
     private static final Logger LOG = LoggerFactory.getLogger("stream_ssl");
 
     static {
-        // No session is resumed, as with the peer: each client proves anew who it is. The JDK reads this when the first context is made.
-        System.setProperty("jdk.tls.server.newSessionTicketCount", "0");
+        JdkTls.configure();
     }
 
     private final SSLContext context;
@@ -307,9 +307,10 @@ public final class TlsContext {
 
     private SSLParameters clientParameters(SSLParameters parameters, String host) {
         restrict(parameters);
-        String name = settings.serverName() != null ? settings.serverName() : IpText.isAddress(host) ? null : host;
+        String name = settings.serverNameFor(host);
         if (name != null) {
-            parameters.setServerNames(List.of(new SNIHostName(name)));
+            // Sent as given, as OpenSSL does. The JDK's class for host names refuses an underscore and a trailing dot.
+            parameters.setServerNames(List.of(new SNIServerName(StandardConstants.SNI_HOST_NAME, name.getBytes(StandardCharsets.UTF_8)) { }));
         }
         return parameters;
     }

@@ -8,6 +8,7 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
 
 /** Questions about certificates and keys. */
 final class TlsKeys {
@@ -17,14 +18,14 @@ final class TlsKeys {
     private TlsKeys() {
     }
 
-    /** Whether a private key belongs to a certificate: what the one signs, the other verifies. */
+    /** Whether a private key belongs to a certificate. */
     static boolean match(PrivateKey key, X509Certificate certificate) {
         PublicKey publicKey = certificate.getPublicKey();
-        String algorithm = switch (key.getAlgorithm()) {
-            case "RSA" -> "SHA256withRSA";
-            case "EC" -> "SHA256withECDSA";
-            default -> key.getAlgorithm();
-        };
+        if (key instanceof RSAKey ours) {
+            // A signature would cost a command line as much as the one in its handshake.
+            return publicKey instanceof RSAKey certified && ours.getModulus().equals(certified.getModulus());
+        }
+        String algorithm = key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : key.getAlgorithm();
         try {
             byte[] sample = {1, 2, 3};
             Signature signature = Signature.getInstance(algorithm);

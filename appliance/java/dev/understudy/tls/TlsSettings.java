@@ -1,5 +1,6 @@
 package dev.understudy.tls;
 
+import dev.understudy.socket.IpText;
 import java.io.Serializable;
 import java.nio.file.Path;
 
@@ -47,18 +48,19 @@ public record TlsSettings(Path privateKey, Path certificate, Trust trust, Path p
         return new TlsSettings(privateKey, certificate, trust, null, null, null, null, null, null);
     }
 
-    /** The file of CA certificates, if there is to be one. */
+    /** The file of CA certificates, if there is to be one. A switch over the types would cost a command line a generated class. */
     Path trustPath() {
-        return switch (trust) {
-            case null -> null;
-            case TrustFile file -> file.path();
-            case TrustBootstrap bootstrap -> bootstrap.path();
-            case TrustAnyone anyone -> null;
-        };
+        return trust instanceof TrustFile file ? file.path() : trust instanceof TrustBootstrap bootstrap ? bootstrap.path() : null;
     }
 
     /** Whether they name all that a connection needs. */
     boolean isComplete() {
         return privateKey != null && certificate != null && trust != null;
+    }
+
+    /** The name to request (SNI) when connecting to a host, or null for none. */
+    String serverNameFor(String host) {
+        String name = serverName != null ? serverName : IpText.isAddress(host) ? "" : host;
+        return name.isEmpty() ? null : name;
     }
 }

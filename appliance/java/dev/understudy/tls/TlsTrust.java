@@ -1,10 +1,12 @@
 package dev.understudy.tls;
 
+import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -22,7 +24,28 @@ final class TlsTrust {
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(store);
-        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        X509ExtendedTrustManager pkix = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        return new ChainTrust() {
+            @Override
+            protected void check(X509Certificate[] chain, String authType, boolean isClient) throws CertificateException {
+                check(chain, authType, isClient, null);
+            }
+
+            @Override
+            void check(X509Certificate[] chain, String authType, boolean isClient, Object transport) throws CertificateException {
+                if (transport instanceof SSLEngine engine) {
+                    if (isClient) {
+                        pkix.checkClientTrusted(chain, authType, engine);
+                    } else {
+                        pkix.checkServerTrusted(chain, authType, engine);
+                    }
+                } else if (isClient) {
+                    pkix.checkClientTrusted(chain, authType, (Socket) transport);
+                } else {
+                    pkix.checkServerTrusted(chain, authType, (Socket) transport);
+                }
+            }
+        };
     }
 
     /** Every server; clients only if {@code clientsToo}. */

@@ -131,7 +131,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         if (!failed && !connection.isClosed()) {
             failed = true;
             if (LOG_LIMIT.allows(LOG, Level.WARN)) {
-                LOG.warn("{}: {}: {}", connection.name(), engine.getUseClientMode() ? "SSL_connect" : "SSL_accept", TlsErrors.text(cause));
+                LOG.warn("{}: {} ({})", engine.getUseClientMode() ? "SSL_connect" : "SSL_accept", TlsErrors.text(cause), connection.name());
             }
             // Not at once: the transport has more to say about the same failure, which nobody would be there to hear.
             CloseReason reason = cause instanceof ClosedChannelException ? CloseReason.END_OF_FILE : CloseReason.PROTOCOL_ERROR;

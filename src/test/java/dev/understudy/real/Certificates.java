@@ -60,6 +60,15 @@ public final class Certificates {
                 key("authority").toString()));
     }
 
+    /** Makes one more certificate that the authority signed, and that has expired. */
+    void signExpired(String name) {
+        sign(name);
+        String request = directory.resolve(name + "-request.pem").toString();
+        Program.of("openssl", "req", "-new", "-key", key(name).toString(), "-subj", "/CN=" + name, "-out", request).output();
+        Program.of("openssl", "x509", "-req", "-in", request, "-CA", authority().toString(), "-CAkey", key("authority").toString(),
+                "-days", "-1", "-out", certificate(name).toString()).output();
+    }
+
     /** Puts one that has expired in the place of a certificate. */
     void expire(String name) throws IOException {
         Files.writeString(certificate(name), Program.of("openssl", "x509", "-new", "-subj", "/CN=" + name, "-key", key(name).toString(), "-days", "-1")

@@ -126,7 +126,7 @@ class TlsTest {
     void aStrangerIsRefused() {
         try (Listener listener = listen(files.settings("server", "ca"))) {
             assertNotEquals(0, files.client(listener.boundPort(), "stranger", caOption("ca")).status());
-            wire.awaitLog("stream_ssl\\|WARN\\|ssl:127.0.0.1:[0-9]+: SSL_accept: certificate verify failed \\(.*\\)$");
+            wire.awaitLog("stream_ssl\\|WARN\\|SSL_accept: .*::certificate verify failed \\(.*\\) \\(ssl:127.0.0.1:[0-9]+\\)$");
             wire.awaitLog("reconnect\\|WARN\\|ssl:127.0.0.1:[0-9]+: connection dropped \\(Protocol error\\)$");
             assertTrue(accepted.isEmpty());
         }
@@ -137,7 +137,7 @@ class TlsTest {
         try (Listener listener = listen(files.settings("server", "ca"))) {
             // The client's input stays open, so that the refusal comes before the client's own end.
             Processes.run(directory, "sh", "-c", "sleep 3 | openssl s_client -connect 127.0.0.1:" + listener.boundPort());
-            wire.awaitLog("SSL_accept: peer did not return a certificate$");
+            wire.awaitLog("SSL_accept: error:0A0000C7:SSL routines::peer did not return a certificate ");
             assertTrue(accepted.isEmpty());
         }
     }
@@ -151,9 +151,9 @@ class TlsTest {
             while (plain.receive() != null) {
                 continue;
             }
-            wire.awaitLog("SSL_accept: the other side does not speak SSL/TLS$");
+            wire.awaitLog("SSL_accept: the other side does not speak SSL/TLS ");
             assertNull(silent.receive());
-            wire.awaitLog("SSL_accept: handshake timed out after 10000ms$");
+            wire.awaitLog("SSL_accept: handshake timed out after 10000ms ");
             Waiting.until("both to be gone", () -> listener.connectionCount() == 0);
         }
     }
@@ -162,7 +162,7 @@ class TlsTest {
     void aServerThatTheClientDistrustsHearsOfIt() {
         try (Listener listener = listen(files.settings("server", "ca"))) {
             assertNotEquals(0, files.client(listener.boundPort(), "client", caOption("otherca")).status());
-            wire.awaitLog("stream_ssl\\|WARN\\|ssl:127.0.0.1:[0-9]+: SSL_accept: .*unknown_ca");
+            wire.awaitLog("stream_ssl\\|WARN\\|SSL_accept: error:0A000418:SSL routines::tlsv1 alert unknown ca ");
         }
     }
 
@@ -235,7 +235,7 @@ class TlsTest {
     void aServerThatHasNoAuthorityYetRefusesClients() {
         try (Listener listener = listen(files.settings("server", new TrustBootstrap(directory.resolve("boot.pem"))))) {
             assertNotEquals(0, files.client(listener.boundPort(), "client", caOption("ca")).status());
-            wire.awaitLog("SSL_accept: certificate verify failed \\(there is no CA certificate yet to verify it with\\)$");
+            wire.awaitLog("SSL_accept: .*::certificate verify failed \\(there is no CA certificate yet to verify it with\\)");
         }
     }
 

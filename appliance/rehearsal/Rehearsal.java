@@ -67,7 +67,7 @@ public final class Rehearsal {
             rehearsal.cluster();
             if (yield == Stage.Yield.CLASS_LISTS) {
                 Path lists = Path.of(arguments[1]);
-                ClassList.merge(stage.resolve(""), List.of("tool", "client", "appctl"), lists.resolve("tool.classes"));
+                ClassList.merge(stage.resolve(""), List.of("tool", "client", "client-tls", "appctl"), lists.resolve("tool.classes"));
                 ClassList.merge(stage.resolve(""), List.of("server"), lists.resolve("server.classes"));
                 ClassList.merge(stage.resolve(""), List.of("member", "cluster", "witness"), lists.resolve("member.classes"));
             }
@@ -102,6 +102,7 @@ public final class Rehearsal {
                 }
             }
             client(server);
+            clientOverTls(certificate, listening.group(1));
             appctl(server);
             backup.start("ovsdb-server", List.of(writeDatabase("backup.db").toString(), "--remote=punix:" + backup.socket(),
                     "--sync-from=unix:" + server.socket()));
@@ -221,6 +222,15 @@ public final class Rehearsal {
     private void client(Daemon server) throws Exception {
         Path cache = stage.newCache("client");
         stage.run(cache, "ovsdb-client", "--timeout=60", "dump", "unix:" + server.socket());
+        Stage.require(cache);
+    }
+
+    /** ovsdb-client as a probe runs it every few seconds. It has a cache of its own, because the native calls for TLS would slow down every other start. */
+    private void clientOverTls(Certificate certificate, String port) throws Exception {
+        Path cache = stage.newCache("client-tls");
+        stage.run(cache, "ovsdb-client", "--timeout=60", "-p", certificate.key().toString(), "-c", certificate.certificate().toString(),
+                "-C", certificate.certificate().toString(), "query", "ssl:127.0.0.1:" + port,
+                "[\"_Server\",{\"op\":\"select\",\"table\":\"Database\",\"where\":[],\"columns\":[\"name\",\"leader\"]}]");
         Stage.require(cache);
     }
 

@@ -190,6 +190,8 @@ start() {
 
 # What every program has: the collector that starts fastest, no files for jstat, native calls.
 common="-XX:+UseSerialGC -XX:-UsePerfData --enable-native-access=ALL-UNNAMED"
+# For the choice of a TLS alert (JdkTls.java). An archive of classes is used only if link-classes gave the same option.
+common="$common --add-opens=java.base/sun.security.ssl=ALL-UNNAMED"
 
 # A tool ends soon: only the compiler that starts fastest, and answers to two questions for which the JDK and SLF4J would
 # otherwise search all jars. docs/decisions/jvm-options.md says what each is worth.
@@ -288,7 +290,10 @@ launch() {
         client)
             read_daemon_options "$@"
             silent=no
-            start client.aot dev.understudy.cli.client.ClientMain "$tool" "$@"
+            cache=client.aot
+            # A run over TLS ends before compiling what was hot in the training would pay.
+            case "$*" in *ssl:*) cache=client-tls.aot tool="$tool -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining" ;; esac
+            start "$cache" dev.understudy.cli.client.ClientMain "$tool" "$@"
             ;;
         understudy) start understudy.aot dev.understudy.cli.understudy.UnderstudyMain "$tool" "$@" ;;
         # It reads the logs of clusters with what would otherwise make the JVM complain.

@@ -54,7 +54,7 @@ public final class Rpm {
         try (RpmBuilder rpm = new RpmBuilder("understudy", numbers, arguments[3], Path.of(arguments[1]), options)) {
             describe(rpm.getInformation());
             rpm.setHeaderCustomizer(header -> header.putInt(RpmTag.BUILDTIME, time));
-            for (String required : List.of("glibc", "zlib", "shadow-utils", "perl-interpreter")) {
+            for (String required : List.of("glibc", "zlib", "openssl-libs", "shadow-utils", "perl-interpreter")) {
                 rpm.addRequirement(required, "");
             }
             rpm.setPreInstallationScript(script("before-install"));

@@ -29,7 +29,7 @@ final class HttpProcess implements AutoCloseable {
             "-XX:+ExitOnOutOfMemoryError");
     /** What this program was started with and that one is, too: properties, archives of classes, and rights. */
     private static final List<String> SHARED_OPTIONS = List.of("-D", "-Xlog:", "-XX:AOTCache=", "-XX:SharedArchiveFile=", "-XX:+UseCompactObjectHeaders",
-            "-XX:ErrorFile=", "--enable-native-access=", "--sun-misc-unsafe-memory-access=");
+            "-XX:ErrorFile=", "--enable-native-access=", "--add-opens=", "--sun-misc-unsafe-memory-access=");
     private static final int END_LIMIT_SECONDS = 2;
     private static final Logger LOG = LoggerFactory.getLogger("http");
 

@@ -193,6 +193,17 @@ class LauncherTest {
     }
 
     @Test
+    void aClientOverTlsHasACacheOfItsOwn() throws Exception {
+        Map<String, String> environment = Map.of("UNDERSTUDY_JAVA", javaSaying("25", "for argument; do echo \"<$argument>\"; done").toString());
+        for (String cache : List.of("client", "client-tls")) {
+            Files.setLastModifiedTime(Files.createFile(target().resolve(cache + ".aot")), FileTime.fromMillis(1_000));
+        }
+        Files.setLastModifiedTime(target().resolve("understudy.jar"), FileTime.fromMillis(500));
+        assertTrue(run(environment, "ovsdb-client", "list-dbs", "unix:db.sock").output().contains("/client.aot>"));
+        assertTrue(run(environment, "ovsdb-client", "list-dbs", "ssl:127.0.0.1:6641").output().contains("/client-tls.aot>"));
+    }
+
+    @Test
     void aCacheIsUsedOnlyWhenItWasMadeFromTheJar() throws Exception {
         Path home = javaSaying("25.0.3", "for argument; do echo \"<$argument>\"; done");
         Map<String, String> environment = Map.of("UNDERSTUDY_JAVA", home.toString());

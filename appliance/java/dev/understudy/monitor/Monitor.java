@@ -173,6 +173,14 @@ public final class Monitor {
         return phase == Phase.FOLLOWING && method.hasTransactionIds() && tellsIds ? Update.nothing(toldId) : null;
     }
 
+    /**
+     * An update without rows that replaces the transaction id which the client asked for in vain. Call it after the dump. Null when the client asked for
+     * none, or is ovsdb-client, which would only print it.
+     */
+    public Update replaceRequestedId() {
+        return UuidAtom.ZERO.equals(requestedId) || MonitorRequest.isUnnamed(id) ? null : repeatLastId();
+    }
+
     private Update told(Update update) {
         if (update != null) {
             toldId = update.lastId();

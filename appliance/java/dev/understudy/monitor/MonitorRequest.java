@@ -18,6 +18,11 @@ public record MonitorRequest(MonitorMethod method, byte[] id, SharedViewKey key,
      * for scripts that know the peer's output: it is told ids when it has named one itself.
      */
     public MonitorRequest ofStandalone() {
-        return new MonitorRequest(method, id, key, lastId, tellsIds && !(lastId.equals(UuidAtom.ZERO) && Arrays.equals(id, NO_NAME)));
+        return new MonitorRequest(method, id, key, lastId, tellsIds && !(lastId.equals(UuidAtom.ZERO) && isUnnamed(id)));
+    }
+
+    /** Whether a monitor's id is null, as that of ovsdb-client is. */
+    static boolean isUnnamed(byte[] id) {
+        return Arrays.equals(id, NO_NAME);
     }
 }

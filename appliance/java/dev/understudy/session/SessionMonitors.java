@@ -214,6 +214,8 @@ final class SessionMonitors {
         DUMPS.increment();
         watch.dump = reply.contents(moment, lastId, () -> onLoop(() -> {
             connection.endParts();
+            // libovsdb ignores the id in a reply with "found": false. It would later resume from its old id, on a server that still knows that one.
+            send(watch.monitor, watch.monitor.replaceRequestedId());
             begun(watch);
         }), this::fault);
         watch.database.add(session);

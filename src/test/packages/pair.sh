@@ -67,7 +67,7 @@ touch /enough
 wait "$writer"
 sleep 1
 for port in 6641 6642; do
-    ovsdb-client --no-headings dump tcp:127.0.0.1:$port Theatre Actor name | tr -d '"' | sort > /there
+    ovsdb-client --no-leader-only --no-headings dump tcp:127.0.0.1:$port Theatre Actor name | tr -d '"' | sort > /there
     [ -z "$(sort /acknowledged | comm -23 - /there)" ]
 done
 wc -l /acknowledged

@@ -52,11 +52,10 @@ final class NextSteps {
                         + member.localAddress().substring(member.localAddress().indexOf(':') + 1) + secret.map(" "::concat).orElse("")));
     }
 
-    /** It is not the default: with it, tools want nothing of a backup unless they are told. */
-    void pairModel(Path description) {
+    void clients() {
         lines.addAll(List.of("",
-                "If clients get the addresses of both servers, they need this on each to find the active one:",
-                "  echo --pair-model=clustered >> " + description));
+                "Give clients the addresses of all servers: they find the active one.",
+                "To read from a backup, ovsdb-client and ovn-nbctl need --no-leader-only."));
     }
 
     void print() {

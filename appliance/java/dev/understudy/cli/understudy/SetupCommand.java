@@ -179,7 +179,8 @@ final class SetupCommand {
         if (model == DeploymentModel.CLUSTER) {
             steps.cluster(Instance.membership(database), clusterSecret());
         } else if (model != DeploymentModel.ALONE) {
-            steps.pairModel(instances.description(name));
+            lines.add("--pair-model=clustered");
+            steps.clients();
         }
         write(lines);
         steps.print();

@@ -79,7 +79,7 @@ class InstanceSetupTest {
                 && said.contains("'/nowhere': no such file") && said.contains("port 6641 is that of the instance one") && said.contains("'70000' is no port")
                 && said.contains("not reached yet: 127.0.0.1:" + partner + ": Connection refused") && said.contains("yes or no?"), said);
         assertEquals(List.of("--remote=ptcp:" + port, "--server-name=" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip(),
-                "--sync-from=tcp:127.0.0.1:" + partner, "--active"), options("two"));
+                "--sync-from=tcp:127.0.0.1:" + partner, "--active", "--pair-model=clustered"), options("two"));
     }
 
     @Test
@@ -98,7 +98,7 @@ class InstanceSetupTest {
         Path secret = Files.writeString(directory.resolve("group.secret"), "0123456789abcdef");
         Outcome server = setup("nb", "--listen=" + Ports.free(), "--server-name=a", group, "--group-secret=" + secret);
         assertEquals(0, server.status(), server::toString);
-        assertTrue(server.out().contains("echo --pair-model=clustered >> " + directory.resolve("nb.conf")), server::toString);
+        assertTrue(options("nb").contains("--pair-model=clustered"));
         assertTrue(options("nb").containsAll(List.of("--server-name=a", group, "--group-secret=" + secret, "--sync-from=group", "--failover=vote")));
         Outcome witness = understudy("setup", "w", "--witness", "--server-name=w", group, "--group-secret=" + secret).run();
         assertEquals(0, witness.status(), witness::toString);

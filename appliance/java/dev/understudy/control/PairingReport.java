@@ -61,8 +61,12 @@ final class PairingReport {
         StringBuilder out = new StringBuilder();
         for (DatabaseStatus status : databases) {
             out.append("database ").append(status.database()).append(": ").append(judgement(status).health().word())
-                    .append(", epoch ").append(epoch(status.roleStatus().epoch())).append(", policy ").append(policy(status)).append('\n');
+                    .append(status.isStandalone() ? ", standalone" : ", epoch " + epoch(status.roleStatus().epoch()) + ", policy " + policy(status))
+                    .append('\n');
             findings(out, judgement(status));
+            if (status.isStandalone()) {
+                continue;
+            }
             if (status.changedMs() > 0) {
                 out.append("  ").append(server).append(" is ").append(status.roleStatus().role()).append(" since ")
                         .append(Instant.ofEpochMilli(status.changedMs()))
@@ -186,7 +190,7 @@ final class PairingReport {
     private void write(JsonWriter out, DatabaseStatus status) {
         out.beginObject().name("database").value(status.database()).name("role").value(status.roleStatus().role().toString())
                 .name("state").value(status.roleStatus().state()).name("health").value(judgement(status).health().word())
-                .name("epoch").value(status.roleStatus().epoch().number())
+                .name("standalone").value(status.isStandalone()).name("epoch").value(status.roleStatus().epoch().number())
                 .name("active").value(status.roleStatus().epoch().active().name())
                 .name("policy").value(CommitPolicies.text(status.roleStatus().policy())).name("lineage").value(status.roleStatus().last().lineage().toString())
                 .name("position").value(status.roleStatus().last().index()).name("position_id").value(status.roleStatus().last().id().toString())

@@ -75,7 +75,9 @@ final class PairingOverview {
             SyncState state = present.getOrDefault(name, new SyncState.Active());
             DatabaseStatus known = byName.get(name);
             DatabaseStatus status = known != null ? known : new DatabaseStatus(name, apart(host, state), troubled.apply(name), 0, "");
-            all.add(new DatabaseStatus(name, status.roleStatus(), List.copyOf(others(host, status, mayWait)), status.changedMs(), status.reason()));
+            List<PeerStatus> others = List.copyOf(others(host, status, mayWait));
+            boolean isStandalone = known == null && others.isEmpty() && status.roleStatus().isActive() && settings.apply(name).source() == null;
+            all.add(new DatabaseStatus(name, status.roleStatus(), others, status.changedMs(), status.reason(), null, isStandalone));
         });
         return all;
     }

@@ -12,8 +12,15 @@ import java.util.List;
  * @param changedMs when the role changed last, in ms since 1970; 0 when it did not since the start
  * @param reason why the role changed last; empty when it did not
  * @param member how this server is called in the cluster of the database; null when it has none, and this server its usual name
+ * @param isStandalone whether no other server has the database, and none is configured
  */
-public record DatabaseStatus(String database, RoleStatus roleStatus, List<PeerStatus> peers, long changedMs, String reason, ServerId member) {
+public record DatabaseStatus(String database, RoleStatus roleStatus, List<PeerStatus> peers, long changedMs, String reason, ServerId member,
+        boolean isStandalone) {
+    /** A database that other servers have too. */
+    public DatabaseStatus(String database, RoleStatus roleStatus, List<PeerStatus> peers, long changedMs, String reason, ServerId member) {
+        this(database, roleStatus, peers, changedMs, reason, member, false);
+    }
+
     /** A database that has no cluster. */
     public DatabaseStatus(String database, RoleStatus roleStatus, List<PeerStatus> peers, long changedMs, String reason) {
         this(database, roleStatus, peers, changedMs, reason, null);

@@ -127,7 +127,7 @@ final class ServerCommands {
             try {
                 String[] wordAndStatus = answer(server, STATUS, CHECK).split("\n", 2);
                 int status = status(server, wordAndStatus[0]);
-                print(server + ": " + wordAndStatus[0] + roles(server) + (status == 0 ? "" : "\n" + wordAndStatus[1]));
+                print(server + ": " + wordAndStatus[0] + roles(server, wordAndStatus[1]) + (status == 0 ? "" : "\n" + wordAndStatus[1]));
                 worst = Math.max(worst, status);
             } catch (FatalException e) {
                 print(e.getMessage());
@@ -138,11 +138,16 @@ final class ServerCommands {
     }
 
     /** What a server is for each of its databases; nothing for a witness, which has none. */
-    private String roles(String server) {
+    private String roles(String server, String status) {
         JsonRpcMessage answer = call(server, "understudy/figures", List.of());
         List<TopSample.Database> databases = answer.kind() == JsonRpcMessage.Kind.ERROR ? List.of()
                 : TopSample.read(answer.result().readString().getBytes(StandardCharsets.UTF_8), 0).databases();
-        return databases.isEmpty() ? "" : " (" + String.join(", ", databases.stream().map(database -> database.name() + " " + database.role()).toList()) + ")";
+        return databases.isEmpty() ? "" : " (" + String.join(", ", databases.stream().map(database -> role(database, status)).toList()) + ")";
+    }
+
+    private static String role(TopSample.Database database, String status) {
+        boolean isStandalone = status.lines().anyMatch(line -> line.startsWith("database " + database.name() + ": ") && line.endsWith(", standalone"));
+        return database.name() + " " + (isStandalone ? "standalone" : database.role());
     }
 
     private int ask(String server, String method, List<String> arguments) {

@@ -52,7 +52,7 @@ class InstanceNamesTest {
     @Test
     void ofSeveralEachHasItsLine() throws IOException {
         Files.writeString(directory.resolve("machine/idle.conf"), "--no-dbs");
-        assertSays(0, "idle does not run; start it with: systemctl start understudy@idle\npair: ok (D active)\n", "status");
+        assertSays(0, "idle does not run; start it with: systemctl start understudy@idle\npair: ok (D standalone)\n", "status");
         assertSays(FAILED, "pair: ok", "status", "--check");
         assertSays(1, "which server is meant? Name one with -t: idle, pair", "promote");
         assertSays(1, "idle does not run", "status", "-t", "idle");

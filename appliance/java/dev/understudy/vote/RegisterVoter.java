@@ -15,8 +15,12 @@ import dev.understudy.rpc.Credentials;
 import dev.understudy.rpc.Port;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.util.FileUtils;
@@ -27,8 +31,6 @@ import org.slf4j.LoggerFactory;
 final class RegisterVoter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("vote");
 
-    /** Is there as long as this directory's voter takes part. */
-    private static final String MEMBER_FILE = "member";
     private static final long JOIN_EVERY_MS = 300;
 
     private final VoteSettings settings;
@@ -47,7 +49,11 @@ final class RegisterVoter implements AutoCloseable {
         this.credentials = credentials;
         this.supervisor = new MemberSupervisor(settings.directory(), new Owner());
         this.log = new RegisterLog(supervisor);
-        PrivateDirectory.make(settings.directory());
+        try {
+            PrivateDirectory.make(settings.directory());
+        } catch (AccessDeniedException e) {
+            throw new IOException(e.getFile() + ": Permission denied", e);
+        }
         Port.requirePossible(settings.address());
         try {
             isJoining = !resume();
@@ -63,18 +69,30 @@ final class RegisterVoter implements AutoCloseable {
         supervisor.start();
     }
 
-    /** Whether this directory's voter takes part. What it holds otherwise is left from an attempt to, and worth nothing. */
-    static boolean isMember(VoteSettings settings) {
-        return Files.exists(settings.directory().resolve(MEMBER_FILE)) && Files.isDirectory(settings.logDirectory());
+    /**
+     * Whether this directory's voter takes part. What it holds otherwise is left from an attempt to, and worth nothing.
+     *
+     * @throws IOException when that cannot be found out. A directory that may not be read must not be taken for an empty one
+     */
+    static boolean isMember(VoteSettings settings) throws IOException {
+        try {
+            return Files.readAttributes(settings.directory().resolve(VoteDirectory.MEMBER_FILE), BasicFileAttributes.class).isRegularFile()
+                    && Files.readAttributes(settings.logDirectory(), BasicFileAttributes.class).isDirectory();
+        } catch (NoSuchFileException e) {
+            return false;
+        }
     }
 
     /** Returns false when the voter has to join, because it has no log or a damaged one. */
     private boolean resume() throws IOException {
         try {
+            VoteDirectory.restoreAccess(settings.directory());
             if (isMember(settings)) {
                 start(true, true);
                 return true;
             }
+        } catch (AccessDeniedException e) {
+            throw denied(e);
         } catch (DamagedFileException e) {
             if (!settings.repairsItself()) {
                 throw e;
@@ -83,6 +101,10 @@ final class RegisterVoter implements AutoCloseable {
                     "joining the other voters again");
         }
         return false;
+    }
+
+    private IOException denied(AccessDeniedException e) {
+        return new IOException(e.getFile() + ": Permission denied; give this user access: " + VoteDirectory.remedy(settings.directory()), e);
     }
 
     /** @param founds whether all voters are members until the log says otherwise */
@@ -94,7 +116,7 @@ final class RegisterVoter implements AutoCloseable {
     private void join() throws IOException, InterruptedException {
         isJoining = true;
         // Else the log that an unfinished attempt leaves would count after the next start.
-        if (Files.deleteIfExists(settings.directory().resolve(MEMBER_FILE))) {
+        if (Files.deleteIfExists(settings.directory().resolve(VoteDirectory.MEMBER_FILE))) {
             new LocalDisk().syncDirectory(settings.directory());
         }
         FileUtils.deleteFully(settings.logDirectory());
@@ -126,7 +148,8 @@ final class RegisterVoter implements AutoCloseable {
 
     /** Says that what is in the directory from now on counts. */
     private void remember() throws IOException {
-        try (FileChannel channel = LocalDisk.channel(settings.directory().resolve(MEMBER_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        Path file = settings.directory().resolve(VoteDirectory.MEMBER_FILE);
+        try (FileChannel channel = LocalDisk.channel(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
         new LocalDisk().syncDirectory(settings.directory());

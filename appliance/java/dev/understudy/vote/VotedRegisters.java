@@ -6,6 +6,8 @@ import dev.understudy.failover.RegisterStore;
 import dev.understudy.raft.Member;
 import dev.understudy.rpc.Credentials;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -245,6 +247,21 @@ public final class VotedRegisters implements AutoCloseable {
     }
 
     private VoterTrouble findTrouble() {
+        boolean isStored;
+        try {
+            if (!Files.isExecutable(settings.logDirectory())) {
+                VoteDirectory.restoreAccess(settings.directory());
+            }
+            isStored = RegisterVoter.isMember(settings);
+        } catch (AccessDeniedException e) {
+            return new VoterTrouble("the voter here cannot use " + e.getFile() + ": Permission denied", VoteDirectory.remedy(settings.directory()));
+        } catch (IOException e) {
+            isStored = false;
+        }
+        return findTrouble(isStored);
+    }
+
+    private VoterTrouble findTrouble(boolean isStored) {
         Member member = voter.member();
         String stall = DiskWatch.stall(settings.directory());
         String failure = voter.failure();
@@ -257,7 +274,7 @@ public final class VotedRegisters implements AutoCloseable {
             return new VoterTrouble(obstacle, "check the network and the disks of both voters");
         } else if (!voter.isJoining()) {
             presentMs = nowMs();
-            return RegisterVoter.isMember(settings) ? null : new VoterTrouble(settings.directory() + " was removed or emptied, and the voter here keeps "
+            return isStored ? null : new VoterTrouble(settings.directory() + " was removed or emptied, and the voter here keeps "
                     + "nothing on its disk", "restart this process while all other voters run");
         }
         return nowMs() - presentMs < ABSENCE_LIMIT_MS ? null

@@ -12,6 +12,7 @@ import dev.understudy.configuration.FailoverSettings;
 import dev.understudy.configuration.PairModel;
 import dev.understudy.configuration.PairSettings;
 import dev.understudy.configuration.SyncSettings;
+import dev.understudy.disk.FilePaths;
 import dev.understudy.failover.CommitPolicy;
 import dev.understudy.group.GroupException;
 import dev.understudy.group.GroupSettings;
@@ -19,13 +20,16 @@ import dev.understudy.group.MemberAddress;
 import dev.understudy.socket.MalformedRemoteException;
 import dev.understudy.socket.Remote;
 import dev.understudy.tls.ServerCertificates;
+import dev.understudy.vote.VoteDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The options of a server about other servers that have the same databases. */
 final class PairOptionsReader {
@@ -169,11 +173,12 @@ final class PairOptionsReader {
      * What holds for all databases that other servers have copies of.
      *
      * @param lasting makes the name of a file one that stays right
+     * @param files the database files; only needed for a voter
      */
-    FailoverSettings failover(UnaryOperator<String> lasting) {
+    FailoverSettings failover(UnaryOperator<String> lasting, Supplier<List<Path>> files) {
         GroupSettings group = group(lasting);
         return new FailoverSettings(name(), mode, group, voters(group), groupRemote(), policy(), model,
-                voteDirectory(lasting), registerProgram(lasting));
+                voteDirectory(lasting, files), registerProgram(lasting));
     }
 
     /** The names that certificates of servers carry, or null. */
@@ -210,14 +215,19 @@ final class PairOptionsReader {
         return program;
     }
 
-    private Path voteDirectory(UnaryOperator<String> lasting) {
+    private Path voteDirectory(UnaryOperator<String> lasting, Supplier<List<Path>> files) {
         if (mode != FailoverMode.VOTE) {
             if (voteDirectory != null) {
                 throw wrong("--vote-directory", voteDirectory, "there is no --failover=vote");
             }
             return null;
         }
-        return voteDirectory == null ? directories.database().resolve(name() + ".vote") : Path.of(lasting.apply(voteDirectory));
+        if (voteDirectory != null) {
+            return Path.of(lasting.apply(voteDirectory));
+        }
+        // Earlier releases kept it in the default directory of databases.
+        return VoteDirectory.choose(name(), Stream.concat(files.get().stream().map(file -> FilePaths.directory(FilePaths.followLinks(file.toAbsolutePath()))),
+                Stream.of(directories.database())).toList());
     }
 
     private CommitPolicy policy() {

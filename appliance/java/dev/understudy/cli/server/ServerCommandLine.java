@@ -9,9 +9,11 @@ import dev.understudy.cli.Option;
 import dev.understudy.cli.OptionParser;
 import dev.understudy.cli.TapeOptions;
 import dev.understudy.cli.TlsOptions;
+import dev.understudy.configuration.AdministrationException;
 import dev.understudy.configuration.Configuration;
 import dev.understudy.configuration.Configuration.NamedDatabase;
 import dev.understudy.configuration.ConfigurationFile;
+import dev.understudy.configuration.DatabaseSettings;
 import dev.understudy.configuration.DatabaseSettings.InFile;
 import dev.understudy.configuration.Durability;
 import dev.understudy.configuration.RemoteSettings;
@@ -74,8 +76,20 @@ final class ServerCommandLine {
         if (tape.areGiven()) {
             checkThatTapesCan(configuration);
         }
-        return new ServerSettings(configuration, file(operands), controlSocket(), daemon, run, tlsNames(), durability, columnDiff,
-                dataConversion, tape.ofServer(), pair.failover(daemon::lasting), http.settings(tls, daemon::lasting), clusterSecret(), warmsUp, repairsItself);
+        ConfigurationFile file = file(operands);
+        return new ServerSettings(configuration, file, controlSocket(), daemon, run, tlsNames(), durability, columnDiff, dataConversion, tape.ofServer(),
+                pair.failover(daemon::lasting, () -> databaseFiles(configuration, file)), http.settings(tls, daemon::lasting), clusterSecret(), warmsUp,
+                repairsItself);
+    }
+
+    /** The database files that the server starts with, sorted by name. */
+    private static List<Path> databaseFiles(Configuration given, ConfigurationFile file) {
+        try {
+            return (file == null ? given : file.read()).databases().entrySet().stream()
+                    .filter(database -> !(database.getValue() instanceof DatabaseSettings.Relay)).map(database -> Path.of(database.getKey())).toList();
+        } catch (AdministrationException e) {
+            throw new FatalException(e.getMessage(), e);
+        }
     }
 
     /** All options, in the order in which an ambiguity lists them. */

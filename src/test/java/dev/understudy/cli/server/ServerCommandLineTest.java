@@ -26,10 +26,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -186,6 +188,29 @@ class ServerCommandLineTest {
         assertEquals(Set.of("a", "b", "w"), voting.voters());
         assertNull(voting.remote());
         assertEquals("tcp:x:1", read("--group=" + members, "--group-secret=" + secret, "--server-name=a", "--group-remote=tcp:x:1").failover().remote());
+    }
+
+    @Test
+    void aVoterKeepsNewStateBesideItsDatabaseAndOldStateWhereItIs(@TempDir Path temporary) throws IOException {
+        Path directory = temporary.toRealPath();
+        environment.put("OVS_DBDIR", directory.resolve("etc").toString());
+        String secret = "--group-secret=" + Files.writeString(directory.resolve("secret"), "0123456789abcdef0123456789abcdef");
+        Function<String, Path> votes = database ->
+                read("--group=a=h:1000,b=h:2000,w=h:3000", secret, "--server-name=a", "--failover=vote", database).failover().voteDirectory();
+        String database = directory.resolve("lib/nb.db").toString();
+        Path beside = directory.resolve("lib/a.vote");
+        Path old = directory.resolve("etc/a.vote");
+        Path file = Files.writeString(directory.resolve("configuration"), "{\"databases\":{\"" + database + "\":null}}");
+        assertEquals(beside, votes.apply(database));
+        assertEquals(beside, votes.apply("--config-file=" + file));
+        assertEquals(old, votes.apply("--no-dbs"));
+
+        Files.setLastModifiedTime(Files.createFile(Files.createDirectories(old).resolve("member")), FileTime.fromMillis(1_000));
+        assertEquals(old, votes.apply(database));
+        Files.createDirectories(beside);
+        assertEquals(old, votes.apply(database));
+        Files.createFile(beside.resolve("member"));
+        assertEquals(beside, votes.apply(database), "the voter has joined there later");
     }
 
     @Test

@@ -41,6 +41,11 @@ public record PersistentFacts(Epoch seen, Register register, Epoch begun, Sorted
         return NONE.withCommitted(shown);
     }
 
+    /** The same of a server that knows of an epoch. */
+    public PersistentFacts withSeen(Epoch epoch) {
+        return new PersistentFacts(epoch, register, begun, members, committed, committedIn, lives, demoted, hasLost, reached);
+    }
+
     /** The same with another position up to which everything is committed. */
     public PersistentFacts withCommitted(Position position) {
         return new PersistentFacts(seen, register, begun, members, position, committedIn, lives, demoted, hasLost, reached);
@@ -73,7 +78,7 @@ public record PersistentFacts(Epoch seen, Register register, Epoch begun, Sorted
     }
 
     /** The same of a log that lacks something that it once had, or does not any more. */
-    PersistentFacts withLoss(boolean isLost) {
+    public PersistentFacts withLoss(boolean isLost) {
         return new PersistentFacts(seen, register, begun, members, committed, committedIn, lives, demoted, isLost, reached);
     }
 }

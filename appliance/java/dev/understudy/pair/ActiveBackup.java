@@ -10,6 +10,7 @@ import dev.understudy.transact.Execution;
 import dev.understudy.transact.Journal;
 import dev.understudy.transact.ServedDatabase;
 import dev.understudy.transact.ServiceModel;
+import dev.understudy.value.UuidAtom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -46,6 +47,11 @@ final class ActiveBackup implements ServiceModel {
     @Override
     public String word() {
         return (copy().isShownAsClustered() ? PairModel.CLUSTERED : PairModel.STANDALONE).word();
+    }
+
+    @Override
+    public UuidAtom serverId() {
+        return copy().serverId();
     }
 
     @Override

@@ -11,8 +11,11 @@ import dev.understudy.engine.Conversion;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.UuidSource;
 import dev.understudy.failover.ClientService;
+import dev.understudy.failover.Epoch;
+import dev.understudy.failover.ServerId;
 import dev.understudy.health.HealthFacts;
 import dev.understudy.monitor.History;
+import dev.understudy.record.Fork;
 import dev.understudy.record.HistoryLimits;
 import dev.understudy.record.Position;
 import dev.understudy.record.RowCounts;
@@ -83,6 +86,8 @@ public final class DatabaseHost implements AutoCloseable {
     private final DatabaseOwner owner;
     private final FactsFile facts;
     private final OfflineChange offline;
+    /** The promotions in a file that was opened without facts, oldest first. */
+    private final List<Fork> forks;
     /** What {@link #look} found. */
     private volatile boolean isGone;
     private volatile boolean hasRoom = true;
@@ -104,7 +109,13 @@ public final class DatabaseHost implements AutoCloseable {
         FileOptions fileOptions = FileOptions.readWrite(locks, new HistoryLimits(History.TRANSACTIONS_LIMIT, History.SIZE_LIMIT_BYTES), uuids)
                 .upTo(facts.facts() == null ? Long.MAX_VALUE : facts.facts().committedIndex());
         this.file = DatabaseFile.open(path, options.columnDiff() ? fileOptions : fileOptions.withoutColumnDiffs());
-        this.offline = OfflineChange.find(file, facts, options.tape()::dateMs);
+        try {
+            this.offline = OfflineChange.find(path, file, facts, options.tape()::dateMs);
+        } catch (OvsdbException e) {
+            file.close();
+            throw e;
+        }
+        this.forks = facts.facts() == null ? List.copyOf(file.forks()) : List.of();
         String name = file.database().schema().name();
         this.writer = new Writer(threads.database("writer-" + name));
         this.syncer = options.tape().isLive() ? Syncer.start(file) : Syncer.immediate(file);
@@ -249,6 +260,17 @@ public final class DatabaseHost implements AutoCloseable {
     /** What is remembered of the part among copies. */
     FactsFile facts() {
         return facts;
+    }
+
+    /**
+     * The last epoch in a file that came without its facts, if the file shows that a server was active and another one took its place. Otherwise
+     * {@link Epoch#NONE}: a copy may begin a new pair.
+     */
+    Epoch successorOf(ServerId server) {
+        if (forks.stream().noneMatch(fork -> fork.active().equals(server.name())) || forks.getLast().active().equals(server.name())) {
+            return Epoch.NONE;
+        }
+        return new Epoch(forks.getLast().epoch(), new ServerId(forks.getLast().active()));
     }
 
     /** Does something a little later, on the timer's thread. */

@@ -32,8 +32,9 @@ public final class FactsFile {
      * How a database was when the server stopped.
      *
      * @param schema what identifies its schema ({@link dev.understudy.peering.SchemaSum})
+     * @param dateMs when, in ms since 1970; 0 when an earlier version wrote the file
      */
-    public record Stopped(Position position, String schema) {}
+    public record Stopped(Position position, String schema, long dateMs) {}
 
     /** Held while the file is written. Taken before this object's lock, which guards the fields. */
     private final Object saving = new Object();
@@ -94,15 +95,17 @@ public final class FactsFile {
     private void readStopped(JsonReader reader) {
         Position position = null;
         String sum = "";
+        long dateMs = 0;
         reader.beginObject();
         while (reader.nextMember()) {
             switch (reader.name()) {
                 case "position" -> position = PositionText.read(reader);
                 case "schema" -> sum = reader.readString();
+                case "time" -> dateMs = reader.readLong();
                 default -> reader.skipValue();
             }
         }
-        stopped = position == null ? null : new Stopped(position, sum);
+        stopped = position == null ? null : new Stopped(position, sum, dateMs);
     }
 
     private void readHistory(JsonReader reader) {
@@ -190,6 +193,22 @@ public final class FactsFile {
     /** The text of the database's schema when the file was last saved; or null. */
     synchronized byte[] schema() {
         return schema;
+    }
+
+    /** The name of the database that the facts are about; null when there are no facts, or an earlier version wrote them without the schema. */
+    synchronized String database() {
+        if (facts == null || schema == null) {
+            return null;
+        }
+        JsonReader reader = new JsonReader(schema);
+        reader.beginObject();
+        while (reader.nextMember()) {
+            if (reader.name().equals("name")) {
+                return reader.readString();
+            }
+            reader.skipValue();
+        }
+        return null;
     }
 
     /** Takes note of the database's schema. It is written with the next save. */
@@ -299,7 +318,7 @@ public final class FactsFile {
         }
         if (stopped != null) {
             PositionText.write(writer.name("stopped").beginObject().name("position"), stopped.position());
-            writer.name("schema").value(stopped.schema()).endObject();
+            writer.name("schema").value(stopped.schema()).name("time").value(stopped.dateMs()).endObject();
         }
         writer.name("history").beginArray();
         for (RoleChange change : history) {

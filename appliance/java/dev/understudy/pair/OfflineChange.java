@@ -1,12 +1,18 @@
 package dev.understudy.pair;
 
 import dev.understudy.peering.SchemaSum;
+import dev.understudy.record.FileKind;
 import dev.understudy.record.Position;
+import dev.understudy.record.RecordFile;
+import dev.understudy.record.TransactionVisitor;
 import dev.understudy.schema.DatabaseSchema;
+import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.storage.DatabaseFile;
 import dev.understudy.transact.DatabaseOwner;
 import dev.understudy.transact.ServedDatabase;
+import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,15 +35,24 @@ final class OfflineChange {
         this.after = after;
     }
 
-    /** Finds out what was done to a file that was just opened, and gives it back its place in the common history if it has lost it. */
-    static OfflineChange find(DatabaseFile file, FactsFile facts, LongSupplier dateMs) {
+    /**
+     * Finds out what was done to a file that was just opened, and gives it back its place in the common history if it has lost it.
+     *
+     * @throws OvsdbException when the file holds another database than the one that the facts are about
+     */
+    static OfflineChange find(Path path, DatabaseFile file, FactsFile facts, LongSupplier dateMs) {
         FactsFile.Stopped stopped = facts.takeStopped();
         DatabaseSchema schema = file.database().schema();
+        String remembered = facts.database();
+        if (remembered != null && !remembered.equals(schema.name())) {
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + " holds the database " + schema.name() + ", but " + facts.path() + " belongs to " + remembered
+                    + ": put the file of " + remembered + " back, or give this one another name");
+        }
         if (stopped == null || stopped.schema().equals(SchemaSum.of(schema)) && file.position().lineage().equals(stopped.position().lineage())) {
             return new OfflineChange(null, schema);
         }
         if (!file.position().lineage().equals(stopped.position().lineage()) && file.recordCount() == ANEW_RECORDS) {
-            place(file, facts, stopped.position(), dateMs);
+            place(path, file, facts, stopped, dateMs);
         }
         return new OfflineChange(stopped.schema().equals(SchemaSum.of(schema)) ? null : stopped.schema(), schema);
     }
@@ -46,15 +61,19 @@ final class OfflineChange {
     static void remember(DatabaseFile file, FactsFile facts) {
         try {
             if (facts.facts() != null) {
-                facts.save(new FactsFile.Stopped(file.position(), SchemaSum.of(file.database().schema())));
+                facts.save(new FactsFile.Stopped(file.position(), SchemaSum.of(file.database().schema()), System.currentTimeMillis()));
             }
         } catch (OvsdbException e) {
             LOG.warn("what is done to the file from now on will not be understood: {}", e.getMessage());
         }
     }
 
-    /** The server that was active has what counts, so the history goes on there; a backup has nothing of its own, and takes a copy. */
-    private static void place(DatabaseFile file, FactsFile facts, Position last, LongSupplier dateMs) {
+    /**
+     * The server that was active has what counts, so the history goes on there; a backup has nothing of its own, and takes a copy. A restored file gets a
+     * place too, so that the others accept it after a promotion by force, but it counts as a loss until then.
+     */
+    private static void place(Path path, DatabaseFile file, FactsFile facts, FactsFile.Stopped stopped, LongSupplier dateMs) {
+        Position last = stopped.position();
         String name = file.database().schema().name();
         if (!facts.wasActive()) {
             LOG.info("{}: the file was written anew by another program while this server did not run; a copy of the active server's takes its place", name);
@@ -63,12 +82,44 @@ final class OfflineChange {
         }
         Position next = new Position(last.lineage(), last.index() + 1, file.position().id());
         try {
+            boolean isRestored = isRestored(path, stopped.dateMs());
+            if (isRestored) {
+                facts.save(facts.facts().withLoss(true));
+            }
             file.beginInstall(file.database(), next, "written anew by another program", dateMs.getAsLong()).run();
-            LOG.warn("{}: the file was written anew by another program while this server did not run; it counts as what follows {}, and the others take a copy",
-                    name, last.text());
+            if (isRestored) {
+                LOG.warn("{}: the file is a restored backup or an older copy, and may lack what was here up to {}", name, last.text());
+            } else {
+                LOG.warn("{}: the file was written anew by another program while this server did not run; it counts as what follows {}, and the others take "
+                        + "a copy", name, last.text());
+            }
         } catch (OvsdbException e) {
             LOG.error("{}: the file was written anew by another program, and cannot be given its place in the common history: {}", name, e.getMessage());
         }
+    }
+
+    /** Whether the contents came from "ovsdb-client backup", or were written before the server stopped. A compaction of the server's file is neither. */
+    private static boolean isRestored(Path path, long stoppedMs) {
+        var contents = new TransactionVisitor() {
+            private long dateMs;
+            private boolean isBackup;
+
+            @Override
+            public void date(long time) {
+                dateMs = time;
+            }
+
+            @Override
+            public void comment(String comment) {
+                isBackup = comment != null && comment.contains("ovsdb-client backup");
+            }
+        };
+        try (RecordFile records = RecordFile.open(path, EnumSet.of(FileKind.STANDALONE))) {
+            if (records.next() && records.next()) {
+                records.visit(contents);
+            }
+        }
+        return contents.isBackup || contents.dateMs < stoppedMs;
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.understudy.pair;
 import dev.understudy.configuration.AdministrationException;
 import dev.understudy.configuration.CommitPolicies;
 import dev.understudy.configuration.FailoverMode;
+import dev.understudy.configuration.PairModel;
 import dev.understudy.configuration.PairSettings;
 import dev.understudy.configuration.ServerOptions;
 import dev.understudy.disk.DiskWatch;
@@ -263,9 +264,11 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     /** Lets a participation begin once nothing is shown of the database any more that is not released. */
     private void begin(Participation participation, DatabaseHost host) {
         host.copy().tell(participation);
+        host.copy().setServer(self());
         PersistentFacts known = remembered(host.facts());
+        Epoch successor = successor(host);
         CompletableFuture<PersistentFacts> facts = known != null ? CompletableFuture.completedFuture(known)
-                : host.copy().begin().thenApply(PersistentFacts::alone);
+                : host.copy().begin().thenApply(shown -> PersistentFacts.alone(shown).withSeen(successor));
         if (known != null && beginning(pair(participation.database()), known).isSureOfItself()) {
             // Writers who are early wait for a moment, rather than being told that this is a backup. Whoever may object must be able to connect.
             host.serve(new ClientService.Draining(Epoch.NONE));
@@ -282,6 +285,13 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
             LOG.error("{}: cannot take part in replication", participation.database(), failure);
             return null;
         });
+    }
+
+    /** Keeps a server with "--active" from becoming active again just because its database file was moved without its facts. */
+    private Epoch successor(DatabaseHost host) {
+        String name = options.failover().serverName();
+        boolean startsAsActive = !open.isDone() && beginning(pair(host.served().name()), null) == InitialRole.ACTIVE;
+        return name != null && startsAsActive ? host.successorOf(new ServerId(name)) : Epoch.NONE;
     }
 
     /** The name of this server: as configured, else as its files remember, else a new one. */
@@ -398,10 +408,15 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
             EventLog.tell("policy", "database", database, "policy", CommitPolicies.text(wanted.policy()), "was", CommitPolicies.text(before.policy()));
         }
         DatabaseHost host = hosts.get(database);
+        if (host != null && wanted.source() != null && wanted.model() == PairModel.CLUSTERED) {
+            // Before the partners have met: libovsdb reads the id only when it connects, and ignores a loss of leadership under another id.
+            host.copy().setServer(self());
+        }
         if (host != null && wanted.isPartial()) {
             leave(database, host, "it leaves tables out");
         }
-        if (host == null || wanted.isPartial() || !all.containsKey(database) && host.facts().facts() == null && registers == null) {
+        if (host == null || wanted.isPartial()
+                || !all.containsKey(database) && host.facts().facts() == null && registers == null && successor(host).equals(Epoch.NONE)) {
             if (before == null && host != null && options.tape().isLive() && beginning(wanted, null) == InitialRole.ACTIVE) {
                 first.ask(host);
             }

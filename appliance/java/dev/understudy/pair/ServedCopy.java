@@ -9,6 +9,7 @@ import dev.understudy.failover.Epoch;
 import dev.understudy.failover.LocalCopy;
 import dev.understudy.failover.PersistentFacts;
 import dev.understudy.failover.RecordLog;
+import dev.understudy.failover.ServerId;
 import dev.understudy.monitor.HistorySnapshot;
 import dev.understudy.record.HistoryEntry;
 import dev.understudy.record.LogEntry;
@@ -20,11 +21,14 @@ import dev.understudy.transact.Batch;
 import dev.understudy.transact.PendingTransaction;
 import dev.understudy.transact.ReleaseGate;
 import dev.understudy.transact.Transactor;
+import dev.understudy.value.UuidAtom;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,6 +55,8 @@ final class ServedCopy implements LocalCopy {
     private final SyncedPositions synced;
     private volatile CopyEvents events;
     private volatile PairModel model = PairModel.STANDALONE;
+    /** Null until the database takes part in replication or is configured with a partner. */
+    private volatile UuidAtom serverId;
     /** How much that was asked is not done yet. */
     private final AtomicInteger unfinished = new AtomicInteger();
     /** The writer's thread while it tells what it wrote. */
@@ -154,7 +160,18 @@ final class ServedCopy implements LocalCopy {
     void tell(CopyEvents listener) {
         events = listener;
         onWriter(false, () -> synced.sync(file.position()));
+    }
+
+    /** Sets the name of this server in its pair. The "sid" in "_Server" is derived from it, so it outlasts restarts and new disks. Any thread. */
+    void setServer(ServerId name) {
+        UUID id = UUID.nameUUIDFromBytes(name.name().getBytes(StandardCharsets.UTF_8));
+        serverId = UuidAtom.of(id.getMostSignificantBits(), id.getLeastSignificantBits());
         host.tellOfService();
+    }
+
+    /** The "sid" in "_Server"; null unless the database is shown as clustered. Any thread. */
+    UuidAtom serverId() {
+        return isShownAsClustered() ? serverId : null;
     }
 
     /** Says what "_Server" is to tell of the database while other servers have it. Any thread. */
@@ -165,7 +182,7 @@ final class ServedCopy implements LocalCopy {
 
     /** Whether clients are told that they may have to find the leader of the database. Any thread. */
     boolean isShownAsClustered() {
-        return events != null && model == PairModel.CLUSTERED;
+        return serverId != null && model == PairModel.CLUSTERED;
     }
 
     /** What executes the database's transactions; for the writer. */

@@ -32,7 +32,12 @@ final class PairStage implements AutoCloseable {
 
     /** A server that is not started, with an empty database. */
     Member member(Product program, String name) {
-        Member member = new Member(program, new LoopbackHost(directory, name), "ledger.db");
+        return member(program, new LoopbackHost(directory, name));
+    }
+
+    /** The same on a given host. */
+    Member member(Product program, LoopbackHost host) {
+        Member member = new Member(program, host, "ledger.db");
         members.add(member);
         try {
             Contents.create(member);

@@ -14,9 +14,16 @@ public final class LoopbackHost implements Host {
     private final Path directory;
     private final int port = Ports.free();
     private final int groupPort = Ports.free();
+    private final List<String> prefix;
 
     /** Makes a directory of this name in the given one. */
     public LoopbackHost(Path parent, String name) {
+        this(parent, name, List.of());
+    }
+
+    /** @param prefix the command that runs the host's programs */
+    public LoopbackHost(Path parent, String name, List<String> prefix) {
+        this.prefix = prefix;
         this.name = name;
         try {
             directory = Files.createDirectories(parent.resolve(name));
@@ -42,7 +49,7 @@ public final class LoopbackHost implements Host {
 
     @Override
     public List<String> prefix() {
-        return List.of();
+        return prefix;
     }
 
     @Override

@@ -190,7 +190,7 @@ final class PairingReport {
     private void write(JsonWriter out, DatabaseStatus status) {
         out.beginObject().name("database").value(status.database()).name("role").value(status.roleStatus().role().toString())
                 .name("state").value(status.roleStatus().state()).name("health").value(judgement(status).health().word())
-                .name("standalone").value(status.isStandalone()).name("epoch").value(status.roleStatus().epoch().number())
+                .name("epoch").value(status.roleStatus().epoch().number())
                 .name("active").value(status.roleStatus().epoch().active().name())
                 .name("policy").value(CommitPolicies.text(status.roleStatus().policy())).name("lineage").value(status.roleStatus().last().lineage().toString())
                 .name("position").value(status.roleStatus().last().index()).name("position_id").value(status.roleStatus().last().id().toString())
@@ -213,6 +213,6 @@ final class PairingReport {
         }
         out.endArray();
         findings(out, judgement(status));
-        out.endObject();
+        out.name("standalone").value(status.isStandalone()).endObject();
     }
 }

@@ -409,8 +409,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         }
         DatabaseHost host = hosts.get(database);
         if (host != null && wanted.source() != null && wanted.model() == PairModel.CLUSTERED) {
-            // Before the partners have met: libovsdb reads the id only when it connects, and ignores a loss of leadership under another id.
-            host.copy().setServer(self());
+            showServerId(host);
         }
         if (host != null && wanted.isPartial()) {
             leave(database, host, "it leaves tables out");
@@ -431,6 +430,15 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
             }
         }
         return true;
+    }
+
+    /** Before the partners have met: libovsdb reads the id only when it connects, and ignores a loss of leadership under another id. */
+    private void showServerId(DatabaseHost host) {
+        if (options.failover().serverName() != null) {
+            host.copy().setServer(self());
+        } else {
+            open.thenRun(() -> host.copy().setServer(self())); // The name may be remembered beside a database that is not open yet.
+        }
     }
 
     @Override

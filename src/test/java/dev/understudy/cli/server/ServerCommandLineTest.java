@@ -200,7 +200,7 @@ class ServerCommandLineTest {
         String database = directory.resolve("lib/nb.db").toString();
         Path beside = directory.resolve("lib/a.vote");
         Path old = directory.resolve("etc/a.vote");
-        Path file = Files.writeString(directory.resolve("configuration"), "{\"databases\":{\"" + database + "\":null}}");
+        Path file = Files.writeString(directory.resolve("configuration"), "{\"remotes\":null,\"databases\":{\"" + database + "\":null}}");
         assertEquals(beside, votes.apply(database));
         assertEquals(beside, votes.apply("--config-file=" + file));
         assertEquals(old, votes.apply("--no-dbs"));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.failover.CopyEvents;
+import dev.understudy.failover.ServerId;
 import dev.understudy.real.Json;
 import dev.understudy.real.JsonRpcClient;
 import dev.understudy.record.HashChain;
@@ -39,6 +40,7 @@ final class CopyOnStage implements CopyEvents, AutoCloseable {
         this.client = server.connect();
         if (listens) {
             copy.tell(this);
+            copy.setServer(new ServerId("on-stage"));
         }
     }
 

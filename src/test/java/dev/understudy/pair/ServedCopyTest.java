@@ -323,6 +323,7 @@ class ServedCopyTest {
         ServedDatabase returning = backup.server.served(name);
         ServedCopy copy = ((ActiveBackup) returning.model()).copy();
         copy.tell(backup);
+        copy.setServer(new ServerId("on-stage"));
         copy.setModel(PairModel.CLUSTERED);
         copy.begin().join();
         String remotes = "--db=unix:" + backup.server.socket() + ",unix:" + active.server.socket();

@@ -70,7 +70,12 @@ class PairFilesTest {
     }
 
     private static void assertDoesNotStart(Member member, String text) {
-        String said = assertThrows(Trouble.class, member::start).getMessage();
+        // A voter's server answers for a moment before it opens its directory.
+        String said = assertThrows(Trouble.class, () -> {
+            member.start();
+            Waiting.until(PairStage.LIMIT, () -> !member.isRunning(), () -> "it still runs");
+            throw new Trouble(member.toString());
+        }).getMessage();
         assertTrue(said.contains(text), said);
     }
 

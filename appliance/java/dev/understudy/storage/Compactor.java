@@ -13,6 +13,8 @@ import org.slf4j.LoggerFactory;
 /** Compacts one database file in the background. At most one compaction runs at a time. */
 public final class Compactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("storage");
+    /** Diagnostic tools count compactions under this name. */
+    private static final Logger REPORTS = LoggerFactory.getLogger("ovsdb");
     private static final String COMMENT = "compacting database online";
     /** From this duration on a compaction is worth a line in the log. */
     private static final long REPORT_NANOS = 1_000_000_000L;
@@ -146,9 +148,9 @@ public final class Compactor implements AutoCloseable {
         String text = "{}: Database compaction took {}ms (write: {}ms)";
         Object[] values = {file.database().schema().name(), (end - start) / NANOS_PER_MILLI, (written - start) / NANOS_PER_MILLI};
         if (end - start > REPORT_NANOS) {
-            LOG.info(text, values);
+            REPORTS.info(text, values);
         } else {
-            LOG.debug(text, values);
+            REPORTS.debug(text, values);
         }
     }
 }

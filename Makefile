@@ -51,7 +51,7 @@ CLIENT_TESTS = OvnTest,VsctlTest,PythonIdlTest,PythonIndexTest,FailoverClientsTe
 test-newest: build target/newest-peer target/stable-peer
 	@src/test/bin/install-packages
 	env --default-signal=HUP,INT,QUIT $(MVN) -B test -Dunderstudy.newest=target/newest-peer -Dunderstudy.differential.transactions=100000 \
-		-Dtest='dev/understudy/commands/*Test,dev/understudy/differential/*Test,CompatibilityTest,$(CLIENT_TESTS)'
+		-Dtest='dev/understudy/commands/*Test,dev/understudy/differential/*Test,CompatibilityTest,LibovsdbTest,$(CLIENT_TESTS)'
 	$(MVN) -B test -Dunderstudy.newest=target/stable-peer -Dtest='$(CLIENT_TESTS)'
 	$(MVN) -B test -Dunderstudy.differential.transactions=100000 -Dtest=DifferentialTest
 

@@ -180,6 +180,8 @@
             <exclude>**/*$*</exclude>
             <!-- Clusters take their time: make test-pacemaker runs it. -->
             <exclude>**/PacemakerTest.java</exclude>
+            <!-- It fetches its client from Debian's sid: make test-newest runs it. -->
+            <exclude>**/LibovsdbTest.java</exclude>
           </excludes>
           <environmentVariables>
             <!-- The tests call the peer's programs by name, also for somebody who has put ours first. -->

@@ -97,9 +97,10 @@ public final class EntryRecords {
     }
 
     /** Adds a transaction, which is a part of an array. */
-    public void transaction(byte[] bytes, int from, int to) {
+    public void transaction(byte[] bytes, int from, int to, UuidAtom id) {
         beginData().append(NO_SCHEMA, 0, NO_SCHEMA.length).append(bytes, from, to - from);
-        endData(chain.advance(bytes, from, to));
+        chain.reset(new Position(position().lineage(), position().index() + 1, id));
+        endData(position());
     }
 
     /** Adds a conversion to a schema. */

@@ -130,6 +130,12 @@ public final class MemberLogFile implements Closeable {
         return index <= snapshot.index() || index > lastIndex() ? null : entries.get((int) (index - snapshot.index() - 1));
     }
 
+    /** Whether an entry with that term and index follows the snapshot. */
+    public boolean has(long term, long index) {
+        StoredEntry entry = stored(index);
+        return entry != null && entry.term() == term;
+    }
+
     /** Whether the file has transactions that were replaced. Open vSwitch's {@code cluster-to-standalone} would copy them, so it should be compacted. */
     public boolean hasReplacedData() {
         return hasReplacedData;
@@ -158,8 +164,7 @@ public final class MemberLogFile implements Closeable {
 
     /** Copies the entries that another file has behind those of this one, after dropping those that it has replaced meanwhile. */
     public void catchUpWith(MemberLogFile source) throws IOException {
-        while (stored(lastIndex()) instanceof StoredEntry last
-                && !(source.stored(lastIndex()) instanceof StoredEntry original && original.term() == last.term())) {
+        while (lastIndex() > snapshot.index() && !source.has(stored(lastIndex()).term(), lastIndex())) {
             cut(lastIndex());
         }
         List<StoredEntry> missing = source.storedAfter(lastIndex());
@@ -191,7 +196,8 @@ public final class MemberLogFile implements Closeable {
 
     /** Appends that an entry is committed, unless the file says so already. */
     void appendCommitted(long index) throws IOException {
-        if (stored(index) instanceof StoredEntry entry && index + entry.after().index() > commitIndex) {
+        StoredEntry entry = stored(index);
+        if (entry != null && index + entry.after().index() > commitIndex) {
             append(new JsonWriter().raw(COMMIT_PREFIX).value(index + entry.after().index()).endObject().toByteArray());
             commitIndex = index + entry.after().index();
         }

@@ -37,10 +37,8 @@ public record MemberSummary(Form form, MemberIdentity identity, boolean hasLeft)
      */
     public static MemberSummary read(Path path) {
         try (RecordFile file = RecordFile.open(path, EnumSet.of(FileKind.CLUSTERED))) {
-            if (file.next() && file.beginsWith(EmbeddedSnapshot.PREFIX) && ofNotes(file) instanceof MemberSummary own) {
-                return own;
-            }
-            return of(ClusterLog.read(file));
+            MemberSummary own = file.next() && file.beginsWith(EmbeddedSnapshot.PREFIX) ? ofNotes(file) : null;
+            return own != null ? own : of(ClusterLog.read(file));
         }
     }
 
@@ -70,7 +68,8 @@ public record MemberSummary(Form form, MemberIdentity identity, boolean hasLeft)
         try {
             while (file.next()) {
                 if (file.beginsWith(MemberNotes.PREFIX) && ClusterReader.record(file.text()) instanceof ClusterRecord.Note note) {
-                    identity = MemberNotes.contents(note, MemberNotes.IDENTITY) instanceof JsonReader text ? MemberIdentity.parse(text) : identity;
+                    JsonReader text = MemberNotes.contents(note, MemberNotes.IDENTITY);
+                    identity = text == null ? identity : MemberIdentity.parse(text);
                     hasLeft |= note.text().equals(ClusterRecord.Note.LEFT);
                 }
             }

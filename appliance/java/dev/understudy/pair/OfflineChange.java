@@ -115,7 +115,8 @@ final class OfflineChange {
             }
         };
         try (RecordFile records = RecordFile.open(path, EnumSet.of(FileKind.STANDALONE))) {
-            if (records.next() && records.next()) {
+            boolean hasSchema = records.next();
+            if (hasSchema && records.next()) {
                 records.visit(contents);
             }
         }

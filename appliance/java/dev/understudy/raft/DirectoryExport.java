@@ -123,7 +123,8 @@ public final class DirectoryExport {
     /** The members that Ratis has saved, or else those that the file names. The log overrides both. */
     private LogEntryProto members(long term, long index) throws IOException {
         Path saved = directory.resolve("current").resolve("raft-meta.conf");
-        if (Files.exists(saved) && LogEntryProto.parseFrom(Files.readAllBytes(saved)) instanceof LogEntryProto entry && entry.hasConfigurationEntry()) {
+        LogEntryProto entry = Files.exists(saved) ? LogEntryProto.parseFrom(Files.readAllBytes(saved)) : LogEntryProto.getDefaultInstance();
+        if (entry.hasConfigurationEntry()) {
             return entry;
         } else if (identity.header().origin() instanceof ClusterHeader.Member member) {
             return EntryCodec.members(term, index, member.servers());
@@ -134,6 +135,7 @@ public final class DirectoryExport {
     /** No vote when its file is damaged or missing: the data of such a member can be saved without it. */
     public Vote vote() throws IOException {
         VoteFile file = new VoteFile(directory, LogKind.DATABASE);
-        return Files.exists(file.path()) && file.read() instanceof RaftStorageMetadata vote ? FileLog.vote(vote) : Vote.NONE;
+        RaftStorageMetadata vote = Files.exists(file.path()) ? file.read() : null;
+        return vote == null ? Vote.NONE : FileLog.vote(vote);
     }
 }

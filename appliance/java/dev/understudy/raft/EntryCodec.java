@@ -72,10 +72,10 @@ final class EntryCodec {
                 .build();
     }
 
+    @SuppressWarnings("IfChainToSwitch") // The first use of a switch over types takes 10 ms.
     private void write(MemberLogFile log, LogEntryProto proto, EntryRecords records) throws IOException {
         byte[] text = proto.hasStateMachineLogEntry() ? completed(log, proto) : null;
         Entry entry = text == null ? null : counting(text, proto.getTerm(), records.position());
-        // Not a switch over types, whose first use takes 10 ms.
         if (entry instanceof Entry.Transactions all) {
             writeTransactions(proto, all, records);
         } else if (entry instanceof Entry.Conversion conversion) {
@@ -114,7 +114,9 @@ final class EntryCodec {
         records.mark(EntryChunks.isWhole(proto.getStateMachineLogEntry().getLogData())
                 ? new EntryMark(EntryMark.Form.LINE, count, new String(text, 0, entry.from() - 1, StandardCharsets.UTF_8)) : wholeMark(proto, count));
         for (int i = 0; i < count; i++) {
-            records.transaction(text, i == 0 ? entry.from() : ends[i - 1] + 1, ends[i]);
+            // Only the last one gets its true id. Hashing the others here would cost a tenth of the CPU time of a write.
+            UuidAtom id = UuidAtom.of(entry.after().high(), entry.after().low() - (count - 1 - i));
+            records.transaction(text, i == 0 ? entry.from() : ends[i - 1] + 1, ends[i], id);
         }
     }
 

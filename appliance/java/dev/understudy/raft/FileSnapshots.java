@@ -3,7 +3,6 @@ package dev.understudy.raft;
 import dev.understudy.clusterfile.ClusterFile;
 import dev.understudy.clusterfile.EmbeddedSnapshot;
 import dev.understudy.clusterfile.MemberLogFile;
-import dev.understudy.clusterfile.StoredEntry;
 import dev.understudy.disk.DiskWatch;
 import dev.understudy.disk.LocalDisk;
 import dev.understudy.disk.LogFile;
@@ -184,7 +183,8 @@ final class FileSnapshots implements Snapshots {
     private static LogEntryProto membersAt(MemberLogFile log, long last) throws IOException {
         LogEntryProto first = LogEntryProto.parseFrom(log.snapshot().members());
         for (long index = last; index > log.snapshot().index() && first.getIndex() <= log.lastIndex(); index--) {
-            if (log.stored(index).members() instanceof byte[] members) {
+            byte[] members = log.stored(index).members();
+            if (members != null) {
                 return LogEntryProto.parseFrom(members);
             }
         }
@@ -250,7 +250,7 @@ final class FileSnapshots implements Snapshots {
         latest.replace(() -> {
             MemberLogFile old = file.log();
             EmbeddedSnapshot next = received.snapshot();
-            file.replace(old, received, old != null && old.stored(next.index()) instanceof StoredEntry entry && entry.term() == next.term());
+            file.replace(old, received, old != null && old.has(next.term(), next.index()));
             received = null;
             replaced = old;
             return null;

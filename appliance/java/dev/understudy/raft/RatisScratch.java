@@ -40,7 +40,8 @@ final class RatisScratch {
 
     /** A {@code chmod 600} may have closed a directory to its owner. */
     private static void remove(File file) {
-        if (Files.isDirectory(file.toPath(), LinkOption.NOFOLLOW_LINKS) && file.setExecutable(true) && file.listFiles() instanceof File[] children) {
+        File[] children = Files.isDirectory(file.toPath(), LinkOption.NOFOLLOW_LINKS) && file.setExecutable(true) ? file.listFiles() : null;
+        if (children != null) {
             Stream.of(children).forEach(RatisScratch::remove);
         }
         try {

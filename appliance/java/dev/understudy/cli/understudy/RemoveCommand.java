@@ -113,7 +113,8 @@ final class RemoveCommand {
         }
         String server = instance.option("server-name");
         if (server != null && instance.option("group") != null) {
-            data.addAll(files(directories.instancesData(), other -> other.equals(server + ".vote")));
+            Stream.concat(Stream.of(directories.instancesData()), instance.databases().stream().map(database -> database.toAbsolutePath().getParent()))
+                    .distinct().forEach(directory -> data.addAll(files(directory, other -> other.equals(server + ".vote"))));
         }
         data.addAll(files(directories.instancesLog(), other -> other.matches(Pattern.quote(instance.name() + ".log") + "(\\.\\d+(\\.gz)?)?")));
         return data;
@@ -134,7 +135,8 @@ final class RemoveCommand {
     private static List<String> farewell(Instance instance) {
         List<String> lines = new ArrayList<>();
         for (Path database : instance.kind().equals(Instance.WITNESS) ? List.<Path>of() : instance.databases()) {
-            if (Instance.summary(database) instanceof MemberSummary summary && !summary.hasLeft()) {
+            MemberSummary summary = Instance.summary(database);
+            if (summary != null && !summary.hasLeft()) {
                 ClusterHeader member = summary.identity().header();
                 lines.add("It is still counted in its cluster. On another member: understudy appctl -t " + instance.name() + " cluster/kick " + member.name()
                         + " " + member.localAddress());

@@ -180,7 +180,8 @@ class FileStorageTest {
             case 3 -> receive(term - 1, 2, 10);
             case 4 -> beginTerm(anyOpen);
             case 5, 6 -> {
-                if (positions.ceilingKey(anyOpen) instanceof Long index) {
+                Long index = positions.ceilingKey(anyOpen);
+                if (index != null) {
                     compact(index, () -> receive(term, 2, 10));
                 }
             }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(600)
 @Tag("long")
 class DeployersTest {
-    private static final Duration LIMIT = Duration.ofSeconds(540);
+    private static final Duration LIMIT = Duration.ofMinutes(9);
 
     @TempDir
     Path directory;

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(600)
 @Tag("long")
 class DeployersTest {
+    private static final Path PLAY = Path.of("src/test/deployers/play").toAbsolutePath();
     private static final Duration LIMIT = Duration.ofMinutes(9);
 
     @TempDir
@@ -64,7 +65,7 @@ class DeployersTest {
     }
 
     private void play(String script, String user, ServerKind kind) {
-        Program.of("src/test/deployers/play", script, user, directory.toString(), Path.of(kind.server()).getParent().toString(),
+        Program.of(PLAY.toString(), script, user, directory.toString(), Path.of(kind.server()).getParent().toString(),
                 Path.of(kind.tool()).getParent().toString()).limit(LIMIT).output();
     }
 }

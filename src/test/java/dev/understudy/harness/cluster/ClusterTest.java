@@ -12,6 +12,7 @@ import dev.understudy.real.Json;
 import dev.understudy.real.JsonRpcClient;
 import dev.understudy.real.Program;
 import dev.understudy.real.ServerKind;
+import dev.understudy.real.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,8 +60,11 @@ class ClusterTest {
         String rows = Program.of(ServerKind.PEER.tool(), "query", standalone.toString(),
                 "[\"Ledger\",{\"op\":\"select\",\"table\":\"Entry\",\"where\":[],\"columns\":[\"serial\"]}]").output();
         assertEquals("[{\"rows\":[{\"serial\":1},{\"serial\":2}]}]\n", rows.replace("{\"serial\":2},{\"serial\":1}", "{\"serial\":1},{\"serial\":2}"));
-        Program.Outcome refusal = Program.of(ServerKind.PEER.server(), "--unixctl=none", "-vconsole:warn", file.toString()).run();
-        assertTrue(refusal.status() == 1 && refusal.err().contains("'understudy'"), refusal.toString());
+        try (ServerProcess theirs = ServerProcess.plan(ServerKind.PEER, directory).database(file).start()) {
+            Program.of(ServerKind.PEER.client(), "--timeout=30", "wait", theirs.remote(), "Ledger", "connected").output();
+            assertEquals(2, Program.of(ServerKind.PEER.client(), "--format=csv", "--no-headings", "dump", theirs.remote(), "Ledger", "Entry", "serial").output()
+                    .lines().filter(line -> line.matches("[12]")).count());
+        }
     }
 
     @Test

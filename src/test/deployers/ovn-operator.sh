@@ -57,7 +57,7 @@ kill $!
 mkfifo slow.ovsschema
 ovsdb-tool schema-name slow.ovsschema &
 eventually pgrep ovsdb-tool
-kill $!
+kill -KILL $!
 eventually not pgrep 'ovsdb-(tool|client)'
 
 ovsdb-client --no-leader-only backup "$(socket 1)" $name > backup.db

@@ -238,7 +238,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
             observe(converted);
             if (databases.replace(database, converted)) {
                 sessions.forget(database);
-                serverDatabase.update(converted); // Whoever has the answer, and looks, finds the new schema.
+                serverDatabase.update(converted); // A client that has the reply finds the new schema there.
             }
         });
     }

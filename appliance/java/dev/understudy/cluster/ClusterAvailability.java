@@ -40,6 +40,7 @@ final class ClusterAvailability implements AutoCloseable {
     private final MemberSupervisor supervisor;
     private final BooleanSupplier hasJoined;
     private final ClusterLocks locks;
+    private final ElectionTimer electionTimer;
     private final DatabaseOwner owner;
     private final ScheduledExecutorService timer;
     private final CompletableFuture<Void> available = new CompletableFuture<>();
@@ -58,13 +59,14 @@ final class ClusterAvailability implements AutoCloseable {
     private ScheduledFuture<?> looking;
 
     ClusterAvailability(ClusterIdentity self, ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor, BooleanSupplier hasJoined,
-            ClusterLocks locks, DatabaseOwner owner, ScheduledExecutorService timer) {
+            ClusterLocks locks, ElectionTimer electionTimer, DatabaseOwner owner, ScheduledExecutorService timer) {
         this.self = self;
         this.writer = writer;
         this.progress = progress;
         this.supervisor = supervisor;
         this.hasJoined = hasJoined;
         this.locks = locks;
+        this.electionTimer = electionTimer;
         this.owner = owner;
         this.timer = timer;
         this.ledAtMs = writer.nowMs();
@@ -153,7 +155,9 @@ final class ClusterAvailability implements AutoCloseable {
         if (member == null || !isAsking.compareAndSet(false, true)) {
             return;
         }
-        member.ask(leader, ClusterMessage.POSITION.alone()).whenComplete((answer, trouble) -> {
+        // A server that has joined by a snapshot must not report itself as a member with the default timer. Only the timer in the answer matters here.
+        CompletableFuture<Void> timerKnown = member.ask(leader, ClusterMessage.greeting(self.id(), 0)).thenCompose(electionTimer::learn);
+        timerKnown.thenCompose(known -> member.ask(leader, ClusterMessage.POSITION.alone())).whenComplete((answer, trouble) -> {
             if (trouble == null && answer.length > 0 && answer[0] != ClusterMessage.NO[0]) {
                 isAsking.set(false);
                 long position = Long.parseLong(new String(answer, StandardCharsets.US_ASCII));

@@ -110,9 +110,8 @@ final class ClusterContacts implements AutoCloseable {
         if (Arrays.equals(answer, ClusterMessage.NO) && greeter.equals(self.id())) {
             membership.removed();
         }
-        long timerMs = other.equals(supervisor.leader()) && answer.length > 1 ? Long.parseLong(new String(answer, StandardCharsets.US_ASCII)) : 0;
-        if (timerMs != 0 && timerMs != electionTimer.ms()) {
-            electionTimer.set(timerMs);
+        if (other.equals(supervisor.leader())) {
+            electionTimer.learn(answer);
         }
     }
 

@@ -104,7 +104,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         this.supervisor = new MemberSupervisor(directory(), new SupervisorOwner());
         this.electionTimer = new ElectionTimer(file, supervisor, means.background());
         this.membership = new ClusterMembership(new MembershipOwner(), self, supervisor, means, execution.timer());
-        this.availability = new ClusterAvailability(self, writer, progress, supervisor, membership::hasJoined, locks, owner, execution.timer());
+        this.availability = new ClusterAvailability(self, writer, progress, supervisor, membership::hasJoined, locks, electionTimer, owner, execution.timer());
         this.contacts = new ClusterContacts(self, supervisor, membership, electionTimer, availability::leads, execution.clockMs(), execution.timer());
         this.outgoing = new OutgoingTransactions(self, writer, progress, supervisor);
         this.incoming = new IncomingTransactions(writer, progress, supervisor, locks);

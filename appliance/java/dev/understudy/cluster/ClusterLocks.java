@@ -155,7 +155,7 @@ final class ClusterLocks {
                 }
                 return isSilent;
             });
-            table.setDecidedElsewhere(nowMs - leadsSinceMs < GATHERING_LIMIT_MS && others.size() < countReachable(cluster));
+            table.setDecidedElsewhere(nowMs - leadsSinceMs < GATHERING_LIMIT_MS && lacksReport(cluster));
         } else {
             table.setDecidedElsewhere(true);
             if (nowMs - toldAtMs > HOLD_LIMIT_MS) {
@@ -165,11 +165,12 @@ final class ClusterLocks {
         }
     }
 
-    /** How many of the others answer. */
-    private static long countReachable(Decider cluster) {
+    /** Whether a member that is reachable, or has confirmed an entry of this term, has yet to report its clients. */
+    private boolean lacksReport(Decider cluster) {
         MemberStatus status = cluster.status();
-        return status == null ? 0
-                : status.members().stream().filter(member -> member.isConnected() && !member.id().equals(cluster.self().id())).count();
+        return status == null || status.members().stream()
+                .filter(member -> (member.isConnected() || member.matchIndex() >= 0) && !member.id().equals(cluster.self().id()))
+                .anyMatch(member -> others.values().stream().noneMatch(other -> other.server.equals(member.id())));
     }
 
     private void tellLeader(Decider cluster, long nowMs) {
@@ -302,11 +303,15 @@ final class ClusterLocks {
      * Whether a client of another member that says it holds a lock does so.
      *
      * @param origin the start of that member
-     * @param number its number for the request; one that is not known here is believed
+     * @param number its number for the request; one that is not known here is believed, unless its member is late with its first report
+      *     and the lock has gone to another client
      */
     boolean isHeldBy(String origin, long number, String lock) {
         Other other = others.get(origin);
-        Remote client = other == null ? null : other.clients.get(number);
+        if (other == null) {
+            return !table.isHeld(lock);
+        }
+        Remote client = other.clients.get(number);
         return client == null || table.isHeldBy(client, lock);
     }
 }

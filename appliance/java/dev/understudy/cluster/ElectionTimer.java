@@ -5,6 +5,7 @@ import dev.understudy.raft.Entry;
 import dev.understudy.raft.Member;
 import dev.understudy.raft.MemberSupervisor;
 import dev.understudy.schema.OvsdbException;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -64,9 +65,15 @@ final class ElectionTimer {
         }
     }
 
+    /** Takes the timer from the leader's answer to a greeting, if that has one. The result completes when the timer is in use. */
+    CompletableFuture<Void> learn(byte[] answer) {
+        long timerMs = answer.length > 1 ? Long.parseLong(new String(answer, StandardCharsets.US_ASCII)) : ms();
+        return timerMs == ms() ? CompletableFuture.completedFuture(null) : set(timerMs);
+    }
+
     /** Uses another timer from now on, and after a restart. If it cannot be saved, the next greeting of the leader brings it again. */
-    void set(long timerMs) {
-        background.execute(() -> {
+    CompletableFuture<Void> set(long timerMs) {
+        return CompletableFuture.runAsync(() -> {
             try {
                 file.saveElectionTimer(timerMs);
             } catch (OvsdbException e) {
@@ -74,7 +81,7 @@ final class ElectionTimer {
             }
             apply();
             endChange();
-        });
+        }, background);
     }
 
     /** Has the member go by the saved timer. Call on the background thread. */

@@ -177,6 +177,10 @@ public final class LockTable {
         return find(client, lock) != null;
     }
 
+    public synchronized boolean isHeld(String lock) {
+        return locks.getOrDefault(lock, List.of()).stream().anyMatch(waiter -> waiter.holds);
+    }
+
     public synchronized boolean isHeldBy(Client client, String lock) {
         return numberOfHolder(client, lock) != 0;
     }

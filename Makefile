@@ -17,6 +17,7 @@ help:
 	@echo "make test-pacemaker  as root: the tests with real Pacemaker clusters, which take a quarter of an hour"
 	@echo "make test-pacemaker3  the same on Pacemaker 3, from Debian 13"
 	@echo "make bench  build, then measure this server against the newest Open vSwitch's in turn (ROWS=, SERVERS=, ROUNDS=)"
+	@echo "make bench-fleet  build, then measure a southbound database with up to 5,000 hypervisors, beside the newest Open vSwitch (ROWS=, SERVERS=)"
 	@echo "make bench-night MINUTES=480  build, then see whether the memory of a server grows under hours of mixed load"
 	@echo "make bench-failover  build, then measure pairs of servers through faults, as root (ROWS=, SERVERS=, ROUNDS=, SEED=)"
 	@echo "make bench-cluster  build, then measure clusters of three servers against Open vSwitch's (ROWS=, SERVERS=, ROUNDS=)"
@@ -46,12 +47,12 @@ test-packages: tools
 	@src/test/bin/install-packages packages
 	$(MVN) -B -Ppackages verify
 
-CLIENT_TESTS = OvnTest,VsctlTest,PythonIdlTest,PythonIndexTest,FailoverClientsTest
+CLIENT_TESTS = OvnTest,ResumeTest,VsctlTest,PythonIdlTest,PythonIndexTest,FailoverClientsTest
 
 test-newest: build target/newest-peer target/stable-peer
 	@src/test/bin/install-packages
 	env --default-signal=HUP,INT,QUIT $(MVN) -B test -Dunderstudy.newest=target/newest-peer -Dunderstudy.differential.transactions=100000 \
-		-Dtest='dev/understudy/commands/*Test,dev/understudy/differential/*Test,CompatibilityTest,LibovsdbTest,$(CLIENT_TESTS)'
+		-Dtest='dev/understudy/commands/*Test,dev/understudy/differential/*Test,CompatibilityTest,LibovsdbTest,ControllerRequestsTest,$(CLIENT_TESTS)'
 	$(MVN) -B test -Dunderstudy.newest=target/stable-peer -Dtest='$(CLIENT_TESTS)'
 	$(MVN) -B test -Dunderstudy.differential.transactions=100000 -Dtest=DifferentialTest
 
@@ -74,6 +75,10 @@ target/pacemaker3:
 bench: build target/newest-peer
 	@src/test/bin/install-packages
 	@exec src/test/bin/bench --peer=$(CURDIR)/target/newest-peer/usr/sbin/ovsdb-server --rows=$(ROWS) --servers=$(SERVERS) --rounds=$(ROUNDS) $(BENCH)
+
+bench-fleet: build target/newest-peer
+	@src/test/bin/install-packages
+	@exec src/test/bin/bench-fleet --ovn=target/newest-peer --peer=$(CURDIR)/target/newest-peer/usr/sbin/ovsdb-server --rows=$(ROWS) --servers=$(SERVERS) $(BENCH)
 
 bench-night: build
 	@src/test/bin/install-packages
@@ -160,4 +165,4 @@ simulate: tools
 	$(MVN) -B -q test-compile
 	@exec "$$(appliance/bin/find-java)" -cp target/classes:target/test-classes dev.understudy.simulator.Simulation $(SEED) $(SEEDS)
 
-.PHONY: help run test test-all test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade build simulate man clean tools
+.PHONY: help run test test-all test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade build simulate man clean tools

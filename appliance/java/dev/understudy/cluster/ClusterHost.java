@@ -131,7 +131,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     }
 
     private void install(Database database, UuidAtom id) {
-        ServedDatabase next = new ServedDatabase(database.schema(), new History(id, database::atomCount), execution.readers());
+        ServedDatabase next = new ServedDatabase(database.schema(), new History(id, database::atomCount));
         ClusteredModel.Parts parts = new ClusteredModel.Parts(self, supervisor, membership, availability, contacts, outgoing, conversion, compaction);
         next.serve(new ClusteredModel(database, parts, copy.new OwnJournal(), compaction.before(next), execution));
         writer.serve(next);
@@ -229,6 +229,10 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
                 LOG.debug("{}: no member took over: {}", self.database(), e.getMessage());
             }
         }
+    }
+
+    Path path() {
+        return file.path();
     }
 
     /** The directory that holds the file. */

@@ -115,6 +115,12 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         return host == null ? null : host.directory();
     }
 
+    /** The file of a database; null if it is not clustered. */
+    public Path file(String name) {
+        ClusterHost host = hosts.get(name);
+        return host == null ? null : host.path();
+    }
+
     /** The damaged files that repairs have kept, by database. Waits for the disk. */
     public Map<String, List<Path>> quarantined() {
         return hosts.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, host -> host.getValue().quarantined()));

@@ -74,6 +74,11 @@ final class IncomingTransactions {
         }
 
         @Override
+        public String description() {
+            return "a client of server " + Member.shortName(origin.member);
+        }
+
+        @Override
         public boolean isReadOnly() {
             return false;
         }

@@ -1,6 +1,7 @@
 package dev.understudy.engine;
 
 import dev.understudy.schema.ColumnSchema;
+import java.util.Arrays;
 import java.util.List;
 
 /** What one transaction did to a database: its tables that changed, each once. Immutable. */
@@ -30,6 +31,18 @@ public record Changes(List<TableChanges> tables) {
             }
         }
         return false;
+    }
+
+    /** What would lead from the state after these changes to that before them. */
+    public Changes inverse() {
+        TableChanges[] inverse = new TableChanges[tables.size()];
+        for (int t = 0; t < inverse.length; t++) {
+            List<RowChange> rows = tables.get(t).rows();
+            RowChange[] back = new RowChange[rows.size()];
+            Arrays.setAll(back, r -> new RowChange(rows.get(r).after(), rows.get(r).before()));
+            inverse[t] = new TableChanges(tables.get(t).table(), List.of(back));
+        }
+        return new Changes(List.of(inverse));
     }
 
     public int rowCount() {

@@ -30,6 +30,7 @@ public final class ChangeDigest {
     private final Touched[] touched;
     private long sizeBytes;
     private long atomCount;
+    private EphemeralTag tag;
 
     private ChangeDigest(Changes changes) {
         List<TableChanges> tables = changes.tables();
@@ -53,6 +54,9 @@ public final class ChangeDigest {
         for (int r = 0; r < rows.size(); r++) {
             RowChange row = rows.get(r);
             sizeBytes += ROW_CHANGE_BYTES;
+            if (!table.table().ephemeralColumns().isEmpty()) {
+                tag = EphemeralTag.after(tag, table.table(), row);
+            }
             if (row.isModify()) {
                 for (int c = 0; c < row.after().columnCount(); c++) {
                     if (row.after().differsIn(c, row.before())) {
@@ -105,6 +109,11 @@ public final class ChangeDigest {
 
     Touched[] touched() {
         return touched;
+    }
+
+    /** Null if no ephemeral column was written. */
+    EphemeralTag tag() {
+        return tag;
     }
 
     /** How many atoms came or went. */

@@ -1,11 +1,13 @@
 package dev.understudy.monitor;
 
+import dev.understudy.engine.Changes;
 import dev.understudy.engine.Row;
 import dev.understudy.engine.TableChanges;
 import dev.understudy.schema.ColumnSchema;
 import dev.understudy.value.UuidAtom;
+import java.util.Arrays;
 
-/** One committed transaction in a {@link History}, and the way to the next. All but that way is immutable; any thread may read it. */
+/** One committed transaction in a {@link History}, and the way to the next. All but that way and an index is immutable; any thread may read it. */
 public final class Commit {
     /** What a commit takes that changes nothing, in bytes. */
     private static final int COMMIT_BYTES = 160;
@@ -17,7 +19,9 @@ public final class Commit {
     private final Touched[] touched;
     private final long totalBytes;
     private final long totalAtoms;
+    private final EphemeralTag tag;
     private volatile Commit next;
+    private volatile ChangeSegment segment;
 
     /**
      * What happened to a table.
@@ -27,7 +31,7 @@ public final class Commit {
      */
     record Touched(TableChanges changes, boolean membership, long columns) {}
 
-    private Commit(UuidAtom id, UuidAtom lastPersistentId, long sequence, boolean live, Touched[] touched, long totalBytes, long totalAtoms) {
+    private Commit(UuidAtom id, UuidAtom lastPersistentId, long sequence, boolean live, Touched[] touched, long totalBytes, long totalAtoms, EphemeralTag tag) {
         this.id = id;
         this.lastPersistentId = lastPersistentId;
         this.sequence = sequence;
@@ -35,17 +39,22 @@ public final class Commit {
         this.touched = touched;
         this.totalBytes = totalBytes;
         this.totalAtoms = totalAtoms;
+        this.tag = tag;
     }
 
     /** The commit before the first one of a history. */
     static Commit base(UuidAtom id) {
-        return new Commit(id, id, 0, false, new Touched[0], 0, 0);
+        return new Commit(id, id, 0, false, new Touched[0], 0, 0, null);
     }
 
-    /** The commit after this one, not linked to it yet. */
-    Commit following(UuidAtom nextId, ChangeDigest digest, boolean persistent, boolean isLive) {
+    /**
+     * The commit after this one, not linked to it yet.
+     *
+     * @param tagsIds false if the ids come from another server, which has tagged them
+     */
+    Commit following(UuidAtom nextId, ChangeDigest digest, boolean persistent, boolean isLive, boolean tagsIds) {
         return new Commit(nextId, persistent ? nextId : lastPersistentId, sequence + 1, isLive, digest.touched(),
-                totalBytes + digest.sizeBytes() + COMMIT_BYTES, totalAtoms + digest.atomCount());
+                totalBytes + digest.sizeBytes() + COMMIT_BYTES, totalAtoms + digest.atomCount(), tagsIds ? EphemeralTag.after(tag, digest.tag()) : null);
     }
 
     /** One bit for a column; some columns of a table with more than 63 share one, so a bit says "perhaps" and its absence "no". */
@@ -61,6 +70,29 @@ public final class Commit {
     /** The id of the last transaction, up to this, that changed more than ephemeral columns. */
     public UuidAtom lastPersistentId() {
         return lastPersistentId;
+    }
+
+    /** The id for clients that monitor ephemeral columns. */
+    UuidAtom exactId() {
+        return tag == null ? id : tag.apply(lastPersistentId);
+    }
+
+    boolean isPersistent() {
+        return id.equals(lastPersistentId);
+    }
+
+    Changes changes() {
+        return new Changes(Arrays.stream(touched).map(Touched::changes).toList());
+    }
+
+    /** The segment of the commits that follow, which must all be there. Two threads may both build it. */
+    ChangeSegment segment(int transactions) {
+        ChangeSegment known = segment;
+        if (known == null) {
+            known = new ChangeSegment(this, transactions);
+            segment = known;
+        }
+        return known;
     }
 
     /** Grows by one from commit to commit. */

@@ -8,25 +8,32 @@ import dev.understudy.schema.DatumReader;
 import dev.understudy.schema.JsonMembers;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.schema.TableSchema;
+import dev.understudy.value.Datum;
 import dev.understudy.value.Interner;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * The parameters of monitor_cond_change, taken apart: [OLD_ID, NEW_ID, REQUESTS]. The caller finds the monitor and checks that the new id is free, then
  * gives this to {@link Monitor#prepare}.
  */
 public final class ConditionChange {
-    private static final int INTERNED_VALUES = 16;
+    private static final int INTERNED_VALUES = 256;
     private static final int REQUESTS = 2;
 
     private final JsonReader reader;
     private final int requests;
     private final byte[] oldId;
     private final byte[] newId;
+    private final DatumReader datums;
+    private final Map<Set<Datum>, Set<Datum>> keySets = new HashMap<>();
 
     private ConditionChange(JsonReader reader, List<Integer> positions) {
         this.reader = reader;
+        this.datums = new DatumReader(reader, null, new Interner(INTERNED_VALUES));
         this.requests = positions.get(REQUESTS);
         reader.seek(positions.get(0));
         this.oldId = JsonText.canonical(reader);
@@ -93,7 +100,6 @@ public final class ConditionChange {
 
     /** The condition of the last of the requests for a table, as the peer has it; the one before when there is none. */
     private RowFilter readFilter(TableSchema table, RowFilter before) {
-        DatumReader datums = new DatumReader(reader, null, new Interner(INTERNED_VALUES));
         RowFilter filter = before;
         reader.beginArray();
         while (reader.nextElement()) {
@@ -110,7 +116,7 @@ public final class ConditionChange {
             filter = RowFilter.ALL;
             if (where >= 0) {
                 reader.seek(where);
-                filter = RowFilter.of(Condition.read(reader, table, datums));
+                filter = RowFilter.of(Condition.read(reader, table, datums), keySets);
             }
             reader.seek(end);
         }

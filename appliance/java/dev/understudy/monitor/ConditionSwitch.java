@@ -1,26 +1,25 @@
 package dev.understudy.monitor;
 
 import dev.understudy.engine.Row;
-import dev.understudy.engine.TableSnapshot;
 import dev.understudy.json.JsonWriter;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A monitor on its way from one set of conditions to another (monitor_cond_change). On the session's thread: {@link #catchUp}, whose update is sent under the
  * old id; then {@link #run}, on any thread; then on the session's thread {@link #finish}, whose update is sent under the new id, and the reply.
  */
 public final class ConditionSwitch {
-    /** Up to how many rows of the tables concerned it is quicker to run at once than elsewhere. */
-    private static final int SMALL_LIMIT_ROWS = 1_000;
-
     private final Monitor monitor;
+    private final Monitors monitors;
     private final ConditionChange change;
     private final SharedViewKey next;
     private final SharedView view;
     private HistorySnapshot moment;
     private byte[] body;
 
-    ConditionSwitch(Monitor monitor, ConditionChange change, List<RowFilter> filters) {
+    ConditionSwitch(Monitors monitors, Monitor monitor, ConditionChange change, List<RowFilter> filters) {
+        this.monitors = monitors;
         this.monitor = monitor;
         this.change = change;
         this.view = monitor.view();
@@ -46,9 +45,9 @@ public final class ConditionSwitch {
     public boolean isSmall() {
         int rows = 0;
         for (int i = 0; i < view.spec().size(); i++) {
-            rows += isChanged(i) ? table(i).rowCount() : 0;
+            rows += isChanged(i) ? view.table(moment, i).rowCount() : 0;
         }
-        return rows <= SMALL_LIMIT_ROWS;
+        return rows <= monitors.limits().scannedRows();
     }
 
     /** Finds the rows that come into sight and go out of it. */
@@ -69,27 +68,28 @@ public final class ConditionSwitch {
         RowFilter before = view.filter(position);
         RowFilter after = next.filters().get(position);
         RowWriter rows = view.writer(position);
-        TableSnapshot table = table(position);
         int start = view.openTable(writer, position);
         int empty = writer.length();
-        for (int page = 0; page < table.pageCount(); page++) {
-            for (Row row : table.page(page)) {
-                boolean was = before.sees(row);
-                boolean is = after.sees(row);
-                if (was != is) {
-                    rows.writeChange(writer, was ? row : null, is ? row : null);
+        forEachSeenOnlyBy(after, before, position, row -> rows.writeChange(writer, null, row));
+        forEachSeenOnlyBy(before, after, position, row -> rows.writeChange(writer, row, null));
+        view.closeTable(writer, start, empty);
+    }
+
+    private void forEachSeenOnlyBy(RowFilter one, RowFilter other, int position, Consumer<Row> consumer) {
+        if (other == RowFilter.ALL) {
+            return;
+        }
+        for (RowIndexes.Part part : monitors.indexes().select(view.table(moment, position), one.without(other))) {
+            for (Row row : part.rows()) {
+                if (part.wants(row) && !other.sees(row)) {
+                    consumer.accept(row);
                 }
             }
         }
-        view.closeTable(writer, start, empty);
     }
 
     private boolean isChanged(int position) {
         return !view.filter(position).equals(next.filters().get(position));
-    }
-
-    private TableSnapshot table(int position) {
-        return moment.snapshot().tables().get(view.spec().get(position).table().index());
     }
 
     /**

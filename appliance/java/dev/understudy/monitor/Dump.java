@@ -1,38 +1,46 @@
 package dev.understudy.monitor;
 
-import dev.understudy.engine.TableSnapshot;
 import dev.understudy.json.JsonWriter;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
 
 /**
  * The contents of a database as a monitor sees them at first: the text of a &lt;table-updates&gt; or &lt;table-updates2&gt; object in parts of
- * some 100 kB, handed over in order as soon as they are made. What it holds in memory beside parts under way is the snapshot alone. Any
+ * some 100 kB, handed over in order as soon as they are made. What it holds in memory beside parts under way is references to the rows. Any
  * thread may call {@link #start}, {@link #resume} and {@link #cancel}.
  */
 public final class Dump {
-    /** Shorter pages are copied together, up to this size, longer ones are handed over as they are, in bytes. */
-    private static final int SHARED_MIN_BYTES = 8 << 10;
+    private static final int FIRST_BUFFER_BYTES = 8 << 10;
+    /** Texts that are not shared outside the heap are copied together, up to this size. */
 
     private static final int GATHERED_BYTES = 64 << 10;
     /** After how much text other dumps get a turn, in bytes. */
     private static final int TURN_BYTES = 1 << 20;
 
     private final SharedView view;
-    private final HistorySnapshot moment;
+    private final DumpCache cache;
+    private final RowIndexes indexes;
+    private HistorySnapshot moment;
+    /** What is left to send, by position in the spec; null before the first step. */
+    private List<Iterator<RowIndexes.Part>> parts;
     private final DumpSink sink;
     private final PacedWork work;
 
-    private final JsonWriter scratch = new JsonWriter(SHARED_MIN_BYTES);
-    private JsonWriter gathered = new JsonWriter(SHARED_MIN_BYTES);
+    private final JsonWriter scratch = new JsonWriter(FIRST_BUFFER_BYTES);
+    private JsonWriter gathered = new JsonWriter(FIRST_BUFFER_BYTES);
     private int position;
-    private int page;
     /** How much text was made since others had their turn, in bytes. */
     private int made;
     private boolean inTable;
     private boolean anyTable;
 
-    Dump(SharedView view, HistorySnapshot moment, EncoderThreads encoders, DumpSink sink) {
+    Dump(SharedView view, HistorySnapshot moment, Monitors monitors, EncoderThreads encoders, DumpSink sink) {
         this.view = view;
+        this.cache = monitors.dumps();
+        this.indexes = monitors.indexes();
         this.moment = moment;
         this.sink = sink;
         this.work = new PacedWork(encoders, new Pages());
@@ -40,7 +48,7 @@ public final class Dump {
 
     /** Begins. To be called once. */
     public void start() {
-        view.dumps().begin();
+        cache.begin(view.spec());
         gathered.put('{');
         work.start();
     }
@@ -55,22 +63,23 @@ public final class Dump {
         work.cancel();
     }
 
-    /** Hands over one page in each step. */
+    /** Hands over one page or chunk in each step. */
     private final class Pages implements PacedWork.Steps {
         @Override
         public PacedWork.Next step() {
+            if (parts == null) {
+                select();
+            }
             if (position == view.spec().size()) {
                 gathered.put('}');
                 handGathered();
                 return PacedWork.Next.END;
             }
-            TableSnapshot table = table();
-            if (page == table.pageCount() || !view.spec().get(position).tells(MonitorSelect.INITIAL)) {
+            if (!parts.get(position).hasNext()) {
                 closeTable();
                 return PacedWork.Next.STEP;
             }
-            ByteBuffer text = view.dumps().text(position, page, table.page(page), scratch);
-            page++;
+            ByteBuffer text = cache.text(view.writer(position), parts.get(position).next(), scratch);
             made += text.remaining();
             if (text.hasRemaining() && !hand(text)) {
                 return PacedWork.Next.WAIT;
@@ -83,7 +92,7 @@ public final class Dump {
 
         @Override
         public void ended(boolean complete) {
-            view.dumps().end();
+            cache.end();
             if (complete) {
                 sink.end();
             }
@@ -95,8 +104,14 @@ public final class Dump {
         }
     }
 
-    private TableSnapshot table() {
-        return moment.snapshot().tables().get(view.spec().get(position).table().index());
+    /** Looks up all tables at once, while the indexes are still close to this moment. */
+    private void select() {
+        parts = new ArrayList<>();
+        for (int i = 0; i < view.spec().size(); i++) {
+            boolean isSent = view.spec().get(i).tells(MonitorSelect.INITIAL);
+            parts.add(isSent ? indexes.select(view.table(moment, i), view.filter(i)).iterator() : Collections.emptyIterator());
+        }
+        moment = null;
     }
 
     private void closeTable() {
@@ -104,7 +119,6 @@ public final class Dump {
             gathered.put('}');
         }
         inTable = false;
-        page = 0;
         position++;
     }
 
@@ -119,7 +133,7 @@ public final class Dump {
             anyTable = true;
         }
         int from = gathered.length() > 0 && gathered.array()[gathered.length() - 1] == '{' ? 1 : 0;
-        if (text.remaining() >= SHARED_MIN_BYTES) {
+        if (text.isDirect()) {
             boolean goOn = handGathered();
             return sink.accept(text.slice(from, text.remaining() - from)) && goOn;
         }

@@ -3,170 +3,155 @@ package dev.understudy.monitor;
 import dev.understudy.engine.Row;
 import dev.understudy.json.JsonWriter;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The encoded pages of one {@link SharedView}. A page is recognised by its array, which is the same one as long as no row in it changed, so that a later dump
- * encodes only what changed since. A page that two dumps want at once is encoded by one of them. Any thread may use it.
+ * The encoded rows of a database's pages and index chunks, shared by all dumps that want the same columns of them. So the rows of a clause are encoded once,
+ * whatever other clauses a client has. Thread-safe.
  */
 final class DumpCache {
-    /** From this size on a text that is kept lies outside the heap, so that sockets take it from there without a copy for each client, in bytes. */
-    private static final int DIRECT_MIN_BYTES = 8 << 10;
-    /** How much is kept for others while only one client has asked. */
+    /** How much is kept of whole tables that only one client has asked for. All else is kept from its second use. */
     static final long ALONE_LIMIT_BYTES = 40L << 20;
-    private static final ByteBuffer NO_ROWS = ByteBuffer.allocate(0);
     /** As {@link Monitors#droppedDirectBytes}. */
     static final LongAdder DROPPED_BYTES = new LongAdder();
+    /** From this size on a text that is kept lies outside the heap, so that sockets take it from there without a copy for each client, in bytes. */
+    private static final int DIRECT_MIN_BYTES = 8 << 10;
+    private static final ByteBuffer NO_ROWS = ByteBuffer.allocate(0);
 
-    private final SharedView view;
-    private final DumpBudget budget;
+    private final long limitBytes;
     private final MonitorStatistics statistics;
-    /** By position in the spec, then by page. */
-    private final Piece[][] pieces;
-    private final boolean forMany;
-    private boolean warm;
-    /** How many dumps began since the last release. */
-    private int begun;
+    private final IdleClock idle = new IdleClock();
+    private final Set<MonitorSpec> specs = new HashSet<>();
+    private Map<Name, Piece> pieces = new HashMap<>();
+    private long usedBytes;
     private int running;
-    private boolean usedSinceLook;
-    private long idleSinceMs;
 
-    /** The text of one page: for each row that the view sees a comma and a member; null until somebody made it. */
+    private record Name(RowWriter writer, RowIndexes.Place place) {}
+
+    /** Its lock is held while it is encoded, so that two dumps do not both do that. */
     private static final class Piece {
-        final Row[] page;
+        private final Row[] rows;
         private ByteBuffer text;
-        /** Bytes taken from the budget. */
-        private long keptBytes;
+        // Guarded by the cache's lock.
+        private int uses;
+        private int keptBytes;
 
-        Piece(Row[] page) {
-            this.page = page;
+        Piece(Row[] rows) {
+            this.rows = rows;
         }
     }
 
-    DumpCache(SharedView view, DumpBudget budget, MonitorStatistics statistics) {
-        this.view = view;
-        this.budget = budget;
+    DumpCache(long limitBytes, MonitorStatistics statistics) {
+        this.limitBytes = limitBytes;
         this.statistics = statistics;
-        this.pieces = new Piece[view.spec().size()][0];
-        this.forMany = view.key().filters().stream().allMatch(RowFilter.ALL::equals);
     }
 
     /** Announces a dump, during which nothing is released. */
-    synchronized void begin() {
+    synchronized void begin(MonitorSpec spec) {
         running++;
-        begun++;
-        warm = true;
-        usedSinceLook = true;
+        specs.add(spec);
     }
 
-    /** Takes back an announcement. */
     synchronized void end() {
         running--;
-        usedSinceLook = true;
+        idle.touch();
     }
 
     /**
-     * The text of a page, made if need be; shared, so its position must not be changed.
+     * The text of a part: a comma and a member for each row that is wanted. Its position must not be changed.
      *
-     * @param scratch a writer of the caller, to be written over
+     * @param scratch the caller's; it holds the text if that is not shared
      */
-    ByteBuffer text(int position, int index, Row[] page, JsonWriter scratch) {
-        Piece piece = piece(position, index, page);
+    ByteBuffer text(RowWriter writer, RowIndexes.Part part, JsonWriter scratch) {
+        if (part.isWanted() != null && !wantsAll(part)) {
+            return encode(writer, part, scratch);
+        }
+        Name name = new Name(writer, part.place());
+        Piece piece = piece(name, part.rows());
         synchronized (piece) {
             if (piece.text != null) {
                 statistics.pagesShared.increment();
                 return piece.text;
             }
-            encode(position, page, scratch);
-            piece.text = copy(scratch, keepOrForget(position, index, piece, scratch.length()));
-            statistics.pagesEncoded.increment();
+            ByteBuffer text = encode(writer, part, scratch);
+            if (!keeps(name, piece, text.remaining())) {
+                return text;
+            }
+            ByteBuffer copy = text.remaining() < DIRECT_MIN_BYTES ? ByteBuffer.allocate(text.remaining()) : ByteBuffer.allocateDirect(text.remaining());
+            piece.text = copy.put(text).flip();
             return piece.text;
         }
     }
 
-    private synchronized Piece piece(int position, int index, Row[] page) {
-        Piece[] ofTable = pieces[position];
-        if (index >= ofTable.length) {
-            ofTable = pieces[position] = Arrays.copyOf(ofTable, Math.max(index + 1, ofTable.length * 2));
-        }
-        Piece piece = ofTable[index];
-        if (piece == null || piece.page != page) {
-            if (piece != null) {
-                giveBack(piece);
+    private static boolean wantsAll(RowIndexes.Part part) {
+        for (Row row : part.rows()) {
+            if (row != null && !part.wants(row)) {
+                return false;
             }
-            piece = ofTable[index] = new Piece(page);
         }
+        return true;
+    }
+
+    private ByteBuffer encode(RowWriter writer, RowIndexes.Part part, JsonWriter scratch) {
+        scratch.truncate(0);
+        for (Row row : part.rows()) {
+            if (part.wants(row)) {
+                writer.writeInitial(scratch.put(','), row);
+            }
+        }
+        statistics.pagesEncoded.increment();
+        return scratch.length() == 0 ? NO_ROWS : ByteBuffer.wrap(scratch.array(), 0, scratch.length());
+    }
+
+    private synchronized Piece piece(Name name, Row[] rows) {
+        Piece piece = pieces.get(name);
+        if (piece == null || piece.rows != rows) {
+            Piece stale = piece;
+            piece = new Piece(rows);
+            pieces.put(name, piece);
+            if (stale != null) {
+                drop(stale);
+            }
+        }
+        piece.uses++;
         return piece;
     }
 
-    /**
-     * Pays for a piece that was just made, unless another took its place meanwhile. What cannot be paid for is not kept, and what a client sees
-     * by conditions that nobody else has is not either: a thousand such clients would keep the database a thousand times.
-     *
-     * @return whether it is kept
-     */
-    private synchronized boolean keepOrForget(int position, int index, Piece piece, int bytes) {
-        if (index >= pieces[position].length || pieces[position][index] != piece) {
+    private synchronized boolean keeps(Name name, Piece piece, int bytes) {
+        boolean isOfTable = name.place().extractor() == KeyExtractor.EVERY_ROW;
+        long allowed = piece.uses > 1 ? limitBytes : isOfTable ? Math.min(limitBytes, ALONE_LIMIT_BYTES) : 0;
+        if (bytes == 0 || pieces.get(name) != piece || usedBytes + bytes > allowed) {
             return false;
         }
-        if ((begun > 1 || forMany && budget.usedBytes() + bytes <= ALONE_LIMIT_BYTES) && budget.take(bytes)) {
-            piece.keptBytes = bytes;
-            return true;
-        }
-        pieces[position][index] = null;
-        return false;
+        piece.keptBytes = bytes;
+        usedBytes += bytes;
+        return true;
     }
 
-    private void giveBack(Piece piece) {
-        budget.giveBack(piece.keptBytes);
+    private void drop(Piece piece) {
+        usedBytes -= piece.keptBytes;
         DROPPED_BYTES.add(piece.keptBytes < DIRECT_MIN_BYTES ? 0 : piece.keptBytes);
-        piece.keptBytes = 0;
     }
 
-    private void encode(int position, Row[] page, JsonWriter writer) {
-        RowFilter filter = view.filter(position);
-        RowWriter rows = view.writer(position);
-        writer.truncate(0);
-        for (Row row : page) {
-            if (filter.sees(row)) {
-                writer.put(',');
-                rows.writeInitial(writer, row);
-            }
-        }
+    synchronized long usedBytes() {
+        return usedBytes;
     }
 
-    /** What is used once stays in the heap: memory outside it is freed only by a collection, and does not bring one about. */
-    private static ByteBuffer copy(JsonWriter writer, boolean isKept) {
-        if (writer.length() == 0) {
-            return NO_ROWS;
-        } else if (!isKept || writer.length() < DIRECT_MIN_BYTES) {
-            return ByteBuffer.wrap(writer.toByteArray());
-        }
-        return ByteBuffer.allocateDirect(writer.length()).put(writer.array(), 0, writer.length()).flip();
+    /** How many different sets of tables and columns have been dumped since the last release. */
+    synchronized int specCount() {
+        return specs.size();
     }
 
-    /** Whether pages may be held. */
-    synchronized boolean isWarm() {
-        return warm;
-    }
-
-    /** Releases all pages when no dump used them for a time; the time is taken from one look to the next. */
+    /** Releases everything when no dump has run for a time. */
     synchronized void releaseIdle(long nowMs, long idleMs) {
-        if (running > 0 || usedSinceLook) {
-            usedSinceLook = false;
-            idleSinceMs = nowMs;
-        } else if (warm && nowMs - idleSinceMs >= idleMs) {
-            for (int i = 0; i < pieces.length; i++) {
-                for (Piece piece : pieces[i]) {
-                    if (piece != null) {
-                        giveBack(piece);
-                    }
-                }
-                pieces[i] = new Piece[0];
-            }
-            warm = false;
-            begun = 0;
+        if (running == 0 && idle.isIdle(nowMs, idleMs) && !specs.isEmpty()) {
+            pieces.values().forEach(this::drop);
+            pieces = new HashMap<>();
+            specs.clear();
         }
     }
 }

@@ -20,6 +20,8 @@ public final class History {
     private final int transactionsLimit;
     private final long sizeLimitBytes;
     private final LongSupplier atomsLimit;
+    private final boolean tagsIds;
+    /** By the {@link EphemeralTag#invariant} of an id, the first commit that has it. */
     private final Map<UuidAtom, Commit> byId = new ConcurrentHashMap<>();
     /** The oldest commit from which one can continue. Its own changes are no longer of use. Set by the writer only. */
     private volatile Commit oldest;
@@ -36,7 +38,7 @@ public final class History {
      * @param databaseAtoms how many atoms the database has; asked by the writer
      */
     public History(UuidAtom baseId, LongSupplier databaseAtoms) {
-        this(baseId, TRANSACTIONS_LIMIT, SIZE_LIMIT_BYTES, databaseAtoms);
+        this(baseId, TRANSACTIONS_LIMIT, SIZE_LIMIT_BYTES, databaseAtoms, true);
     }
 
     /**
@@ -44,16 +46,22 @@ public final class History {
      * @param sizeLimitBytes how much memory they may take; the last one is kept whatever its size
      */
     public History(UuidAtom baseId, int transactionsLimit, long sizeLimitBytes) {
-        this(baseId, transactionsLimit, sizeLimitBytes, () -> Long.MAX_VALUE);
+        this(baseId, transactionsLimit, sizeLimitBytes, () -> Long.MAX_VALUE, true);
     }
 
-    private History(UuidAtom baseId, int transactionsLimit, long sizeLimitBytes, LongSupplier atomsLimit) {
+    /** A history whose ids are given out as they are, because they come from the source. */
+    public static History ofRelay(UuidAtom baseId) {
+        return new History(baseId, TRANSACTIONS_LIMIT, SIZE_LIMIT_BYTES, () -> Long.MAX_VALUE, false);
+    }
+
+    private History(UuidAtom baseId, int transactionsLimit, long sizeLimitBytes, LongSupplier atomsLimit, boolean tagsIds) {
+        this.tagsIds = tagsIds;
         this.transactionsLimit = transactionsLimit;
         this.sizeLimitBytes = sizeLimitBytes;
         this.atomsLimit = atomsLimit;
         this.oldest = Commit.base(baseId);
         this.head = oldest;
-        byId.put(baseId, oldest);
+        byId.put(EphemeralTag.invariant(baseId), oldest);
     }
 
     /**
@@ -62,7 +70,7 @@ public final class History {
      * @param persistent whether it changed more than ephemeral columns, so that its id is found in the file too
      */
     public Commit append(UuidAtom id, Changes changes, boolean persistent) {
-        return append(head.following(id, ChangeDigest.of(changes), persistent, true));
+        return append(head.following(id, ChangeDigest.of(changes), persistent, true, tagsIds));
     }
 
     /**
@@ -73,7 +81,7 @@ public final class History {
      * @param exact whether no client can know the id with other contents of ephemeral columns
      */
     public Commit append(UuidAtom id, ChangeDigest digest, boolean persistent, boolean exact) {
-        return append(head.following(id, digest, persistent, exact));
+        return append(head.following(id, digest, persistent, exact, tagsIds));
     }
 
     /** Forgets all commits up to the head: nobody can continue from an id of theirs, though monitors that have their place there can. Called by the writer. */
@@ -84,18 +92,46 @@ public final class History {
 
     /** Appends a transaction that was read from the file, so that what it did to ephemeral columns is not known. Called by the writer. */
     public Commit replay(UuidAtom id, Changes changes) {
-        return append(head.following(id, ChangeDigest.of(changes), true, false));
+        return append(head.following(id, ChangeDigest.of(changes), true, false, tagsIds));
     }
 
     private Commit append(Commit commit) {
-        byId.put(commit.id(), commit);
+        if (commit.isPersistent()) {
+            byId.put(EphemeralTag.invariant(commit.id()), commit);
+        }
+        if (!commit.isPersistent() || commit.exactId() != commit.id()) {
+            byId.putIfAbsent(EphemeralTag.invariant(commit.exactId()), commit);
+        }
         head.link(commit);
         head = commit;
         while (size() > transactionsLimit || size() > 1 && (sizeBytes() > sizeLimitBytes || atomCount() > atomsLimit.getAsLong())) {
-            byId.remove(oldest.id(), oldest);
-            oldest = oldest.next();
+            forgetOldest();
         }
         return commit;
+    }
+
+    private void forgetOldest() {
+        Commit gone = oldest;
+        Commit next = gone.next();
+        UuidAtom key = EphemeralTag.invariant(gone.lastPersistentId());
+        if (next.isPersistent()) {
+            byId.remove(key, gone);
+        } else {
+            byId.replace(key, gone, next);
+        }
+        if (gone.exactId() != gone.lastPersistentId()) {
+            UuidAtom exactKey = EphemeralTag.invariant(gone.exactId());
+            if (!next.isPersistent() && exactKey.equals(EphemeralTag.invariant(next.exactId()))) {
+                byId.replace(exactKey, gone, next);
+            } else {
+                byId.remove(exactKey, gone);
+            }
+        }
+        oldest = next;
+    }
+
+    Commit oldest() {
+        return oldest;
     }
 
     /** The last commit. */
@@ -103,9 +139,20 @@ public final class History {
         return head;
     }
 
-    /** The commit with an id, or null when it was forgotten or never was. The zero UUID is never found. */
+    /**
+     * The commit with an id, or else one that differs from it only in ephemeral columns. Null when it was forgotten or never was. The zero UUID is never found.
+     */
     public Commit find(UuidAtom id) {
-        return id.equals(UuidAtom.ZERO) ? null : byId.get(id);
+        Commit first = id.equals(UuidAtom.ZERO) ? null : byId.get(EphemeralTag.invariant(id));
+        if (first == null || id.equals(first.lastPersistentId())) {
+            return first;
+        }
+        for (Commit commit = first; commit != null && (commit == first || !commit.isPersistent()); commit = commit.next()) {
+            if (commit.exactId().equals(id)) {
+                return commit;
+            }
+        }
+        return first;
     }
 
     /** How many transactions are remembered. */

@@ -1,79 +1,67 @@
 package dev.understudy.monitor;
 
-import dev.understudy.engine.Row;
 import dev.understudy.engine.RowChange;
-import dev.understudy.value.UuidAtom;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.function.ObjIntConsumer;
 
-/**
- * What several transactions did together to the watched tables: for each row what it was before the first and is after the last. A row that
- * came and went again is left out. Its size is bounded by the number of rows that were touched, not by how often. Not thread safe.
- */
+/** What a range of transactions means to one view. Its size is bounded by the number of rows that were touched, not by how often. Not thread safe. */
 final class MergedChanges {
-    private final MonitorSpec spec;
-    private final List<Map<UuidAtom, Net>> tables = new ArrayList<>();
-    private int rowCount;
-
-    /** A row before and after; null where it was not there. */
-    private static final class Net {
-        final Row before;
-        Row after;
-
-        Net(Row before) {
-            this.before = before;
-        }
-    }
+    private final NetChanges[] tables;
 
     MergedChanges(MonitorSpec spec) {
-        this.spec = spec;
-        for (int i = 0; i < spec.size(); i++) {
-            tables.add(new LinkedHashMap<>());
-        }
+        tables = new NetChanges[spec.size()];
     }
 
     /** How many rows differ. */
     int rowCount() {
-        return rowCount;
+        int rows = 0;
+        for (NetChanges table : tables) {
+            rows += table == null ? 0 : table.rows().size();
+        }
+        return rows;
     }
 
-    /** Adds what the commits after {@code from} up to {@code to} did. */
-    void addRange(Commit from, Commit to) {
+    /** The changes of the table at a position in the spec. */
+    NetChanges table(int position) {
+        if (tables[position] == null) {
+            tables[position] = new NetChanges();
+        }
+        return tables[position];
+    }
+
+    Collection<RowChange> rows(int position) {
+        return tables[position] == null ? List.of() : tables[position].rows();
+    }
+
+    /** Adds the changes that a view sees, of the commits after {@code from} up to {@code to}. */
+    void addSeen(SharedView view, Commit from, Commit to) {
+        forEachTouched(view.spec(), from, to, (touched, position) -> {
+            if (view.concerns(position, touched)) {
+                RowFilter filter = view.filter(position);
+                for (RowChange change : touched.changes().rows()) {
+                    if (filter.sees(change.before()) || filter.sees(change.after())) {
+                        table(position).add(change);
+                    }
+                }
+            }
+        });
+    }
+
+    /** Adds all changes of the watched tables, for a monitor whose conditions are about to change. */
+    void addAll(MonitorSpec spec, Commit from, Commit to) {
+        forEachTouched(spec, from, to, (touched, position) -> touched.changes().rows().forEach(table(position)::add));
+    }
+
+    private static void forEachTouched(MonitorSpec spec, Commit from, Commit to, ObjIntConsumer<Commit.Touched> consumer) {
         for (Commit commit = from; commit != to; ) {
             commit = commit.next();
             for (Commit.Touched touched : commit.touched()) {
                 int position = spec.position(touched.changes().table());
                 if (position >= 0) {
-                    add(position, touched);
+                    consumer.accept(touched, position);
                 }
             }
         }
-    }
-
-    void add(int position, Commit.Touched touched) {
-        Map<UuidAtom, Net> rows = tables.get(position);
-        List<RowChange> changes = touched.changes().rows();
-        rowCount -= rows.size();
-        for (int i = 0; i < changes.size(); i++) {
-            RowChange change = changes.get(i);
-            Net net = rows.get(change.uuid());
-            if (net == null) {
-                net = new Net(change.before());
-                rows.put(change.uuid(), net);
-            }
-            net.after = change.after();
-            if (net.before == null && net.after == null) {
-                rows.remove(change.uuid());
-            }
-        }
-        rowCount += rows.size();
-    }
-
-    /** Calls with each row of a table before and after. */
-    void forEach(int position, BiConsumer<Row, Row> consumer) {
-        tables.get(position).values().forEach(net -> consumer.accept(net.before, net.after));
     }
 }

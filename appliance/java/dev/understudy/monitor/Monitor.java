@@ -3,13 +3,15 @@ package dev.understudy.monitor;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.value.UuidAtom;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.List;
 
 /**
  * One monitor of one session: a place in the {@link History} up to which its client knows what it may see. Used by one thread at a time, that of
  * its session; the exceptions say so.
  *
  * <p>Its life: {@link #begin}, and if that says so a {@link #dump}; then {@link #flush} whenever the client can take more, and {@link #hold} when it
- * cannot; {@link #prepare} to change conditions; {@link #close}.
+ * cannot; {@link #prepare} to change conditions; {@link #close}. Once it has {@link #join joined} an audience, that makes its updates while it keeps up.
  */
 public final class Monitor {
     /** What ends the notification that {@link #opening} begins. Must not be changed. */
@@ -21,7 +23,14 @@ public final class Monitor {
     private final boolean tellsIds;
     private byte[] id;
     private SharedView view;
+    /** While the audience carries this: the commit before the updates that are ready, or null if none is. */
     private Commit place;
+    private Audience audience;
+    private Runnable waker;
+    private boolean isCarried;
+    private final ArrayDeque<Update> ready = new ArrayDeque<>(1);
+    /** Whether an update has been sent since the last {@link #refreshId}. */
+    private boolean isRecent = true;
     private MergedChanges backlog;
     /** The transaction id that the client was told last. */
     private UuidAtom toldId;
@@ -61,8 +70,13 @@ public final class Monitor {
     /** The client needs the contents: a {@link Monitor#dump} of the same moment. */
     public record Whole(UuidAtom lastId) implements Beginning {}
 
-    /** The client knows the contents up to a transaction that is remembered; the update tells the rest, which may be nothing. */
-    public record Continued(Update update) implements Beginning {
+    /**
+     * The client knows the contents up to a transaction that is remembered.
+     *
+     * @param update the rest, which may be nothing
+     * @param correction an update that must follow the reply at once, or null
+     */
+    public record Continued(Update update, Update correction) implements Beginning {
         @Override
         public UuidAtom lastId() {
             return update.lastId();
@@ -77,47 +91,100 @@ public final class Monitor {
         place = moment.commit();
         toldSequence = place.sequence();
         phase = Phase.FOLLOWING;
-        Commit known = method.hasTransactionIds() ? monitors.history().find(requestedId) : null;
-        if (known == null || known.sequence() > place.sequence() || !canContinueFrom(known, moment)) {
-            toldId = view.lastId(place);
-            monitors.statistics().dumps.increment();
-            if (method.hasTransactionIds() && !UuidAtom.ZERO.equals(requestedId)) {
-                monitors.statistics().forgotten.increment();
-            }
+        toldId = view.lastId(place);
+        Continued continued = resumes() ? new Resumption(monitors, view, requestedId, moment).run() : null;
+        if (continued == null) {
             return new Whole(tellsIds ? toldId : UuidAtom.ZERO);
         }
         monitors.statistics().resumed.increment();
-        Update update = view.updateApart(known, place);
-        return new Continued(told(update != null ? update : Update.nothing(view.lastId(place))));
+        return continued;
     }
 
-    /**
-     * What ephemeral columns held before the server started is unknown, so a client that was told about them cannot continue from there, unless
-     * their tables are empty.
-     */
-    private boolean canContinueFrom(Commit known, HistorySnapshot moment) {
-        for (int i = 0; i < view.spec().size() && !known.isLive(); i++) {
-            if (view.dependsOnEphemeral(i) && moment.snapshot().tables().get(view.spec().get(i).table().index()).rowCount() > 0) {
-                return false;
-            }
-        }
-        return true;
+    /** Takes back a {@link #begin} whose dump has to wait, so that the history since then need not be kept. */
+    public void postpone() {
+        place = null;
+        phase = Phase.NEW;
+    }
+
+    private boolean resumes() {
+        return method.hasTransactionIds() && !UuidAtom.ZERO.equals(requestedId);
     }
 
     /** Whether the client wants to continue from a transaction that is not remembered, or has not arrived yet. */
     public boolean asksSinceUnknown() {
-        return method.hasTransactionIds() && !UuidAtom.ZERO.equals(requestedId) && monitors.history().find(requestedId) == null;
+        return resumes() && monitors.history().find(requestedId) == null;
     }
 
     /** Whether {@link #begin} may take long, so that it should not run on a session's thread. */
     public boolean beginMayTakeLong() {
-        Commit known = method.hasTransactionIds() ? monitors.history().find(requestedId) : null;
-        return known != null && monitors.limits().isFar(known, monitors.history().head());
+        Commit known = resumes() ? monitors.history().find(requestedId) : null;
+        return resumes() && (known == null || !Resumption.isExact(view, known, requestedId) || monitors.limits().isFar(known, monitors.history().head()));
     }
 
     /** The contents at the moment with which this began, to be started by the caller. */
-    public Dump dump(HistorySnapshot moment, DumpSink sink) {
-        return new Dump(view, moment, monitors.encoders(), sink);
+    public Dump dump(HistorySnapshot moment, EncoderThreads encoders, DumpSink sink) {
+        monitors.statistics().dumps.increment();
+        if (resumes()) {
+            monitors.statistics().forgotten.increment();
+        }
+        return new Dump(view, moment, monitors, encoders, sink);
+    }
+
+    /** Equal for monitors of the same tables and columns, whatever their conditions. */
+    public Object kind() {
+        return view.spec();
+    }
+
+    /**
+     * Joins the audience of the session's loop, after {@link #begin}.
+     *
+     * @param wake what the audience hands out when this should be flushed or held
+     */
+    public void join(Audience ofLoop, Runnable wake) {
+        audience = ofLoop;
+        waker = wake;
+        audience.add(this, view);
+    }
+
+    Runnable waker() {
+        return waker;
+    }
+
+    /** Lets the audience make the updates from now on, if this has caught up with it. */
+    public void keepUp() {
+        if (!isCarried && phase == Phase.FOLLOWING && backlog == null && place == audience.place()) {
+            isCarried = true;
+            place = null;
+            audience.setBehind(this, false);
+        }
+    }
+
+    /** Continues from a place of its own. The updates that are ready will be made again. */
+    private void fallBehind() {
+        if (isCarried) {
+            isCarried = false;
+            place = place != null ? place : audience.place();
+            toldSequence = place.sequence();
+            ready.clear();
+            audience.setBehind(this, true);
+        }
+    }
+
+    /** Takes the audience's update for the commits after {@code from}; returns false if this has a place of its own. */
+    boolean take(Commit from, Update update) {
+        if (isCarried) {
+            place = ready.isEmpty() ? from : place;
+            ready.addLast(update);
+        }
+        return isCarried;
+    }
+
+    /** As {@link Audience#refreshIds}; returns whether there is an update to send. */
+    boolean refreshId() {
+        boolean isStale = isCarried && !isRecent && ready.isEmpty() && tellsIds && !MonitorRequest.isUnnamed(id)
+                && !view.lastId(audience.place()).equals(toldId);
+        isRecent = false;
+        return isStale && take(audience.place(), Update.nothing(view.lastId(audience.place())));
     }
 
     public MonitorMethod method() {
@@ -130,12 +197,17 @@ public final class Monitor {
     }
 
     /**
-     * Moves on to a commit, unless it is there already.
+     * Moves on to a commit, unless it is there already. In an audience that must be the audience's place, and the caller repeats this until it returns null.
      *
      * @return what the client is to be told, or null when that is nothing
      */
     public Update flush(Commit head) {
-        return phase == Phase.FOLLOWING ? advance(head) : null;
+        if (!isCarried) {
+            return phase == Phase.FOLLOWING ? advance(head) : null;
+        }
+        Update update = ready.pollFirst();
+        place = ready.isEmpty() ? null : place;
+        return told(update);
     }
 
     /**
@@ -143,6 +215,7 @@ public final class Monitor {
      * that it is better told at once.
      */
     public Commit next(Commit head) {
+        fallBehind();
         boolean apart = phase == Phase.FOLLOWING && backlog == null && place.sequence() < head.sequence() && !monitors.limits().isFar(place, head);
         return apart ? place.next() : null;
     }
@@ -155,17 +228,18 @@ public final class Monitor {
         place = head;
         toldSequence = head.sequence();
         if (backlog == null) {
-            return told(monitors.limits().isFar(from, head) ? view.updateApart(from, head) : view.update(from, head));
+            return told(view.update(from, head, merged -> merged.addSeen(view, from, head)));
         }
         MergedChanges merged = backlog;
         backlog = null;
-        merged.addRange(from, head);
-        return told(view.encode(merged, head));
+        merged.addSeen(view, from, head);
+        return told(view.encode(merged, view.lastId(head)));
     }
 
     /** How many transactions up to a commit the client was not told of. */
     public long untold(Commit head) {
-        return Math.max(0, head.sequence() - toldSequence);
+        long told = !isCarried ? toldSequence : place != null ? place.sequence() : audience.place().sequence();
+        return Math.max(0, head.sequence() - told);
     }
 
     /** Tells the last transaction id once more, without a change; null when there is nothing to tell. */
@@ -184,6 +258,7 @@ public final class Monitor {
     private Update told(Update update) {
         if (update != null) {
             toldId = update.lastId();
+            isRecent = true;
         }
         return update;
     }
@@ -195,14 +270,21 @@ public final class Monitor {
      * @return false when even these are too many, and the client should be given up
      */
     public boolean hold(Commit head) {
-        if (phase != Phase.FOLLOWING && phase != Phase.CHANGING || !monitors.limits().isFar(place, head)) {
+        if (!ready.isEmpty()) {
+            fallBehind();
+        }
+        if (isCarried || phase != Phase.FOLLOWING && phase != Phase.CHANGING || !monitors.limits().isFar(place, head)) {
             return true;
         }
         if (backlog == null) {
             backlog = new MergedChanges(view.spec());
             monitors.statistics().backlogs.increment();
         }
-        backlog.addRange(place, head);
+        if (phase == Phase.CHANGING) {
+            backlog.addAll(view.spec(), place, head);
+        } else {
+            backlog.addSeen(view, place, head);
+        }
         place = head;
         return backlog.rowCount() <= monitors.limits().backlogRows();
     }
@@ -216,7 +298,8 @@ public final class Monitor {
         if (phase != Phase.FOLLOWING) {
             throw new IllegalStateException("one change at a time, after the beginning");
         }
-        ConditionSwitch result = new ConditionSwitch(this, change, change.filters(view.key()));
+        ConditionSwitch result = new ConditionSwitch(monitors, this, change, change.filters(view.key()));
+        fallBehind();
         phase = Phase.AWAITING_MOMENT;
         return result;
     }
@@ -249,10 +332,13 @@ public final class Monitor {
         }
         SharedView old = view;
         view = monitors.acquire(key);
+        if (audience != null) {
+            audience.changeView(this, old, view);
+        }
         monitors.release(old);
         UuidAtom lastId = view.lastId(at);
         if (body != null) {
-            return told(new Update(body, lastId));
+            return told(new Update(List.of(body), lastId));
         }
         // An older id would not do any more: what happened since was told under the old conditions, and would be told again under the new.
         return tellsIds && !lastId.equals(toldId) ? told(Update.nothing(lastId)) : null;
@@ -268,7 +354,9 @@ public final class Monitor {
     /** Writes a whole notification; for updates that are better copied than sent in parts. */
     public void write(JsonWriter writer, Update update) {
         writeOpening(writer, update);
-        writer.append(update.body(), 0, update.body().length);
+        for (byte[] piece : update.pieces()) {
+            writer.append(piece, 0, piece.length);
+        }
         writer.append(CLOSING, 0, CLOSING.length);
     }
 
@@ -287,7 +375,12 @@ public final class Monitor {
     public void close() {
         if (phase != Phase.CLOSED) {
             phase = Phase.CLOSED;
+            if (audience != null) {
+                audience.remove(this, view);
+            }
             monitors.release(view);
+            isCarried = false;
+            ready.clear();
             backlog = null;
             place = null;
         }

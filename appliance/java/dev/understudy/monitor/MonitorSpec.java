@@ -47,7 +47,7 @@ final class MonitorSpec {
 
     @Override
     public boolean equals(Object object) {
-        return object instanceof MonitorSpec other && other.tables.equals(tables);
+        return object == this || object instanceof MonitorSpec other && other.tables.equals(tables);
     }
 
     @Override

@@ -1,17 +1,31 @@
 package dev.understudy.monitor;
 
+import dev.understudy.vlog.Coverage;
 import java.util.concurrent.atomic.LongAdder;
 
 /** How often work was done and how often it was shared. Any thread may count and read. */
 public final class MonitorStatistics {
-    final LongAdder updatesEncoded = new LongAdder();
-    final LongAdder updatesShared = new LongAdder();
+    private static final Coverage.Counter ENCODED = Coverage.counter("monitor_update_encoded");
+    private static final Coverage.Counter SHARED = Coverage.counter("monitor_update_shared");
+
+    private final LongAdder updatesEncoded = new LongAdder();
+    private final LongAdder updatesShared = new LongAdder();
     final LongAdder pagesEncoded = new LongAdder();
     final LongAdder pagesShared = new LongAdder();
     final LongAdder backlogs = new LongAdder();
     final LongAdder resumed = new LongAdder();
     final LongAdder forgotten = new LongAdder();
     final LongAdder dumps = new LongAdder();
+
+    void countEncoded() {
+        updatesEncoded.increment();
+        ENCODED.increment();
+    }
+
+    void countShared(int updates) {
+        updatesShared.add(updates);
+        SHARED.add(updates);
+    }
 
     /** How many updates were made from changes. */
     public long updatesEncoded() {

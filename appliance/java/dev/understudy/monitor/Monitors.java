@@ -2,8 +2,6 @@ package dev.understudy.monitor;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 
 /** All monitors of one database. Any thread may use it. */
 public final class Monitors {
@@ -11,35 +9,41 @@ public final class Monitors {
     public static final long DUMP_CACHE_IDLE_MS = 10_000;
 
     private final History history;
-    private final EncoderThreads encoders;
     private final MonitorLimits limits;
-    private final DumpBudget budget;
     private final MonitorStatistics statistics = new MonitorStatistics();
-    private final Map<SharedViewKey, Shared> views = new ConcurrentHashMap<>();
+    private final DumpCache dumps;
+    private final RowIndexes indexes;
+    private final Map<SharedViewKey, Shared<SharedView>> views = new ConcurrentHashMap<>();
+    /** Thousands of views have the same tables and columns, and share one object for them. */
+    private final Map<MonitorSpec, Shared<MonitorSpec>> specs = new ConcurrentHashMap<>();
+    private volatile OlderHistory older;
 
-    /** A view and how many monitors have it. */
-    private static final class Shared {
-        final SharedView view;
-        final AtomicInteger monitors = new AtomicInteger();
-
-        Shared(SharedView view) {
-            this.view = view;
+    /** A value and the number of its users. */
+    private record Shared<T>(T value, int users) {
+        Shared<T> plus(int more) {
+            return users + more == 0 ? null : new Shared<>(value, users + more);
         }
     }
 
-    public Monitors(History history, EncoderThreads encoders) {
-        this(history, encoders, MonitorLimits.DEFAULT);
+    public Monitors(History history) {
+        this(history,  MonitorLimits.DEFAULT);
     }
 
-    public Monitors(History history, EncoderThreads encoders, MonitorLimits limits) {
+    public Monitors(History history, MonitorLimits limits) {
         this.history = history;
-        this.encoders = encoders;
         this.limits = limits;
-        this.budget = new DumpBudget(limits.dumpCacheBytes());
+        this.dumps = new DumpCache(limits.dumpCacheBytes(), statistics);
+        this.indexes = new RowIndexes(limits.scannedRows());
     }
 
     public History history() {
         return history;
+    }
+
+    /** Lets clients resume from the transactions in a store too. The caller has the result written as the history grows. */
+    public OlderHistory extendHistory(HistoryStore store) {
+        older = new OlderHistory(history, store);
+        return older;
     }
 
     public MonitorStatistics statistics() {
@@ -48,7 +52,7 @@ public final class Monitors {
 
     /** How much memory encoded pages take now, in bytes. */
     public long dumpCacheBytes() {
-        return budget.usedBytes();
+        return dumps.usedBytes();
     }
 
     /** How many different things the monitors see. */
@@ -56,23 +60,14 @@ public final class Monitors {
         return views.size();
     }
 
-    /** How many of them have a monitor now; the others are kept for their encoded pages. */
-    public int watchedViewCount() {
-        return count(shared -> shared.monitors.get() > 0);
-    }
-
     /** How many different tables and columns are watched, whatever the conditions and the protocol: what the peer calls its monitors. */
     public long watchedSpecCount() {
-        return views.entrySet().stream().filter(view -> view.getValue().monitors.get() > 0).map(view -> view.getKey().spec()).distinct().count();
+        return specs.size();
     }
 
-    /** How many of them have encoded pages. */
-    public int cachedViewCount() {
-        return count(shared -> shared.view.dumps().isWarm());
-    }
-
-    private int count(Predicate<Shared> which) {
-        return (int) views.values().stream().filter(which).count();
+    /** For how many different tables and columns encoded pages may be kept. */
+    public int cachedSpecCount() {
+        return dumps.specCount();
     }
 
     /** A monitor of its session alone, to be begun by {@link Monitor#begin} and ended by {@link Monitor#close}. */
@@ -84,20 +79,28 @@ public final class Monitors {
         return limits;
     }
 
-    EncoderThreads encoders() {
-        return encoders;
+    DumpCache dumps() {
+        return dumps;
     }
 
-    SharedView acquire(SharedViewKey key) {
-        return views.compute(key, (same, shared) -> {
-            Shared result = shared != null ? shared : new Shared(new SharedView(key, statistics, budget));
-            result.monitors.incrementAndGet();
-            return result;
-        }).view;
+    RowIndexes indexes() {
+        return indexes;
+    }
+
+    /** Null if the history is only in memory. */
+    OlderHistory older() {
+        return older;
+    }
+
+    SharedView acquire(SharedViewKey wanted) {
+        MonitorSpec spec = specs.compute(wanted.spec(), (same, shared) -> shared == null ? new Shared<>(same, 1) : shared.plus(1)).value();
+        SharedViewKey key = new SharedViewKey(spec, wanted.filters(), wanted.format());
+        return views.compute(key, (same, shared) -> shared == null ? new Shared<>(new SharedView(key, statistics), 1) : shared.plus(1)).value();
     }
 
     void release(SharedView view) {
-        views.computeIfPresent(view.key(), (key, shared) -> shared.monitors.decrementAndGet() == 0 && !view.dumps().isWarm() ? null : shared);
+        views.computeIfPresent(view.key(), (key, shared) -> shared.plus(-1));
+        specs.computeIfPresent(view.spec(), (spec, shared) -> shared.plus(-1));
     }
 
     /** How much memory outside the heap all databases of this process have let go since its start. Only a collection of the heap frees it. */
@@ -105,13 +108,13 @@ public final class Monitors {
         return DumpCache.DROPPED_BYTES.sum();
     }
 
-    /** Releases the encoded pages that no dump used for {@link #DUMP_CACHE_IDLE_MS}. To be called every few seconds. */
+    /** Releases the texts, indexes and rebuilt history that have not been used for some time. To be called every few seconds. */
     public void releaseIdle(long nowMs) {
-        for (SharedViewKey key : views.keySet()) {
-            views.computeIfPresent(key, (same, shared) -> {
-                shared.view.dumps().releaseIdle(nowMs, DUMP_CACHE_IDLE_MS);
-                return shared.monitors.get() == 0 && !shared.view.dumps().isWarm() ? null : shared;
-            });
+        dumps.releaseIdle(nowMs, DUMP_CACHE_IDLE_MS);
+        indexes.releaseIdle(nowMs);
+        views.values().forEach(shared -> shared.value().forgetUpdates());
+        if (older != null) {
+            older.releaseIdle(nowMs);
         }
     }
 }

@@ -10,6 +10,7 @@ import dev.understudy.schema.DatumReader;
 import dev.understudy.schema.JsonMembers;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.schema.TableSchema;
+import dev.understudy.value.Datum;
 import dev.understudy.value.Interner;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,16 +18,18 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Reads &lt;monitor-requests&gt; (RFC 7047 section 4.1.5) with the "where" that Open vSwitch added. Used once. */
 final class RequestReader {
-    private static final int INTERNED_VALUES = 16;
+    private static final int INTERNED_VALUES = 256;
     private static final int NOWHERE = -1;
 
     private final JsonReader reader;
     private final DatabaseSchema schema;
     private final MonitorMethod method;
     private final DatumReader datums;
+    private final Map<Set<Datum>, Set<Datum>> keySets = new HashMap<>();
 
     RequestReader(JsonReader reader, DatabaseSchema schema, MonitorMethod method) {
         this.reader = reader;
@@ -132,7 +135,7 @@ final class RequestReader {
 
     private RowFilter readFilter(Table table, int position) {
         reader.seek(position);
-        return RowFilter.of(Condition.read(reader, table.schema, datums));
+        return RowFilter.of(Condition.read(reader, table.schema, datums), keySets);
     }
 
     private int position(JsonMembers members, String name, JsonToken kind) {

@@ -3,104 +3,119 @@ package dev.understudy.monitor;
 import dev.understudy.engine.Condition;
 import dev.understudy.engine.Condition.Clause;
 import dev.understudy.engine.Condition.Comparison;
-import dev.understudy.engine.ConditionFunction;
 import dev.understudy.engine.Row;
-import dev.understudy.schema.ColumnSchema;
 import dev.understudy.value.Datum;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
-/**
- * Which rows of a table a monitor sees: those for which any of its clauses holds. Clauses that compare one column with different values are
- * answered by one look into a hash table, as some clients send hundreds of them. Immutable; equal when it has the same clauses.
- */
+/** The rows of a table that a monitor sees: those for which any of its clauses holds. Immutable; equal when it has the same clauses. */
 final class RowFilter {
     /** Sees every row. */
-    static final RowFilter ALL = new RowFilter(Set.of(), true);
+    static final RowFilter ALL = new RowFilter(Map.of(KeyExtractor.EVERY_ROW, Set.of(KeyExtractor.HOLDS)));
 
-    private final boolean all;
-    private final Set<Clause> clauses;
     private final Lookup[] lookups;
-    private final Clause[] others;
-    private final long columnMask;
-    private final boolean ephemeral;
+    private final int hash;
 
-    /** The values of a column that make a row visible. */
-    private record Lookup(ColumnSchema column, Set<Datum> values) {}
-
-    private RowFilter(Set<Clause> clauses, boolean all) {
-        this.all = all;
-        this.clauses = clauses;
-        Map<ColumnSchema, Set<Datum>> equalities = new LinkedHashMap<>();
-        List<Clause> rest = new ArrayList<>();
-        long mask = 0;
-        boolean anyEphemeral = false;
-        for (Clause clause : clauses) {
-            if (clause instanceof Comparison(ColumnSchema column, ConditionFunction function, Datum argument)) {
-                mask |= column == ColumnSchema.UUID ? 0 : Commit.bit(column.index());
-                anyEphemeral |= column.isEphemeral();
-                if (function == ConditionFunction.EQUAL || function == ConditionFunction.INCLUDES && column.type().isScalar()) {
-                    equalities.computeIfAbsent(column, any -> new HashSet<>()).add(argument);
-                    continue;
-                }
-            }
-            rest.add(clause);
+    /** The clauses that have one extractor. */
+    record Lookup(KeyExtractor extractor, Set<Datum> keys) {
+        boolean sees(Row row) {
+            return extractor.hasAny(row, keys);
         }
-        this.lookups = equalities.entrySet().stream().map(e -> new Lookup(e.getKey(), e.getValue())).toArray(Lookup[]::new);
-        this.others = rest.toArray(Clause[]::new);
-        this.columnMask = mask;
-        this.ephemeral = anyEphemeral;
     }
 
-    /** The filter that sees a row for which any clause of a condition holds, or every row when it has none. */
-    static RowFilter of(Condition condition) {
-        Set<Clause> clauses = new HashSet<>(condition.clauses());
-        if (clauses.isEmpty() || clauses.contains(new Condition.Constant(true))) {
+    private RowFilter(Map<KeyExtractor, Set<Datum>> keys) {
+        lookups = keys.entrySet().stream().map(entry -> new Lookup(entry.getKey(), entry.getValue())).toArray(Lookup[]::new);
+        hash = keys.hashCode();
+    }
+
+    /**
+     * The filter that sees a row for which any clause of a condition holds, or every row when it has none.
+     *
+     * @param keySets the sets of keys in the same request so far. ovn-controller names the same datapaths for many tables, which then share one set
+     */
+    static RowFilter of(Condition condition, Map<Set<Datum>, Set<Datum>> keySets) {
+        if (condition.clauses().isEmpty() || condition.clauses().contains(new Condition.Constant(true))) {
             return ALL;
         }
-        clauses.remove(new Condition.Constant(false));
-        return new RowFilter(Set.copyOf(clauses), false);
+        Map<KeyExtractor, Set<Datum>> keys = new LinkedHashMap<>();
+        for (Clause clause : condition.clauses()) {
+            if (clause instanceof Comparison) {
+                KeyExtractor.split(clause, (extractor, key) -> keys.computeIfAbsent(extractor, any -> new HashSet<>()).add(key));
+            }
+        }
+        keys.replaceAll((extractor, set) -> keySets.computeIfAbsent(set, Set::copyOf));
+        return new RowFilter(keys);
     }
 
     /** Whether the monitor sees a row; null stands for no row. */
     boolean sees(Row row) {
-        if (all || row == null) {
+        if (this == ALL || row == null) {
             return row != null;
         }
         for (Lookup lookup : lookups) {
-            if (lookup.values.contains(row.get(lookup.column))) {
-                return true;
-            }
-        }
-        for (Clause clause : others) {
-            if (clause.holds(row)) {
+            if (lookup.sees(row)) {
                 return true;
             }
         }
         return false;
     }
 
+    /** Must not be changed. */
+    Lookup[] lookups() {
+        return lookups;
+    }
+
+    /** The filter of the clauses that this has and another lacks. */
+    RowFilter without(RowFilter other) {
+        if (this == ALL) {
+            return this;
+        }
+        Map<KeyExtractor, Set<Datum>> rest = new LinkedHashMap<>();
+        Map<KeyExtractor, Set<Datum>> others = other.keys();
+        for (Lookup lookup : lookups) {
+            Set<Datum> keys = new HashSet<>(lookup.keys());
+            keys.removeAll(others.getOrDefault(lookup.extractor(), Set.of()));
+            if (!keys.isEmpty()) {
+                rest.put(lookup.extractor(), keys);
+            }
+        }
+        return new RowFilter(rest);
+    }
+
+    private Map<KeyExtractor, Set<Datum>> keys() {
+        return Arrays.stream(lookups).collect(Collectors.toMap(Lookup::extractor, Lookup::keys));
+    }
+
     /** The columns that decide, as bits of {@link Commit#bit}. */
     long columnMask() {
-        return columnMask;
+        long mask = 0;
+        for (Lookup lookup : lookups) {
+            mask |= lookup.extractor().columnMask();
+        }
+        return mask;
     }
 
     /** Whether a column decides whose contents end with the server. */
     boolean hasEphemeral() {
-        return ephemeral;
+        for (Lookup lookup : lookups) {
+            if (lookup.extractor().column() != null && lookup.extractor().column().isEphemeral()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
     public boolean equals(Object object) {
-        return object instanceof RowFilter other && other.all == all && other.clauses.equals(clauses);
+        return object == this || object instanceof RowFilter other && other.hash == hash && other.keys().equals(keys());
     }
 
     @Override
     public int hashCode() {
-        return clauses.hashCode() + (all ? 1 : 0);
+        return hash;
     }
 }

@@ -8,21 +8,13 @@ import dev.understudy.value.Datum;
 import java.nio.charset.StandardCharsets;
 
 /** Writes what is told about the rows of one watched table, each as a member whose name is the row's UUID. Immutable; any thread may use it. */
-final class RowWriter {
+record RowWriter(WatchedTable watched, UpdateFormat format) {
     private static final byte[] NEW = member("new");
     private static final byte[] OLD = member("old");
     private static final byte[] INITIAL = member("initial");
     private static final byte[] INSERT = member("insert");
     private static final byte[] MODIFY = member("modify");
     private static final byte[] DELETE = "{\"delete\":null}".getBytes(StandardCharsets.US_ASCII);
-
-    private final WatchedTable watched;
-    private final UpdateFormat format;
-
-    RowWriter(WatchedTable watched, UpdateFormat format) {
-        this.watched = watched;
-        this.format = format;
-    }
 
     private static byte[] member(String name) {
         return JsonWriter.encodeName(name);

@@ -1,19 +1,38 @@
 package dev.understudy.monitor;
 
 import dev.understudy.value.UuidAtom;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
 
 /**
- * What a client is told about a range of transactions. Shared by all monitors that see the same, so the body must not be changed.
+ * What a client is told about a range of transactions. Monitors share updates and their pieces, so neither may be changed.
  *
- * @param body the JSON text of the &lt;table-updates&gt; or &lt;table-updates2&gt;
+ * @param pieces together the JSON text of the &lt;table-updates&gt; or &lt;table-updates2&gt;
  * @param lastId the transaction id from which a client that has this update may continue
  */
-public record Update(byte[] body, UuidAtom lastId) {
-    private static final byte[] NOTHING = "{}".getBytes(StandardCharsets.US_ASCII);
+public record Update(List<byte[]> pieces, UuidAtom lastId) {
+    private static final List<byte[]> NOTHING = List.of("{}".getBytes(StandardCharsets.US_ASCII));
 
     /** An update about no row. */
     static Update nothing(UuidAtom lastId) {
         return new Update(NOTHING, lastId);
+    }
+
+    /** The length of the text. */
+    public long sizeBytes() {
+        long bytes = 0;
+        for (byte[] piece : pieces) {
+            bytes += piece.length;
+        }
+        return bytes;
+    }
+
+    /** The text between two others, as the pieces of one message. */
+    public ByteBuffer[] between(ByteBuffer opening, ByteBuffer closing) {
+        ByteBuffer[] message = new ByteBuffer[pieces.size() + 2];
+        Arrays.setAll(message, i -> i == 0 ? opening : i > pieces.size() ? closing : ByteBuffer.wrap(pieces.get(i - 1)));
+        return message;
     }
 }

@@ -12,6 +12,7 @@ final class WatchedTable {
     private final ColumnSchema[][] bySelect = new ColumnSchema[MonitorSelect.values().length][];
     private final long columnMask;
     private final boolean ephemeral;
+    private final int hash;
 
     /** A column and the kinds of things it is part of. */
     record WatchedColumn(ColumnSchema column, int selects) {}
@@ -33,6 +34,7 @@ final class WatchedTable {
             mask |= column.column() == ColumnSchema.UUID ? 0 : Commit.bit(column.column().index());
         }
         this.columnMask = mask;
+        this.hash = (table.index() * 31 + selects) * 31 + this.columns.hashCode();
         this.ephemeral = columns.stream().anyMatch(column -> column.column().isEphemeral());
     }
 
@@ -69,11 +71,11 @@ final class WatchedTable {
 
     @Override
     public boolean equals(Object object) {
-        return object instanceof WatchedTable other && other.table == table && other.selects == selects && other.columns.equals(columns);
+        return object == this || object instanceof WatchedTable other && other.table == table && other.selects == selects && other.columns.equals(columns);
     }
 
     @Override
     public int hashCode() {
-        return (table.index() * 31 + selects) * 31 + columns.hashCode();
+        return hash;
     }
 }

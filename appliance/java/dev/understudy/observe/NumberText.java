@@ -16,6 +16,11 @@ public final class NumberText {
         return String.format(Locale.ROOT, value >= 100 || value == Math.rint(value) ? "%,.0f" : value >= 10 ? "%.1f" : "%.2f", value);
     }
 
+    /** A share from 0 to 1, in percent without the sign. */
+    public static String percent(double share) {
+        return String.format(Locale.ROOT, "%.1f", 100 * share);
+    }
+
     /** A size in the unit that suits it. */
     public static String bytes(long bytes) {
         double value = bytes;

@@ -9,7 +9,6 @@ import dev.understudy.server.ObservedDatabase;
 import dev.understudy.session.ObservedSession;
 import dev.understudy.vlog.Durations;
 import dev.understudy.vlog.LongWork;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -37,12 +36,10 @@ public final class OverviewJson {
             }
         }
         List<ObservedSession> sessions = server.observation().sessions();
-        out.endArray().name("sessions").value(sessions.size()).name("slowest").beginArray();
-        sessions.stream().sorted(Comparator.comparingLong(ObservedSession::queuedBytes).thenComparingLong(ObservedSession::sentBytes).reversed())
-                .limit(SESSIONS_TOLD).forEach(session -> out.beginObject().name("connection").value(session.name()).name("age_ms").value(session.ageMs())
-                        .name("monitors").value(session.monitors()).name("sent_bytes").value(session.sentBytes())
-                        .name("queued_bytes").value(session.queuedBytes()).endObject());
-        out.endArray().name("work").beginArray();
+        out.endArray().name("sessions").value(sessions.size());
+        ClientList.write(ClientList.top(sessions, "backlog", SESSIONS_TOLD), out.name("slowest"));
+        ClientList.write(ClientList.top(sessions, "cpu", SESSIONS_TOLD), out.name("busiest"));
+        out.name("work").beginArray();
         LongWork.all().forEach(work -> out.value(work.toString()));
         return out.endArray().endObject().toString();
     }

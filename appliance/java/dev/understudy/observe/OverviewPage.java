@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The first page: how this server and those that it works with fare, at a glance. */
 final class OverviewPage {
@@ -127,20 +128,32 @@ final class OverviewPage {
         to.add("<div><dt>%s</dt><dd>%s</dd></div>", name, value);
     }
 
+    /** Shows the clients that have a send backlog, and then those that take the most CPU time. */
     private static void writeSessions(List<ObservedSession> sessions, Html to) {
         to.add("<section id=\"clients\"><h2>Clients <small>%s</small></h2>", sessions.size());
         if (!sessions.isEmpty()) {
-            to.add("<table class=\"cards\"><thead><tr><th>connection<th>for<th>monitors<th>sent<th>waits to be read</thead><tbody>");
-            sessions.stream().sorted(Comparator.comparingLong(ObservedSession::queuedBytes).thenComparingLong(ObservedSession::sentBytes).reversed())
-                    .limit(SESSIONS_SHOWN).forEach(session -> to.add("<tr><td data-column=\"connection\">%s<td data-column=\"for\">%s"
-                            + "<td data-column=\"monitors\">%s<td data-column=\"sent\">%s<td data-column=\"waits to be read\" class=\"%s\">%s", session.name(),
-                            NumberText.age(session.ageMs()), session.monitors(), NumberText.bytes(session.sentBytes()),
-                            session.queuedBytes() > WireLimits.SEND_QUEUE_HIGH_BYTES ? "slow" : "", NumberText.bytes(session.queuedBytes())));
+            to.add("<table class=\"cards\"><thead><tr><th>connection<th>client<th>age<th>CPU<th>sent<th>transactions<th>condition changes<th>send backlog"
+                    + "</thead><tbody>");
+            Stream.concat(ClientList.top(sessions, "backlog", SESSIONS_SHOWN / 2).stream().filter(OverviewPage::isSlow),
+                    ClientList.top(sessions, "cpu", SESSIONS_SHOWN).stream()).distinct().limit(SESSIONS_SHOWN).forEach(session -> writeSession(session, to));
             to.add("</tbody></table>");
         }
         if (sessions.size() > SESSIONS_SHOWN) {
-            to.add("<p>and %s more, who have less to read</p>", sessions.size() - SESSIONS_SHOWN);
+            to.add("<p>and %s more; <code>understudy clients</code> lists them</p>", sessions.size() - SESSIONS_SHOWN);
         }
         to.add("</section>");
+    }
+
+    private static boolean isSlow(ObservedSession session) {
+        return session.queuedBytes() > WireLimits.SEND_QUEUE_HIGH_BYTES;
+    }
+
+    private static void writeSession(ObservedSession session, Html to) {
+        to.add("<tr><td data-column=\"connection\">%s<td data-column=\"client\">%s<td data-column=\"age\">%s<td data-column=\"CPU\">%s",
+                session.name(), session.client(), NumberText.age(session.ageMs()),
+                NumberText.percent(session.cpuShare()) + " %, " + ClientList.cpuTime(session));
+        to.add("<td data-column=\"sent\">%s<td data-column=\"transactions\">%s<td data-column=\"condition changes\">%s"
+                + "<td data-column=\"send backlog\" class=\"%s\">%s", NumberText.bytes(session.sentBytes()), session.transactions(),
+                session.conditionChanges(), isSlow(session) ? "slow" : "", NumberText.bytes(session.queuedBytes()));
     }
 }

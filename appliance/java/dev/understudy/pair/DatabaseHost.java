@@ -153,7 +153,7 @@ public final class DatabaseHost implements AutoCloseable {
     /** Makes what serves the database as the file has it now. */
     private void serve(History history) {
         facts.setSchema(file.database().schema().text());
-        served = new ServedDatabase(file.database().schema(), history, threads.encoders());
+        served = new ServedDatabase(file.database().schema(), history);
         Journal journal = new FileJournal(file, syncer, uuids, options.tape()::dateMs, served.timings().write());
         model = new ActiveBackup(file.database(), this, journal, served,
                 options.durability() == Durability.ALWAYS, new Execution.Means(writer, threads.encoders(), threads.timer(), clockMs));

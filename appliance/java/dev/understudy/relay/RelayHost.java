@@ -58,7 +58,7 @@ final class RelayHost implements AutoCloseable {
     }
 
     private void serve(Database database, boolean available, UuidAtom id) {
-        ServedDatabase next = new ServedDatabase(database.schema(), new History(id), means.readers());
+        ServedDatabase next = new ServedDatabase(database.schema(), History.ofRelay(id));
         model = new Relay(database, available, () -> connected, forwarding, next, means);
         next.serve(model);
         served = next;

@@ -18,6 +18,7 @@ public final class TableSchema {
     private final int referenceRank;
     private final List<ColumnSchema> columns;
     private final List<ColumnSchema> allColumns;
+    private final List<ColumnSchema> ephemeralColumns;
     private final boolean mutable;
     private final long maxRows;
     private final boolean root;
@@ -35,6 +36,7 @@ public final class TableSchema {
         this.allColumns = Stream.concat(columns.stream(), Stream.of(ColumnSchema.UUID, ColumnSchema.VERSION))
                 .sorted(Comparator.comparing(ColumnSchema::name))
                 .toList();
+        this.ephemeralColumns = columns.stream().filter(ColumnSchema::isEphemeral).toList();
         this.mutable = mutable;
         this.maxRows = maxRows;
         this.root = root;
@@ -79,6 +81,11 @@ public final class TableSchema {
     /** All columns, with "_uuid" and "_version", in the order of their names. */
     public List<ColumnSchema> allColumns() {
         return allColumns;
+    }
+
+    /** The ephemeral columns, without "_version". */
+    public List<ColumnSchema> ephemeralColumns() {
+        return ephemeralColumns;
     }
 
     /** The column of this name, also "_uuid" and "_version", or null. */

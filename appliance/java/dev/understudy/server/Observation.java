@@ -56,7 +56,7 @@ public final class Observation {
         ServiceModel model = database.model();
         ObservedDatabase.ClusterPart part = model.lagEntries() < 0 ? null : new ObservedDatabase.ClusterPart(model.isLeader(), model.lagEntries());
         return new ObservedDatabase(database.name(), database.schema().version(), model.isConnected(), part,
-                database.history().head().sequence(), database.monitors().watchedViewCount(), database.monitors().statistics(),
+                database.history().head().sequence(), database.monitors().viewCount(), database.monitors().statistics(),
                 database.timings(), model.execution().queues(), host == null ? null : file(host));
     }
 

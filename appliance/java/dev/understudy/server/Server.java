@@ -45,6 +45,7 @@ import dev.understudy.wire.WireLimits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +61,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
 
     /** How often it is looked for what monitors keep and nobody used for a time. */
     private static final int IDLE_LOOK_SECONDS = 3;
+    /** How often clients without updates get the current transaction id. */
+    private static final int ID_REFRESH_SECONDS = 60;
 
     private final ServerOptions options;
     private final UuidAtom id;
@@ -76,6 +79,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private final ServerDatabase serverDatabase;
     private final FileLocks fileLocks = new FileLocks();
     private final Map<String, DatabaseHost> hosts = new ConcurrentHashMap<>();
+    private final Map<String, HistoryWriter> histories = new ConcurrentHashMap<>();
     private final WorkerThreads threads;
     private final MemoryTrim memoryTrim;
     private final HealthWatch health;
@@ -98,6 +102,11 @@ public final class Server implements Administration, Sessions.Converter, Databas
         this.warmUp = new WarmUp(databases, tls.tls()::loaded, WarmUp.WARM_CLIENTS, WarmUp.LONG_REST_MS);
         this.participations = new Participations(id.toString(), options, threads, hosts, this::syncStates, this::health);
         this.sessions = new Sessions(new Sessions.Means(id, databases, locks, threads.encoders(), participations.peers(), this));
+        threads.timer().scheduleWithFixedDelay(sessions::sampleLoad, IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
+        if (options.tape().isLive()) {
+            threads.timer().scheduleWithFixedDelay(() -> databases.all().forEach(ServedDatabase::refreshIds), ID_REFRESH_SECONDS, ID_REFRESH_SECONDS,
+                    TimeUnit.SECONDS);
+        }
         this.remotes = new Remotes(sessions, loops, tls.tls(), options.runDirectory(), threads.administration(), options.tape().isLive());
         SourceLink.Network network = new SourceLink.Network(loops, tls.tls(), options.runDirectory(), threads.timer(), this::nowMs,
                 new SplittableRandom(id.low()));
@@ -226,6 +235,11 @@ public final class Server implements Administration, Sessions.Converter, Databas
     }
 
     private void observe(ServedDatabase database) {
+        DatabaseHost host = hosts.get(database.name());
+        Path file = host != null ? host.path() : clusters.file(database.name());
+        if (file != null && options.tape().isLive()) {
+            histories.computeIfAbsent(database.name(), name -> new HistoryWriter(file, threads)).follow(database);
+        }
         database.observe(changes -> {
             remotes.changed(database, changes);
             tls.changed(database, changes, threads.administration());
@@ -320,6 +334,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         sessions.forget(removed);
         sessions.closeUnaware("removing " + name + " database");
         remotes.databasesChanged();
+        Optional.ofNullable(histories.remove(name)).ifPresent(HistoryWriter::delete);
         relays.remove(name);
         clusters.remove(name);
         DatabaseHost host = hosts.remove(name);
@@ -353,6 +368,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
     @Override
     public void compact(String name) {
         databases.compact(name);
+        // The file may hold no history any more.
+        histories.values().forEach(HistoryWriter::flush);
     }
 
     @Override
@@ -463,6 +480,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         clusters.close();
         loops.close();
         hosts.values().forEach(DatabaseHost::close);
+        histories.values().forEach(HistoryWriter::close);
         threads.close();
     }
 }

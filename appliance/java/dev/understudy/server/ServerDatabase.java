@@ -49,7 +49,7 @@ final class ServerDatabase {
         uuids = new RandomUuids(tape);
         DatabaseSchema schema = SchemaReader.read(SCHEMA.getBytes(StandardCharsets.UTF_8));
         table = schema.table("Database");
-        served = new ServedDatabase(schema, new History(UuidAtom.ZERO), threads.encoders());
+        served = new ServedDatabase(schema, new History(UuidAtom.ZERO));
         model = new MemoryOnlyModel(new Database(schema, new RandomUuids(tape)), new Journal.InMemory(new RandomUuids(tape)), served, true, false,
                 new Execution.Means(new Writer(threads.database("server")), threads.encoders(), threads.timer(), clockMs));
         served.serve(model);

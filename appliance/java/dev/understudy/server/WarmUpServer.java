@@ -69,7 +69,7 @@ final class WarmUpServer implements AutoCloseable {
         DatabaseSchema schema = SchemaReader.read(WarmUpClient.SCHEMA.getBytes(StandardCharsets.UTF_8));
         Database database = new Database(schema, new RandomUuids(Tape.NONE));
         Journal journal = new Unkept(new LoggedDatabase(database, EphemeralColumns.NONE, new Position(UuidAtom.ZERO, 0, UuidAtom.ZERO)));
-        served = new ServedDatabase(schema, new History(UuidAtom.ZERO, REMEMBERED_TRANSACTIONS, History.SIZE_LIMIT_BYTES), threads.encoders());
+        served = new ServedDatabase(schema, new History(UuidAtom.ZERO, REMEMBERED_TRANSACTIONS, History.SIZE_LIMIT_BYTES));
         served.serve(new MemoryOnlyModel(database, journal, served, false, false,
                 new Execution.Means(new Writer(threads.database("writer")), threads.encoders(), threads.timer(), WarmUpServer::nowMs)));
         ServerDatabase serverDatabase = new ServerDatabase(Tape.NONE, threads, WarmUpServer::nowMs);

@@ -30,6 +30,8 @@ final class Session implements ConnectionHandler, Watcher {
     private static final Set<String> READING = Set.of("list_dbs", "get_schema", "get_server_id");
     /** How many requests may wait for their turn before the client's next requests are not looked at. */
     private static final int PASSING_LIMIT_REQUESTS = 10_000;
+    /** The load of a client that has just connected is spread over this time. */
+    private static final long SAMPLE_MIN_NS = 1_000_000_000;
 
     private final Sessions all;
     private final Connection connection;
@@ -45,6 +47,10 @@ final class Session implements ConnectionHandler, Watcher {
     private volatile PeerLink peer;
     /** How many have reason to take no further requests. */
     private int pauses;
+    // The load at the last sample.
+    private long sampledAtNs = System.nanoTime();
+    private long sampledWorkNs;
+    private volatile double cpuShare;
 
     Session(Sessions all, Connection connection, SessionOptions options) {
         this.all = all;
@@ -62,7 +68,21 @@ final class Session implements ConnectionHandler, Watcher {
 
     /** How the client fares. Any thread may call; numbers may be a moment old. */
     ObservedSession observed() {
-        return new ObservedSession(name(), connection.ageMs(), monitors.count(), connection.queuedBytes(), connection.sentBytes());
+        return new ObservedSession(name(), connection.clientName(), connection.ageMs(), monitors.count(), connection.queuedBytes(), connection.sentBytes(),
+                connection.receivedBytes(), connection.workNs(), cpuShare, transactions.count(), monitors.conditionChanges());
+    }
+
+    /** Any thread may call. */
+    long queuedBytes() {
+        return connection.queuedBytes();
+    }
+
+    /** As {@link Sessions#sampleLoad}. */
+    void sampleLoad(long nowNs) {
+        long workNs = connection.workNs();
+        cpuShare = (double) (workNs - sampledWorkNs) / Math.max(nowNs - sampledAtNs, SAMPLE_MIN_NS);
+        sampledWorkNs = workNs;
+        sampledAtNs = nowNs;
     }
 
     @Override
@@ -93,11 +113,6 @@ final class Session implements ConnectionHandler, Watcher {
     /** Any thread may call. */
     void close(CloseReason reason) {
         connection.close(reason);
-    }
-
-    @Override
-    public void flushMonitors() {
-        monitors.flush();
     }
 
     /** A database is not served any more, or no longer the one that it was. Any thread may call. */

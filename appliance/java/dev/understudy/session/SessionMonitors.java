@@ -3,17 +3,20 @@ package dev.understudy.session;
 import dev.understudy.configuration.PairModel;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
+import dev.understudy.monitor.Audience;
 import dev.understudy.monitor.Commit;
 import dev.understudy.monitor.ConditionChange;
 import dev.understudy.monitor.ConditionSwitch;
 import dev.understudy.monitor.Dump;
 import dev.understudy.monitor.DumpSink;
+import dev.understudy.monitor.EncoderThreads;
 import dev.understudy.monitor.HistorySnapshot;
 import dev.understudy.monitor.Monitor;
 import dev.understudy.monitor.MonitorMethod;
 import dev.understudy.monitor.MonitorParameters;
 import dev.understudy.monitor.MonitorRequest;
 import dev.understudy.monitor.Update;
+import dev.understudy.schema.OvsdbException;
 import dev.understudy.transact.MessageId;
 import dev.understudy.transact.ServedDatabase;
 import dev.understudy.value.UuidAtom;
@@ -29,6 +32,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +50,13 @@ final class SessionMonitors {
     /** How long a client that is ahead of this server waits for it: less than the 5 s after which clients probe. */
     private static final int CATCH_UP_LIMIT_MS = 4_000;
     private static final int CATCH_UP_POLL_MS = 20;
+    /** A longer request for a monitor is parsed off the I/O loop. */
+    private static final int LONG_REQUEST_BYTES = 8 << 10;
+    /** The download of a smaller database does not wait in the {@link DumpQueue}. */
+    private static final int QUEUED_MIN_ROWS = 10_000;
+    /** A client that reads less than this in a period gives up its turn. Its download continues. */
+    private static final int TURN_MIN_BYTES = 256 << 10;
+    private static final int TURN_PERIOD_MS = 500;
 
     private final Session session;
     private final ReplyOrder order;
@@ -60,6 +71,7 @@ final class SessionMonitors {
     /** Whether the client wants to know the id of each transaction. */
     private boolean eachTransaction;
     private boolean closed;
+    private final AtomicLong conditionChanges = new AtomicLong();
 
     /** A monitor with the database that it watches. */
     private static final class Watch {
@@ -69,10 +81,20 @@ final class SessionMonitors {
         private boolean begun;
         /** The contents while they are being sent, else null. */
         private Dump dump;
+        /** Held for the download, else null. */
+        private DumpQueue.Turn turn;
+        /** Null until the monitor has begun. */
+        private Audience audience;
 
         Watch(ServedDatabase database, Monitor monitor) {
             this.database = database;
             this.monitor = monitor;
+        }
+
+        void endTurn() {
+            if (turn != null) {
+                turn.end();
+            }
         }
     }
 
@@ -86,6 +108,11 @@ final class SessionMonitors {
     /** How many monitors there are. Any thread may ask; the number may be a moment old. */
     int count() {
         return watches.size();
+    }
+
+    /** Any thread may ask. */
+    long conditionChanges() {
+        return conditionChanges.get();
     }
 
     /** Whether the client watches {@code _Server}, as those do who look for a leader. */
@@ -129,11 +156,11 @@ final class SessionMonitors {
     }
 
     private void onLoop(Runnable part) {
-        connection.execute(() -> guarded(part));
+        connection.execute(connection.timed(() -> guarded(part)));
     }
 
     private void onEncoders(Runnable part) {
-        all.means().encoders().execute(() -> guarded(part));
+        all.means().encoders().execute(connection.timed(() -> guarded(part)));
     }
 
     /** Does what a request about monitors asks; returns false when its method is not to be recognised. */
@@ -168,17 +195,43 @@ final class SessionMonitors {
         if (watches.containsKey(id)) {
             throw parameters.duplicateId();
         }
+        if (request.text().length <= LONG_REQUEST_BYTES) {
+            Monitor monitor = open(database, parameters);
+            pause();
+            opened(request, new Watch(database, monitor));
+            return;
+        }
+        pause();
+        onEncoders(() -> {
+            try {
+                Watch watch = new Watch(database, open(database, parameters));
+                onLoop(() -> opened(request, watch));
+            } catch (OvsdbException e) {
+                onLoop(() -> {
+                    session.refuse(request, e);
+                    resume();
+                });
+            }
+        });
+    }
+
+    private static Monitor open(ServedDatabase database, MonitorParameters parameters) {
         MonitorRequest wanted = parameters.request(database.schema());
         boolean isStandalone = database.model().word().equals(PairModel.STANDALONE.word());
-        Watch watch = new Watch(database, database.monitors().open(isStandalone ? wanted.ofStandalone() : wanted));
-        watches.put(id, watch);
-        pause();
+        return database.monitors().open(isStandalone ? wanted.ofStandalone() : wanted);
+    }
+
+    private void opened(JsonRpcMessage request, Watch watch) {
+        watches.put(new MessageId(watch.monitor.id()), watch);
         beginWhenCaughtUp(request, watch, 0);
     }
 
     /** A client that has seen more than this server would be sent everything, in an older state than its own. */
     private void beginWhenCaughtUp(JsonRpcMessage request, Watch watch, int waitedMs) {
-        if (!closed && waitedMs < CATCH_UP_LIMIT_MS && watch.database.model().isCatchingUp() && watch.monitor.asksSinceUnknown()) {
+        if (closed) {
+            abandon(watch);
+            return;
+        } else if (waitedMs < CATCH_UP_LIMIT_MS && watch.database.model().isCatchingUp() && watch.monitor.asksSinceUnknown()) {
             connection.executeIn(CATCH_UP_POLL_MS, () -> guarded(() -> beginWhenCaughtUp(request, watch, waitedMs + CATCH_UP_POLL_MS)));
             return;
         }
@@ -196,39 +249,85 @@ final class SessionMonitors {
         Monitor.Beginning beginning = watch.monitor.begin(moment);
         onLoop(() -> {
             if (closed) {
-                watch.monitor.close();
+                abandon(watch);
                 return;
             }
             Reply reply = new Reply(connection, request, watch.monitor);
             switch (beginning) {
-                case Monitor.Continued(Update missed) -> {
+                case Monitor.Continued(Update missed, Update correction) -> {
                     reply.send(missed);
+                    send(watch.monitor, correction);
+                    join(watch);
                     begun(watch);
                 }
-                case Monitor.Whole(UuidAtom lastId) -> sendContents(reply, watch, moment, lastId);
+                case Monitor.Whole(UuidAtom lastId) -> {
+                    if (hasTurn(request, watch, moment)) {
+                        sendContents(reply, watch, moment, lastId);
+                    }
+                }
             }
         });
     }
 
+    /** Ends a monitor whose session has ended before it could begin. */
+    private static void abandon(Watch watch) {
+        watch.endTurn();
+        watch.monitor.close();
+    }
+
+    /** Whether the download may run now. If not, the monitor begins again when it may. */
+    private boolean hasTurn(JsonRpcMessage request, Watch watch, HistorySnapshot moment) {
+        if (watch.turn == null && moment.snapshot().rowCount() >= QUEUED_MIN_ROWS) {
+            watch.turn = all.dumps().take(watch.monitor.kind(), turn -> onLoop(() -> {
+                watch.turn = turn;
+                beginWhenCaughtUp(request, watch, CATCH_UP_LIMIT_MS);
+            }));
+            if (watch.turn == null) {
+                watch.monitor.postpone();
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Ends the turn of a client that has stopped reading, so that it holds up no other. */
+    private void watchTurn(Watch watch, long sentBytes) {
+        connection.executeIn(TURN_PERIOD_MS, () -> {
+            if (watch.dump == null || closed || connection.queuedBytes() > 0 && connection.sentBytes() - sentBytes < TURN_MIN_BYTES) {
+                watch.endTurn();
+            } else {
+                watchTurn(watch, connection.sentBytes());
+            }
+        });
+    }
+
+    private void join(Watch watch) {
+        watch.audience = watch.database.add(session);
+        watch.monitor.join(watch.audience, this::flush);
+    }
+
     private void sendContents(Reply reply, Watch watch, HistorySnapshot moment, UuidAtom lastId) {
         DUMPS.increment();
-        watch.dump = reply.contents(moment, lastId, () -> onLoop(() -> {
+        watch.dump = reply.contents(moment, lastId, this::onEncoders, () -> onLoop(() -> {
             connection.endParts();
             // libovsdb ignores the id in a reply with "found": false. It would later resume from its old id, on a server that still knows that one.
             send(watch.monitor, watch.monitor.replaceRequestedId());
             begun(watch);
         }), this::fault);
-        watch.database.add(session);
+        join(watch);
+        if (watch.turn != null) {
+            watchTurn(watch, connection.sentBytes());
+        }
         watch.dump.start();
     }
 
     private void begun(Watch watch) {
         watch.dump = null;
+        watch.endTurn();
         if (closed) {
             return;
         }
         watch.begun = true;
-        watch.database.add(session);
         resume();
     }
 
@@ -243,6 +342,7 @@ final class SessionMonitors {
             throw change.duplicateId();
         }
         ConditionSwitch conditions = watch.monitor.prepare(change);
+        conditionChanges.incrementAndGet();
         watches.remove(oldId);
         watches.put(newId, watch);
         if (conditions.isEmpty()) {
@@ -318,6 +418,7 @@ final class SessionMonitors {
     private void end(Watch watch) {
         if (watch.dump != null) {
             watch.dump.cancel();
+            watch.endTurn();
         }
         if (watch.begun || watch.dump != null) {
             watch.monitor.close();
@@ -345,10 +446,13 @@ final class SessionMonitors {
         // A send may close the connection, which empties the map.
         for (Iterator<Watch> all = watches.values().iterator(); !closed && all.hasNext(); ) {
             Watch watch = all.next();
-            Commit head = watch.database.history().head();
+            if (watch.audience == null) {
+                continue;
+            }
+            Commit head = always ? watch.audience.advance() : watch.audience.place();
             if (watch.begun && sends) {
                 flush(watch.monitor, head);
-            } else if ((watch.begun || watch.dump != null) && !watch.monitor.hold(head)) {
+            } else if (!watch.monitor.hold(head)) {
                 LOG.warn("{}: reads too slowly for its monitor of {}, disconnecting", session.name(), watch.database.name());
                 connection.close(CloseReason.local("too slow"));
             }
@@ -362,7 +466,12 @@ final class SessionMonitors {
                 send(monitor, monitor.flush(next));
             }
         }
-        send(monitor, monitor.flush(head));
+        for (Update update = monitor.flush(head); update != null; update = monitor.flush(head)) {
+            send(monitor, update);
+        }
+        if (!eachTransaction) {
+            monitor.keepUp();
+        }
     }
 
     /** Sends an update, unless it is null. */
@@ -371,12 +480,12 @@ final class SessionMonitors {
             return;
         }
         UPDATES.increment();
-        if (update.body().length <= COPIED_UPDATE_BYTES) {
+        if (update.sizeBytes() <= COPIED_UPDATE_BYTES) {
             out.truncate(0);
             monitor.write(out, update);
             connection.sendCopy(out);
         } else {
-            connection.send(monitor.opening(update), update.body(), Monitor.CLOSING);
+            connection.send(update.between(ByteBuffer.wrap(monitor.opening(update)), ByteBuffer.wrap(Monitor.CLOSING)));
         }
     }
 
@@ -439,7 +548,7 @@ final class SessionMonitors {
 
         /** Sends what the client missed. */
         void send(Update missed) {
-            connection.send(beginning(true, missed.lastId()), ByteBuffer.wrap(missed.body()), end());
+            connection.send(missed.between(beginning(true, missed.lastId()), end()));
         }
 
         /**
@@ -448,10 +557,10 @@ final class SessionMonitors {
          * @param onSent runs on any thread when all was handed to the connection
          * @param onFailure is told on any thread why the client will not get all
          */
-        Dump contents(HistorySnapshot moment, UuidAtom lastId, Runnable onSent, Consumer<RuntimeException> onFailure) {
+        Dump contents(HistorySnapshot moment, UuidAtom lastId, EncoderThreads encoders, Runnable onSent, Consumer<RuntimeException> onFailure) {
             connection.beginParts();
             connection.sendPart(beginning(false, lastId));
-            return monitor.dump(moment, new DumpSink() {
+            return monitor.dump(moment, encoders, new DumpSink() {
                 @Override
                 public boolean accept(ByteBuffer chunk) {
                     connection.sendPart(chunk);

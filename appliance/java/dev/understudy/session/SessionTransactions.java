@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +53,7 @@ final class SessionTransactions implements PendingTransaction.Client {
     private final long openedNs = System.nanoTime();
     /** The places of requests to withdraw transactions that are not answered yet. */
     private final Map<PendingTransaction, ReplyOrder.Place> withdrawals = new HashMap<>(0);
+    private final AtomicLong count = new AtomicLong();
     private long keptBytes;
     private boolean keepsMuch;
     /** What makes the answer that is being sent, or null. Meanwhile no requests are taken, and whatever else is sent waits for the end of the answer. */
@@ -88,8 +90,25 @@ final class SessionTransactions implements PendingTransaction.Client {
             throw OvsdbException.syntax(request.params(), request.paramsFrom(), "transact: duplicate request ID");
         }
         order.add(place);
+        count.incrementAndGet();
         database.model().transact(transaction, session.loop());
         return true;
+    }
+
+    /** How many transactions the client has asked for. Any thread may call. */
+    long count() {
+        return count.get();
+    }
+
+    @Override
+    public void addWork(long durationNs) {
+        connection.addWork(durationNs);
+    }
+
+    @Override
+    public String description() {
+        String name = connection.clientName();
+        return name.isEmpty() ? connection.name() : connection.name() + " (" + name + ")";
     }
 
     /** Does "cancel". */

@@ -25,6 +25,7 @@ public final class Sessions {
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_jsonrpc_server");
 
     private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
+    private final DumpQueue dumps = new DumpQueue();
     private final Means means;
     private volatile boolean monitorCondDisabled;
 
@@ -63,6 +64,16 @@ public final class Sessions {
         return means;
     }
 
+    DumpQueue dumps() {
+        return dumps;
+    }
+
+    /** Ends a period over which each client's share of the CPU is measured. Call it every few seconds, on one thread. */
+    public void sampleLoad() {
+        long nowNs = System.nanoTime();
+        sessions.forEach(session -> session.sampleLoad(nowNs));
+    }
+
     /** Begins the session of a client that may do everything. On the loop of its connection. */
     public ConnectionHandler begin(Connection connection) {
         return begin(connection, new SessionOptions(false, ""));
@@ -85,7 +96,7 @@ public final class Sessions {
 
     /** What waits for the client that has most to read. */
     public long slowestBytes() {
-        return observed().stream().mapToLong(ObservedSession::queuedBytes).max().orElse(0);
+        return sessions.stream().mapToLong(Session::queuedBytes).max().orElse(0);
     }
 
     /** Adds numbers of what is held for clients, by the names that the control command "memory/show" prints. */
@@ -93,7 +104,7 @@ public final class Sessions {
         if (!sessions.isEmpty()) {
             memory.put("sessions", (long) sessions.size());
         }
-        long unreadBytes = observed().stream().mapToLong(ObservedSession::queuedBytes).sum();
+        long unreadBytes = sessions.stream().mapToLong(Session::queuedBytes).sum();
         if (unreadBytes > 0) {
             memory.put("backlog", unreadBytes);
         }

@@ -113,7 +113,7 @@ final class AppliedDatabase {
         }
         Changes back = back(newestFirst);
         try {
-            database.revert(inverse(back));
+            database.revert(back.inverse());
         } catch (OvsdbException e) {
             return null;
         }
@@ -144,13 +144,6 @@ final class AppliedDatabase {
             }
         });
         return tables.isEmpty() ? Changes.NONE : new Changes(tables);
-    }
-
-    /** What would lead from the state after some changes to that before them. */
-    private static Changes inverse(Changes changes) {
-        return new Changes(changes.tables().stream()
-                .map(table -> new TableChanges(table.table(), table.rows().stream().map(row -> new RowChange(row.after(), row.before())).toList()))
-                .toList());
     }
 
     /** Another database, which may be of another schema, takes its place, and nothing is known of how it came about. */

@@ -150,7 +150,9 @@ public final class Execution {
         }
         long startNs = System.nanoTime();
         boolean done = transactor.execute(transaction, mayTakeLong);
-        executing.add(System.nanoTime() - startNs);
+        long durationNs = System.nanoTime() - startNs;
+        executing.add(durationNs);
+        TransactionCost.charge(transaction, durationNs);
         return done;
     }
 

@@ -33,7 +33,15 @@ final class LongRead {
     }
 
     void start() {
-        means.readers().execute(this::run);
+        execute(this::run);
+    }
+
+    private void execute(Runnable step) {
+        means.readers().execute(() -> {
+            long startNs = System.nanoTime();
+            step.run();
+            TransactionCost.charge(transaction, System.nanoTime() - startNs);
+        });
     }
 
     private void run() {
@@ -42,7 +50,7 @@ final class LongRead {
         JsonRpcWriter.beginReply(text, transaction.request());
         int resultsFrom = text.length();
         TransactionContext context = transaction.context(view, true, readOnly, means.nowMs(), EffortLimit.UNLIMITED);
-        LongAnswer answer = new LongAnswer(TransactRequest.read(view, context, transaction.params(), text), text, means.readers());
+        LongAnswer answer = new LongAnswer(TransactRequest.read(view, context, transaction.params(), text), text, this::execute);
         try {
             if (!answer.makePart()) {
                 transaction.client().answer(transaction, answer);

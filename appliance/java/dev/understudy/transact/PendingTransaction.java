@@ -42,6 +42,14 @@ public final class PendingTransaction {
             return Identity.NONE;
         }
 
+        /** Counts time that was spent on one of its transactions. Any thread may call. */
+        default void addWork(long durationNs) { }
+
+        /** What the log calls the client. */
+        default String description() {
+            return "a client";
+        }
+
         /** Takes the answer: one message in {@code text[from, to)}, which may be used for something else afterwards. Any thread may call. */
         void answer(PendingTransaction transaction, byte[] text, int from, int to);
 

@@ -2,6 +2,7 @@ package dev.understudy.transact;
 
 import dev.understudy.engine.Changes;
 import dev.understudy.json.JsonWriter;
+import dev.understudy.monitor.Audience;
 import dev.understudy.monitor.ChangeDigest;
 import dev.understudy.monitor.History;
 import dev.understudy.monitor.HistorySnapshot;
@@ -20,19 +21,17 @@ import java.util.function.Consumer;
 public final class ServedDatabase implements CommitListener {
     private final String name;
     private final Monitors monitors;
-    private final Watchers watchers = new Watchers();
+    private final Watchers watchers;
     private final Timings timings = new Timings();
     private final TransactionLog transactionLog;
     private final List<Consumer<Changes>> observers = new CopyOnWriteArrayList<>();
     private volatile ServiceModel model;
 
-    /**
-     * @param history the transactions of the recent past
-     * @param encoders where monitors do what takes long
-     */
-    public ServedDatabase(DatabaseSchema schema, History history, Executor encoders) {
+    /** @param history the transactions of the recent past */
+    public ServedDatabase(DatabaseSchema schema, History history) {
         this.name = schema.name();
-        this.monitors = new Monitors(history, encoders::execute);
+        this.monitors = new Monitors(history);
+        this.watchers = new Watchers(monitors);
         this.transactionLog = new TransactionLog(schema);
     }
 
@@ -77,9 +76,14 @@ public final class ServedDatabase implements CommitListener {
         return watchers.all();
     }
 
-    /** Tells somebody from now on of what changes; on his loop. */
-    public void add(Watcher watcher) {
-        watchers.add(watcher);
+    /** Adds a session, on its loop. Returns the audience that its monitors join. */
+    public Audience add(Watcher watcher) {
+        return watchers.add(watcher);
+    }
+
+    /** As {@link Audience#refreshIds}, on all loops. */
+    public void refreshIds() {
+        watchers.refreshIds();
     }
 
     /** Tells somebody no more; on his loop. */
@@ -110,7 +114,7 @@ public final class ServedDatabase implements CommitListener {
     Map<String, Long> memory() {
         Map<String, Long> counts = new HashMap<>(model.memory());
         counts.put("monitors", monitors.watchedSpecCount());
-        putPositive(counts, "json-caches", monitors.cachedViewCount());
+        putPositive(counts, "json-caches", monitors.cachedSpecCount());
         if (!isReserved()) {
             putPositive(counts, "txn-history", history().size());
             putPositive(counts, "txn-history-atoms", history().atomCount());

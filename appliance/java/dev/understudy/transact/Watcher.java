@@ -11,9 +11,6 @@ public interface Watcher {
     /** The I/O loop on which it lives. */
     Executor loop();
 
-    /** Sends what is new. On the loop. */
-    void flushMonitors();
-
     /** Whether it is another server that keeps copies row by row: only such want to know whom they speak with. */
     boolean isBackup();
 

@@ -12,6 +12,7 @@ import io.netty.channel.ChannelOption;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +49,8 @@ public final class Connection {
     private final Receiver receiver;
     private final long connectedAtMs = IoLoop.nowMs();
 
+    private final AtomicLong workNs = new AtomicLong();
+    private volatile ClientName clientName;
     private ConnectionHandler handler;
     /** Null unless there is a recording. */
     private RecordedInput turnTaker;
@@ -163,7 +166,9 @@ public final class Connection {
     /** A message is complete and well-formed, and it is its turn. */
     void deliver(JsonRpcMessage message) {
         batchDelivered = true;
+        long startNs = System.nanoTime();
         guarded(() -> handler.onMessage(this, message));
+        addWork(System.nanoTime() - startNs);
     }
 
     /** It is the turn of an echo request. */
@@ -258,6 +263,7 @@ public final class Connection {
     }
 
     private void begin() {
+        clientName = new ClientName(channel);
         channel.pipeline().addLast(receiver);
         outbox.queue().open(channel.pipeline().lastContext());
         handler = owner.opened(this);
@@ -352,6 +358,30 @@ public final class Connection {
     /** What the other side's certificate says about its being a server of the databases. */
     public ServerProof serverProof() {
         return serverProof;
+    }
+
+    /** The name in the other side's certificate, or its program if it is local; empty if neither is known. Safe to print. */
+    public String clientName() {
+        return clientName.text(peerCommonName);
+    }
+
+    /** Counts time that a thread has spent on this connection's requests or updates. From any thread. */
+    public void addWork(long durationNs) {
+        workNs.addAndGet(durationNs);
+    }
+
+    /** Wraps a task so that its time is counted. */
+    public Runnable timed(Runnable task) {
+        return () -> {
+            long startNs = System.nanoTime();
+            task.run();
+            addWork(System.nanoTime() - startNs);
+        };
+    }
+
+    /** All time that has been counted. It is elapsed time, which exceeds CPU time on an overloaded machine. */
+    public long workNs() {
+        return workNs.get();
     }
 
     /** How long ago, in milliseconds, the connection was made. */

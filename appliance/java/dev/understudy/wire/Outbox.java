@@ -236,6 +236,11 @@ final class Outbox implements SendQueue.Owner {
     }
 
     @Override
+    public void worked(long durationNs) {
+        connection.addWork(durationNs);
+    }
+
+    @Override
     public void flushAgainSoon() {
         added();
     }

@@ -32,6 +32,9 @@ final class SendQueue {
         /** Bytes left, in whatever way. */
         void sent();
 
+        /** Writing, with encryption, has taken this long. */
+        void worked(long durationNs);
+
         /** There is more to send, but others should have their turn first. */
         void flushAgainSoon();
     }
@@ -157,7 +160,9 @@ final class SendQueue {
             if (before == 0) {
                 break;
             }
+            long startNs = System.nanoTime();
             context.flush();
+            owner.worked(System.nanoTime() - startNs);
             if (closed || inTransport == before || pieces.isEmpty() && filling == null && !outsideFilled) {
                 break;
             }

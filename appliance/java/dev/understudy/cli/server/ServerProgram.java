@@ -28,9 +28,10 @@ import dev.understudy.control.MemoryReport;
 import dev.understudy.control.RemoteCommands;
 import dev.understudy.control.ReplyOptions;
 import dev.understudy.control.Version;
+import dev.understudy.metrics.ProgramFacts;
+import dev.understudy.observe.ClientList;
 import dev.understudy.observe.HttpEndpoint;
 import dev.understudy.observe.OverviewJson;
-import dev.understudy.metrics.ProgramFacts;
 import dev.understudy.server.Administration;
 import dev.understudy.server.Configurator;
 import dev.understudy.vlog.CoverageRates;
@@ -200,6 +201,8 @@ final class ServerProgram {
         RemoteCommands.register(commands, server);
         ConstantCommands.register(commands);
         commands.add(new Command("understudy/figures", "", 0, 0, (options, arguments) -> CommandReply.text(OverviewJson.json(server))));
+        commands.add(new Command("understudy/clients", ClientList.USAGE, 0, 3,
+                (options, arguments) -> CommandReply.text(ClientList.answer(server.observation().sessions(), arguments))));
         commands.add(new Command("understudy/warm-up", "", 0, 0, (options, arguments) -> {
             server.warmUp();
             return CommandReply.empty();

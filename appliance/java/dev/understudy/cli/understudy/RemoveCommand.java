@@ -108,7 +108,7 @@ final class RemoveCommand {
         for (Path database : instance.databases()) {
             String file = database.getFileName().toString();
             data.addAll(files(database.toAbsolutePath().getParent(),
-                    other -> other.equals(file) || other.matches("\\." + Pattern.quote(file) + "\\.(member|keys)")
+                    other -> other.equals(file) || other.matches("\\." + Pattern.quote(file) + "\\.(member|keys|history|history\\.old)")
                             || other.startsWith(file) && BELONGING.matcher(other.substring(file.length())).matches()));
         }
         String server = instance.option("server-name");

@@ -57,6 +57,7 @@ final class ServerCommands {
         return List.of(
                 asking("status", "[--check] [--json] [DB]", 1, "check", "json"),
                 asking("history", "[DB]", 1),
+                asking("clients", "[--sort=KEY] [--limit=N] [--json]", 0, "sort", "limit", "json"),
                 asking("promote", "[--force] [DB]", 1, "force"),
                 asking("demote", "[DB]", 1),
                 asking("switchover", "[DB] [TARGET]", 2),
@@ -68,6 +69,8 @@ final class ServerCommands {
         return List.of(
                 Option.required("target", 't', name -> target = name),
                 timeout.option(),
+                Option.required("sort", key -> flags.add("--sort=" + key)).yielding(),
+                Option.required("limit", count -> flags.add("--limit=" + count)).yielding(),
                 flag("check"), flag("json"), flag("force"), flag("dry-run"), flag("replace"));
     }
 

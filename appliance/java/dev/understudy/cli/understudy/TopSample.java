@@ -3,10 +3,12 @@ package dev.understudy.cli.understudy;
 import dev.understudy.json.JsonReader;
 import dev.understudy.vlog.Durations;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** What a server said of itself at one moment, in answer to {@code understudy/figures}. */
-record TopSample(long takenNs, String server, List<Database> databases, long sessions, List<Session> slowest, List<String> work) {
+record TopSample(long takenNs, String server, List<Database> databases, long sessions, List<Session> clients, List<String> work) {
     /**
      * @param trouble what is the matter and what to do about it; empty when nothing is
      * @param replies how many transactions took how long until now, by the classes of {@link Durations}
@@ -16,14 +18,14 @@ record TopSample(long takenNs, String server, List<Database> databases, long ses
 
     record Follower(String server, boolean isInSync, boolean isStreaming, long lagRecords, long lagMs) {}
 
-    record Session(String connection, long ageMs, long monitors, long sentBytes, long queuedBytes) {}
+    record Session(String connection, String client, long ageMs, double cpuShare, long sentBytes, long transactions, long conditionChanges, long queuedBytes) {}
 
     /** Reads an answer. Members that this does not know are passed over. */
     static TopSample read(byte[] text, long takenNs) {
         JsonReader in = new JsonReader(text);
         String server = "";
         List<Database> databases = new ArrayList<>();
-        List<Session> slowest = new ArrayList<>();
+        Map<String, Session> clients = new LinkedHashMap<>();
         List<String> work = new ArrayList<>();
         long sessions = 0;
         in.beginObject();
@@ -32,12 +34,15 @@ record TopSample(long takenNs, String server, List<Database> databases, long ses
                 case "server" -> server = in.readString();
                 case "databases" -> each(in, () -> databases.add(database(in)));
                 case "sessions" -> sessions = in.readLong();
-                case "slowest" -> each(in, () -> slowest.add(session(in)));
+                case "slowest", "busiest" -> each(in, () -> {
+                    Session session = session(in);
+                    clients.put(session.connection(), session);
+                });
                 case "work" -> each(in, () -> work.add(in.readString()));
                 default -> in.skipValue();
             }
         }
-        return new TopSample(takenNs, server, databases, sessions, slowest, work);
+        return new TopSample(takenNs, server, databases, sessions, List.copyOf(clients.values()), work);
     }
 
     private static void each(JsonReader in, Runnable element) {
@@ -100,24 +105,29 @@ record TopSample(long takenNs, String server, List<Database> databases, long ses
 
     private static Session session(JsonReader in) {
         String connection = "";
-        long[] numbers = new long[4];
+        String client = "";
+        double cpuShare = 0;
+        long[] numbers = new long[5];
         in.beginObject();
         while (in.nextMember()) {
             switch (in.name()) {
                 case "connection" -> connection = in.readString();
+                case "client" -> client = in.readString();
+                case "cpu_share" -> cpuShare = in.readDouble();
                 case "age_ms" -> numbers[0] = in.readLong();
-                case "monitors" -> numbers[1] = in.readLong();
-                case "sent_bytes" -> numbers[2] = in.readLong();
-                case "queued_bytes" -> numbers[3] = in.readLong();
+                case "sent_bytes" -> numbers[1] = in.readLong();
+                case "transactions" -> numbers[2] = in.readLong();
+                case "condition_changes" -> numbers[3] = in.readLong();
+                case "queued_bytes" -> numbers[4] = in.readLong();
                 default -> in.skipValue();
             }
         }
-        return new Session(connection, numbers[0], numbers[1], numbers[2], numbers[3]);
+        return new Session(connection, client, numbers[0], cpuShare, numbers[1], numbers[2], numbers[3], numbers[4]);
     }
 
     /** The same, as if it were said at another moment. */
     TopSample at(long ns) {
-        return new TopSample(ns, server, databases, sessions, slowest, work);
+        return new TopSample(ns, server, databases, sessions, clients, work);
     }
 
     /** What a database was before, or as it is now when it was not there. */

@@ -5,11 +5,13 @@ import dev.understudy.vlog.Durations;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** Draws what a server did between two moments, as lines of text. */
 final class TopScreen {
     private static final double NS_A_SECOND = 1e9;
+    private static final String CLIENT_LINE = "%-28s %-24s %7s %6s %10s %12s %10s %10s";
 
     private TopScreen() {
     }
@@ -20,7 +22,7 @@ final class TopScreen {
         lines.add("Understudy " + now.server() + "   " + time.truncatedTo(ChronoUnit.SECONDS) + "   " + now.sessions() + " clients");
         lines.addAll(now.work());
         lines.add("");
-        lines.add("%-20s %-10s %12s %10s %10s %10s %7s  %s".formatted("DATABASE", "ROLE", "CHANGES/s", "HALF IN", "99% IN", "FILE", "VIEWS", "STATE"));
+        lines.add("%-20s %-10s %12s %10s %10s %10s %7s  %s".formatted("DATABASE", "ROLE", "CHANGES/s", "P50", "P99", "FILE", "VIEWS", "STATE"));
         double seconds = Math.max(1, now.takenNs() - before.takenNs()) / NS_A_SECOND;
         for (TopSample.Database database : now.databases()) {
             TopSample.Database earlier = before.before(database);
@@ -41,10 +43,11 @@ final class TopScreen {
             }
         }
         lines.add("");
-        lines.add("%-36s %8s %8s %10s %12s".formatted("CLIENT", "FOR", "MONITORS", "SENT", "UNREAD"));
-        for (TopSample.Session session : now.slowest()) {
-            lines.add("%-36s %8s %8d %10s %12s".formatted(session.connection(), NumberText.age(session.ageMs()), session.monitors(),
-                    NumberText.bytes(session.sentBytes()), NumberText.bytes(session.queuedBytes())));
+        lines.add(CLIENT_LINE.formatted("CONNECTION", "CLIENT", "AGE", "CPU%", "SENT", "TRANSACTIONS", "CONDITIONS", "BACKLOG"));
+        for (TopSample.Session session : now.clients().stream().sorted(Comparator.comparingDouble(TopSample.Session::cpuShare).reversed()).toList()) {
+            lines.add(CLIENT_LINE.formatted(session.connection(), session.client().isEmpty() ? "-" : session.client(), NumberText.age(session.ageMs()),
+                    NumberText.percent(session.cpuShare()), NumberText.bytes(session.sentBytes()), session.transactions(), session.conditionChanges(),
+                    NumberText.bytes(session.queuedBytes())));
         }
         return lines;
     }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * One running server on a database file in a directory of its own, in its own process group.
@@ -44,11 +45,16 @@ final class MeasuredServer implements AutoCloseable {
 
     /** Starts the server on the file {@code db} of the directory and returns when its socket takes connections. */
     static MeasuredServer start(ServerKind kind, Path directory, String... options) throws IOException {
+        return start(kind, directory, Stream.concat(Stream.of(options), Stream.of("db")).toList());
+    }
+
+    /** The same with arguments that name the database; "db" stands for that file. */
+    static MeasuredServer start(ServerKind kind, Path directory, List<String> arguments) throws IOException {
         Files.deleteIfExists(directory.resolve("pid"));
-        ProcessBuilder builder = new ProcessBuilder("setsid", kind.program().toString(), directory.resolve("db").toString(),
+        ProcessBuilder builder = new ProcessBuilder("setsid", kind.program().toString(),
                 "--remote=punix:" + directory.resolve("sock"), "--unixctl=" + directory.resolve("ctl"),
                 "--pidfile=" + directory.resolve("pid"), "--no-chdir", "-vconsole:off", "--log-file=" + directory.resolve("log"));
-        builder.command().addAll(List.of(options));
+        arguments.forEach(argument -> builder.command().add(argument.equals("db") ? directory.resolve(argument).toString() : argument));
         builder.directory(directory.toFile());
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
         builder.redirectErrorStream(true).redirectOutput(directory.resolve("output").toFile());
@@ -94,7 +100,7 @@ final class MeasuredServer implements AutoCloseable {
     }
 
     /** Sends a command to the control socket with the peer's ovs-appctl and waits for its answer. */
-    void control(String... command) throws IOException {
+    String control(String... command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder("ovs-appctl", "-t", directory.resolve("ctl").toString());
         builder.command().addAll(List.of(command));
         builder.redirectErrorStream(true).redirectOutput(directory.resolve("control").toFile());
@@ -103,6 +109,7 @@ final class MeasuredServer implements AutoCloseable {
             if (status != 0) {
                 throw new IOException(String.join(" ", command) + ": " + Files.readString(directory.resolve("control")).strip());
             }
+            return Files.readString(directory.resolve("control"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

@@ -66,9 +66,9 @@ class DumpTest {
     void aSecondDumpSharesTheBytesOfTheFirst() {
         TestSink first = new TestSink();
         TestSink second = new TestSink();
-        watch(db, EVERYTHING).dump(db.moment(), first).start();
+        watch(db, EVERYTHING).dump(db.moment(), Runnable::run, first).start();
         long encoded = db.monitors.statistics().pagesEncoded();
-        watch(db, EVERYTHING).dump(db.moment(), second).start();
+        watch(db, EVERYTHING).dump(db.moment(), Runnable::run, second).start();
         assertEquals(encoded, db.monitors.statistics().pagesEncoded());
         assertEquals(encoded, db.monitors.statistics().pagesShared());
         assertEquals(first.chunks.size(), second.chunks.size());
@@ -110,12 +110,12 @@ class DumpTest {
     @Test
     void aSinkThatIsFullIsWaitedFor() {
         Queue<Runnable> tasks = new ArrayDeque<>();
-        Monitors monitors = new Monitors(db.history, tasks::add);
+        Monitors monitors = new Monitors(db.history);
         Monitor monitor = monitors.open(MonitorParameters.read(MonitorMethod.MONITOR_COND, TheatreDatabase.json(EVERYTHING))
                 .request(TheatreDatabase.SCHEMA));
         TestSink sink = new TestSink();
         sink.open = false;
-        Dump dump = monitor.dump(db.moment(), sink);
+        Dump dump = monitor.dump(db.moment(), tasks::add, sink);
         dump.start();
         assertTrue(sink.chunks.isEmpty(), "nothing is done on the caller's thread");
         for (int turns = 0; !sink.ended; turns++) {
@@ -142,7 +142,7 @@ class DumpTest {
                 return false;
             }
         };
-        dump.add(watch(db, EVERYTHING).dump(db.moment(), sink));
+        dump.add(watch(db, EVERYTHING).dump(db.moment(), Runnable::run, sink));
         dump.getFirst().start();
         assertTrue(sink.ended);
         assertEquals(expected(db, EVERYTHING), Expectation.parse(sink.text.toByteArray()));
@@ -152,7 +152,7 @@ class DumpTest {
     void aDumpThatNobodyWantsEnds() {
         TestSink sink = new TestSink();
         sink.open = false;
-        Dump dump = watch(db, EVERYTHING).dump(db.moment(), sink);
+        Dump dump = watch(db, EVERYTHING).dump(db.moment(), Runnable::run, sink);
         dump.start();
         int chunks = sink.chunks.size();
         dump.cancel();
@@ -171,14 +171,14 @@ class DumpTest {
                 throw new IllegalStateException("no room");
             }
         };
-        watch(db, EVERYTHING).dump(db.moment(), sink).start();
+        watch(db, EVERYTHING).dump(db.moment(), Runnable::run, sink).start();
         assertEquals("no room", sink.failure.getMessage());
         assertFalse(sink.ended);
     }
 
     @Test
     void aDumpIsStartedOnce() {
-        Dump dump = watch(db, EVERYTHING).dump(db.moment(), new TestSink());
+        Dump dump = watch(db, EVERYTHING).dump(db.moment(), Runnable::run, new TestSink());
         dump.start();
         assertThrows(IllegalStateException.class, dump::start);
     }
@@ -250,7 +250,7 @@ class DumpTest {
     @Test
     void dumpsAtOnceEncodeEachPageOnce() throws Exception {
         try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
-            Monitors monitors = new Monitors(db.history, threads::execute);
+            Monitors monitors = new Monitors(db.history);
             HistorySnapshot moment = db.moment();
             CountDownLatch finished = new CountDownLatch(20);
             List<TestSink> sinks = new ArrayList<>();
@@ -264,7 +264,7 @@ class DumpTest {
                 };
                 sinks.add(sink);
                 monitors.open(MonitorParameters.read(MonitorMethod.MONITOR_COND, TheatreDatabase.json(EVERYTHING)).request(TheatreDatabase.SCHEMA))
-                        .dump(moment, sink).start();
+                        .dump(moment, threads::execute, sink).start();
             }
             assertTrue(finished.await(60, TimeUnit.SECONDS));
             int pages = moment.snapshot().tables().stream().mapToInt(table -> table.pageCount()).sum();

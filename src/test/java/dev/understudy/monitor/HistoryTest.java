@@ -124,7 +124,9 @@ class HistoryTest {
         TheatreDatabase db = withLimits(10, 1 << 20);
         Commit first = db.commit(now -> now.insert("T", 1));
         Commit second = db.commit(now -> now.update("T", 1, "e", "4"));
-        assertSame(second, db.history.find(second.id()));
+        assertSame(second, db.history.find(second.exactId()));
+        assertSame(first, db.history.find(first.id()));
+        assertNull(db.history.find(UuidAtom.of(first.id().high(), first.id().low() ^ 1)));
         assertEquals(first.id(), second.lastPersistentId());
         Commit third = db.commit(now -> now.update("T", 1, "a", "4"));
         assertEquals(third.id(), third.lastPersistentId());

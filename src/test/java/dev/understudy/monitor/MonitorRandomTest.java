@@ -13,13 +13,20 @@ import dev.understudy.engine.TableChanges;
 import dev.understudy.schema.ColumnSchema;
 import dev.understudy.schema.DatumReader;
 import dev.understudy.schema.TableSchema;
+import dev.understudy.storage.HistoryFiles;
 import dev.understudy.value.Datum;
 import dev.understudy.value.Interner;
 import dev.understudy.value.UuidAtom;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random transactions, monitors that read, do not read, change conditions, leave and come back with what they know, and a server that restarts. All
@@ -44,6 +51,9 @@ class MonitorRandomTest {
         ModelClient model;
         DatabaseSnapshot place;
         UuidAtom lastId = UuidAtom.ZERO;
+        /** How many places the audience had had when this was flushed last. */
+        int places;
+        boolean isWoken;
     }
 
     private record Logged(UuidAtom id, Changes changes) {}
@@ -54,6 +64,17 @@ class MonitorRandomTest {
     private final List<Client> clients = new ArrayList<>();
     private final List<Logged> log = new ArrayList<>();
     private int resumed;
+    /** Whether the monitors of this story join an audience. */
+    private boolean carries;
+    private Audience audience;
+    /** The contents at each place that the audience has had since the last restart. */
+    private final List<DatabaseSnapshot> places = new ArrayList<>();
+    private Path file;
+    /** Null in a story whose history is only in memory. */
+    private OlderHistory older;
+
+    @TempDir
+    Path directory;
 
     @Test
     void everybodyIsToldWhatHappened() {
@@ -62,14 +83,16 @@ class MonitorRandomTest {
         Random seeds = new Random(seed);
         int total = 0;
         for (int story = 0; story < STORIES; story++) {
-            total += new MonitorRandomTest().run(new Random(seeds.nextLong()), story);
+            total += new MonitorRandomTest().run(new Random(seeds.nextLong()), story, directory.resolve("db" + story));
         }
         assertTrue(total > STORIES, "only " + total + " continued");
     }
 
     /** @return how often a client continued from a transaction */
-    private int run(Random storyRandom, int story) {
+    private int run(Random storyRandom, int story, Path storyFile) {
         random = storyRandom;
+        carries = random.nextBoolean();
+        file = random.nextBoolean() ? storyFile : null;
         texts = new RandomTexts(random);
         db = newDatabase();
         for (int i = 0; i < CLIENTS; i++) {
@@ -95,8 +118,29 @@ class MonitorRandomTest {
     }
 
     private TheatreDatabase newDatabase() {
-        History history = new History(UuidAtom.of(99, 99), 12, 1 << 20);
-        return new TheatreDatabase(random, history, new MonitorLimits(4, 1 << 20, 1 << 20, random.nextBoolean() ? 1 << 20 : 300));
+        History history = new History(UuidAtom.of(99, 99), file == null ? 12 : 4, 1 << 20);
+        TheatreDatabase next = new TheatreDatabase(random, history,
+                new MonitorLimits(4, 1 << 20, 1 << 20, random.nextBoolean() ? 1 << 20 : 300, random.nextInt(4) > 0 ? 0 : ROWS, 1 + random.nextInt(4)));
+        audience = new Audience(next.monitors);
+        older = file == null ? null : next.monitors.extendHistory(files());
+        return next;
+    }
+
+    /** A store that is in use from the first transaction on. */
+    private HistoryStore files() {
+        try {
+            Files.write(file.resolveSibling("." + file.getFileName() + ".history"), new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new HistoryFiles(file, () -> 0);
+    }
+
+    private void advanceAudience() {
+        if (audience.place() != db.history.head()) {
+            places.add(db.database.snapshot());
+        }
+        audience.takeDue().forEach(Runnable::run);
     }
 
     private void step() {
@@ -109,7 +153,7 @@ class MonitorRandomTest {
         } else if (choice < 70) {
             flush(client);
         } else if (choice < 82) {
-            assertTrue(client.monitor.hold(db.history.head()));
+            hold(client);
         } else if (choice < 90) {
             changeConditions(client);
         } else if (choice < 98) {
@@ -145,6 +189,9 @@ class MonitorRandomTest {
         UuidAtom id = UuidAtom.of(random.nextLong() | 1, random.nextLong());
         boolean persistent = changes.isPersistent();
         db.history.append(id, changes, persistent);
+        if (older != null && random.nextInt(4) > 0) {
+            older.write();
+        }
         if (persistent) {
             log.add(new Logged(id, changes));
         }
@@ -253,18 +300,24 @@ class MonitorRandomTest {
             }
             case Monitor.Continued continued -> {
                 resumed++;
-                JsonNode told = Expectation.parse(continued.update().body());
+                JsonNode told = Expectation.parse(TestSink.textOf(continued.update()));
                 if (client.tellsAll) {
                     client.model.apply(told);
                 }
                 client.lastId = continued.lastId();
+                if (continued.correction() != null) {
+                    apply(client, continued.correction());
+                }
             }
         }
         client.place = moment.snapshot();
+        if (carries) {
+            client.monitor.join(audience, () -> client.isWoken = true);
+        }
         assertHolds(client);
     }
 
-    /** The clauses of a condition on a column of integers, as JSON with single quotes. */
+    /** The clauses of a condition, as JSON with single quotes. */
     private static String text(Condition condition) {
         StringBuilder text = new StringBuilder("[");
         for (Condition.Clause clause : condition.clauses()) {
@@ -277,16 +330,43 @@ class MonitorRandomTest {
         return text.append("]").toString();
     }
 
+    private void hold(Client client) {
+        advanceAudience();
+        assertTrue(client.monitor.hold(db.history.head()));
+    }
+
     private void flush(Client client) {
+        advanceAudience();
         DatabaseSnapshot now = db.database.snapshot();
         JsonNode expected = client.expectation.update(client.place, client.conditions, now, client.conditions);
-        take(client, expected, client.monitor.flush(db.history.head()));
+        Update first = client.monitor.flush(db.history.head());
+        assertTrue(first == null || client.isWoken || !carries, "an update for a monitor that was not woken");
+        // An audience that has moved several times has made an update each time.
+        if (carries && places.size() - client.places > 1) {
+            for (Update update = first; update != null; update = client.monitor.flush(db.history.head())) {
+                apply(client, update);
+            }
+        } else {
+            take(client, expected, first);
+        }
+        if (carries) {
+            client.monitor.keepUp();
+        }
+        client.isWoken = false;
+        client.places = places.size();
         client.place = now;
         assertHolds(client);
     }
 
+    private static void apply(Client client, Update update) {
+        client.lastId = update.lastId();
+        if (client.tellsAll) {
+            client.model.apply(Expectation.parse(TestSink.textOf(update)));
+        }
+    }
+
     private void take(Client client, JsonNode expected, Update update) {
-        assertEquals(expected, update == null ? null : Expectation.parse(update.body()));
+        assertEquals(expected, update == null ? null : Expectation.parse(TestSink.textOf(update)));
         if (update != null) {
             client.lastId = update.lastId();
             if (client.tellsAll) {
@@ -322,18 +402,18 @@ class MonitorRandomTest {
         DatabaseSnapshot then = moment.snapshot();
         for (int i = random.nextInt(6); i > 0; i--) {
             transaction();
-            assertTrue(client.monitor.hold(db.history.head()));
+            hold(client);
         }
         take(client, client.expectation.update(client.place, client.conditions, then, client.conditions), change.catchUp(moment));
         for (int i = random.nextInt(6); i > 0; i--) {
             transaction();
-            assertTrue(client.monitor.hold(db.history.head()));
+            hold(client);
         }
         change.run();
         JsonNode expected = client.expectation.update(then, client.conditions, then, next);
         Update update = change.finish();
         if (expected == null && update != null) {
-            assertEquals("{}", new String(update.body(), java.nio.charset.StandardCharsets.US_ASCII));
+            assertEquals("{}", new String(TestSink.textOf(update), java.nio.charset.StandardCharsets.US_ASCII));
             assertTrue(client.method.hasTransactionIds() && !update.lastId().equals(client.lastId));
             client.lastId = update.lastId();
         } else {

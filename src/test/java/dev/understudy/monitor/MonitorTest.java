@@ -38,7 +38,7 @@ class MonitorTest {
     }
 
     private static String text(Update update) {
-        return update == null ? null : text(update.body());
+        return update == null ? null : text(TestSink.textOf(update));
     }
 
     private static String text(byte[] json) {
@@ -188,7 +188,7 @@ class MonitorTest {
         monitor.write(writer, update);
         monitor.write(writer, update);
         assertEquals(expected + expected, text(writer.toByteArray()));
-        assertEquals(expected, text(monitor.opening(update)) + text(update.body()) + text(Monitor.CLOSING));
+        assertEquals(expected, text(monitor.opening(update)) + text(TestSink.textOf(update)) + text(Monitor.CLOSING));
     }
 
     // ---- conditions that change
@@ -300,15 +300,15 @@ class MonitorTest {
         Monitor ephemeral = watch(MonitorMethod.MONITOR_COND_SINCE, "{'T':{'columns':['a','e']}}");
         Monitor conditioned = watch(MonitorMethod.MONITOR_COND_SINCE, "{'T':{'columns':['a'],'where':[['e','==',7]]}}");
         Commit second = db.commit(now -> now.update("T", 1, "e", "7"));
-        assertFalse(second.id().equals(second.lastPersistentId()));
-        assertEquals(second.id(), ephemeral.flush(second).lastId());
-        assertEquals(second.id(), conditioned.flush(second).lastId());
+        assertFalse(second.exactId().equals(second.lastPersistentId()));
+        assertEquals(second.exactId(), ephemeral.flush(second).lastId());
+        assertEquals(second.exactId(), conditioned.flush(second).lastId());
         assertNull(plain.flush(second));
         assertEquals(first.id(), ((Monitor.Whole) plain.begin(db.moment())).lastId());
     }
 
     @Test
-    void afterARestartWatchersOfEphemeralColumnsStartAgain() {
+    void afterARestartEphemeralScalarsAreSentAgainAndSetsNeedADownload() {
         History history = new History(UuidAtom.of(1, 1));
         TheatreDatabase restarted = new TheatreDatabase(new Random(2), history);
         history.replay(UuidAtom.of(1, 2), restarted.change(now -> now.insert("T", 1, "a", "1")));
@@ -317,7 +317,9 @@ class MonitorTest {
         Monitor plain = restarted.open(MonitorMethod.MONITOR_COND_SINCE, "['P','m',{'T':{'columns':['a']}},'" + known + "']");
         Monitor.Continued continued = assertInstanceOf(Monitor.Continued.class, plain.begin(restarted.moment()));
         assertEquals("{'T':{'ONE':{'modify':{'a':2}}}}", text(continued.update()));
-        Monitor ephemeral = restarted.open(MonitorMethod.MONITOR_COND_SINCE, "['P','m',{'T':{'columns':['e']}},'" + known + "']");
+        Monitor scalar = restarted.open(MonitorMethod.MONITOR_COND_SINCE, "['P','m',{'T':{'columns':['e']}},'" + known + "']");
+        assertEquals("{'T':{'ONE':{'modify':{'e':0}}}}", text(((Monitor.Continued) scalar.begin(restarted.moment())).update()));
+        Monitor ephemeral = restarted.open(MonitorMethod.MONITOR_COND_SINCE, "['P','m',{'T':{'columns':['f']}},'" + known + "']");
         assertInstanceOf(Monitor.Whole.class, ephemeral.begin(restarted.moment()));
         restarted.commit(now -> now.delete("T", 1));
         assertInstanceOf(Monitor.Continued.class, ephemeral.begin(restarted.moment()), "no row is left whose contents could be wrong");
@@ -333,9 +335,9 @@ class MonitorTest {
         }
         assertEquals(1, db.monitors.viewCount());
         db.commit(now -> now.insert("T", 1));
-        byte[] first = monitors.getFirst().flush(db.history.head()).body();
+        byte[] first = monitors.getFirst().flush(db.history.head()).pieces().getFirst();
         for (Monitor monitor : monitors.subList(1, 1_000)) {
-            assertSame(first, monitor.flush(db.history.head()).body());
+            assertSame(first, monitor.flush(db.history.head()).pieces().getFirst());
         }
         assertEquals(1, db.monitors.statistics().updatesEncoded());
         assertEquals(999, db.monitors.statistics().updatesShared());

@@ -121,7 +121,7 @@ class MonitorThreadsTest {
 
     private static void take(Client client, Update update) {
         if (update != null) {
-            client.model.apply(Expectation.parse(update.body()));
+            client.model.apply(Expectation.parse(TestSink.textOf(update)));
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.understudy.monitor;
 
 import java.util.Random;
+import java.util.Set;
 
 /** Random contents of rows, requests for monitors, and conditions, as JSON text with single quotes. */
 final class RandomTexts {
@@ -75,19 +76,35 @@ final class RandomTexts {
         return ",'select':{" + select + "}";
     }
 
+    /** Any function on a column of any type. Those that have an index of their own kind come more often. */
+    private String clause(char table) {
+        String function = pick("==", "==", "includes", "includes", "!=", "excludes");
+        String number = Integer.toString(random.nextInt(3));
+        String column = table == 'U' ? pick("n", "x", "_uuid") : pick("a", "a", "b", "s", "s", "o", "o", "m", "m", "_uuid", pick("e", "a"));
+        if (Set.of("a", "n", "o").contains(column) && random.nextInt(4) == 0) {
+            return "['" + column + "','" + pick("<", "<=", ">", ">=") + "'," + number + "]";
+        }
+        String argument = switch (column) {
+            case "b" -> "'" + number + "\\u0007'";
+            case "x" -> "'" + number + "'";
+            case "s" -> pick(number, number, set());
+            case "o" -> pick(number, "['set',[]]");
+            case "m" -> "['map',[" + pick(pair("k"), pair("l"), pair("k") + "," + pair("l"), "") + "]]";
+            case "_uuid" -> "['uuid','" + TheatreDatabase.uuid(random.nextInt(3)) + "']";
+            default -> number;
+        };
+        return "['" + column + "','" + function + "'," + argument + "]";
+    }
+
+    private String pick(String... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+
     /** A condition. */
     String where(char table) {
         StringBuilder clauses = new StringBuilder();
-        for (int i = random.nextInt(4); i > 0; i--) {
-            String clause = table == 'U' ? "['n','==',%d]" : switch (random.nextInt(8)) {
-                case 0, 1, 2 -> "['a','==',%d]";
-                case 3 -> "['a','includes',%d]";
-                case 4 -> "['s','includes',['set',[%d]]]";
-                case 5 -> "['e','==',%d]";
-                case 6 -> "['o','<',%d]";
-                default -> "false";
-            };
-            clauses.append(clauses.isEmpty() ? "" : ",").append(clause.formatted(random.nextInt(3)));
+        for (int i = random.nextInt(5); i > 0; i--) {
+            clauses.append(clauses.isEmpty() ? "" : ",").append(random.nextInt(12) == 0 ? "false" : clause(table));
         }
         return "[" + clauses + "]";
     }

@@ -32,10 +32,16 @@ class TestSink implements DumpSink {
         failure = reason;
     }
 
+    static byte[] textOf(Update update) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        update.pieces().forEach(text::writeBytes);
+        return text.toByteArray();
+    }
+
     /** The whole text of a dump whose encoders run at once. */
     static byte[] textOf(Monitor monitor, HistorySnapshot moment) {
         TestSink sink = new TestSink();
-        monitor.dump(moment, sink).start();
+        monitor.dump(moment, Runnable::run, sink).start();
         if (sink.failure != null) {
             throw sink.failure;
         }

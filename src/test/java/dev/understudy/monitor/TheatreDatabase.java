@@ -49,7 +49,7 @@ final class TheatreDatabase {
         this.random = random;
         this.history = history;
         this.database = new Database(SCHEMA, random::nextLong);
-        this.monitors = new Monitors(history, Runnable::run, limits);
+        this.monitors = new Monitors(history, limits);
     }
 
     static byte[] bytes(String text) {

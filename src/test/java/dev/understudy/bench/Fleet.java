@@ -1,0 +1,166 @@
+package dev.understudy.bench;
+
+import java.io.IOException;
+import java.nio.channels.Selector;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** The connections of all simulated clients, on the caller's thread. A client that loses its connection comes back, as a real one does. */
+final class Fleet implements AutoCloseable {
+    /** How many clients connect before the others are served again. */
+    private static final int CONNECTS_AT_ONCE = 16;
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long LIMIT_NS = TimeUnit.MINUTES.toNanos(15);
+
+    private final Selector selector = Selector.open();
+    private final FleetLink.Buffers buffers = new FleetLink.Buffers();
+    private final FleetServers servers;
+    private final List<FleetClient> clients = new ArrayList<>();
+    private final Set<FleetClient> behind = new HashSet<>();
+    private final ArrayDeque<FleetClient> toConnect = new ArrayDeque<>();
+    private long retryAtNs = System.nanoTime();
+    private Action<FleetClient> onGlobalChange = client -> { };
+    private Tally tally = new Tally();
+
+    interface Action<T> {
+        void run(T argument) throws IOException;
+    }
+
+    /** Runs an action at a steady rate, with a number that counts up. */
+    record Load(double perSecond, Action<Integer> action) {}
+
+    /** What has happened since the last {@link #count}. */
+    static final class Tally {
+        final long startNs = System.nanoTime();
+        /** From the start until each client that has connected had its contents. */
+        final Latencies untilCurrent = new Latencies(0);
+        final Latencies deliveries = new Latencies(0);
+        long bytes;
+        int downloads;
+        int disconnections;
+        /** The first error from the server, or null. */
+        String refusal;
+    }
+
+    Fleet(FleetServers servers) throws IOException {
+        this.servers = servers;
+    }
+
+    /** Starts a new tally. */
+    Tally count() {
+        tally = new Tally();
+        return tally;
+    }
+
+    void onGlobalChange(Action<FleetClient> action) {
+        onGlobalChange = action;
+    }
+
+    /** The client connects when the fleet runs. */
+    void add(FleetClient client) {
+        clients.add(client);
+        reconnect(client);
+    }
+
+    void reconnectAll() {
+        toConnect.clear();
+        clients.forEach(this::reconnect);
+    }
+
+    private void reconnect(FleetClient client) {
+        client.disconnect();
+        behind.add(client);
+        toConnect.add(client);
+    }
+
+    int behind() {
+        return behind.size();
+    }
+
+    /** Serves the clients until all are current and have all their replies. */
+    void settle() throws IOException {
+        run(List.of(), () -> behind.isEmpty() && clients.stream().allMatch(client -> client.unanswered() == 0));
+    }
+
+    void run(List<Load> loads, double seconds) throws IOException {
+        long endNs = System.nanoTime() + (long) (seconds * 1e9);
+        run(loads, () -> System.nanoTime() >= endNs);
+    }
+
+    void run(List<Load> loads, BooleanSupplier isDone) throws IOException {
+        long startNs = System.nanoTime();
+        int[] done = new int[loads.size()];
+        while (!isDone.getAsBoolean()) {
+            long elapsedNs = System.nanoTime() - startNs;
+            if (elapsedNs > LIMIT_NS) {
+                throw new IOException("not done within 15 minutes; " + behind.size() + " clients are not current");
+            }
+            for (int i = 0; i < done.length; i++) {
+                while (done[i] <= elapsedNs / 1e9 * loads.get(i).perSecond()) {
+                    loads.get(i).action().run(done[i]++);
+                }
+            }
+            connectSome();
+            selector.select(key -> attempt((FleetClient) key.attachment(), FleetClient::serve), 1);
+        }
+    }
+
+    private void connectSome() {
+        for (int i = 0; i < CONNECTS_AT_ONCE && !toConnect.isEmpty() && System.nanoTime() >= retryAtNs; i++) {
+            attempt(toConnect.removeFirst(), client -> client.connect(servers.link(client.hypervisor(), selector, client, buffers)));
+        }
+    }
+
+    /** Does something on a client's connection, unless the client is not current. */
+    void use(FleetClient client, Action<FleetClient> action) {
+        if (client.isCurrent()) {
+            attempt(client, action);
+        }
+    }
+
+    private void attempt(FleetClient client, Action<FleetClient> action) {
+        try {
+            action.run(client);
+        } catch (IOException e) {
+            if (client.isCurrent()) {
+                tally.disconnections++;
+            } else {
+                retryAtNs = System.nanoTime() + RETRY_NS;
+            }
+            reconnect(client);
+        }
+    }
+
+    void received(int bytes) {
+        tally.bytes += bytes;
+    }
+
+    void delivered(long sentNs) {
+        tally.deliveries.add(System.nanoTime() - sentNs);
+    }
+
+    void refused(String reply) {
+        tally.refusal = tally.refusal == null ? reply : tally.refusal;
+    }
+
+    void sawGlobalChange(FleetClient client) throws IOException {
+        onGlobalChange.run(client);
+    }
+
+    void becameCurrent(FleetClient client, boolean hasResumed) {
+        behind.remove(client);
+        tally.untilCurrent.add(System.nanoTime() - tally.startNs);
+        tally.downloads += hasResumed ? 0 : 1;
+    }
+
+    @Override
+    public void close() throws IOException {
+        clients.forEach(FleetClient::disconnect);
+        selector.close();
+    }
+}

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CommandLinesTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/commands");
     private static final List<String> NAMES = List.of("tool", "client", "appctl", "server", "cluster");
-    private static final Path ROWS = Path.of("docs/compatibility.md");
+    private static final Path ROWS = Path.of("src/test/resources/compatibility.txt");
     private static final int THREADS = 2;
     private static final int COMMAND_LINES_MIN = 300;
     private static final int SEGMENTATION_FAULT = 139;
@@ -141,7 +141,7 @@ class CommandLinesTest {
             for (Step step : each.steps()) {
                 for (String name : Stream.of(step.differs(), step.newest()).filter(Objects::nonNull).toList()) {
                     assertTrue(rows.stream().anyMatch(row -> explains(row, name)),
-                            () -> each.place() + ": docs/compatibility.md has no row of a difference for \"" + name + "\"");
+                            () -> each.place() + ": " + ROWS + " has no row of a difference for \"" + name + "\"");
                 }
             }
         }

@@ -18,7 +18,7 @@ import java.util.Set;
  *   more lines of it (or of the set above), indented
  * out: sorted          how standard output of the command above is compared; see {@link Step.Out}
  * error: class         how standard error of the command above is compared; see {@link Step.Error}
- * differs: OF: NAME    the row of docs/compatibility.md (its first two cells) that says why the command above ends otherwise
+ * differs: OF: NAME    the row of compatibility.txt (its first two cells) that says why the command above ends otherwise
  * newest: OF: NAME     the same beside the newest version of the peer alone, for that command and all that follow in its case
  * </pre>
  *
@@ -50,7 +50,7 @@ record Script(String name, List<Section> sections) {
     /**
      * A command line, and what of its end is compared besides its exit status.
      *
-     * @param differs a row of docs/compatibility.md, or null when no difference is allowed
+     * @param differs a row of compatibility.txt, or null when no difference is allowed
      * @param newest likewise, of a difference from the newest version of the peer alone
      */
     record Step(String command, Out out, Error error, String differs, String newest) {

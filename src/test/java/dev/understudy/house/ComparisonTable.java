@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The table of docs/compatibility.md.
+ * The table of src/test/resources/compatibility.txt.
  *
  * @param rows in order
  */

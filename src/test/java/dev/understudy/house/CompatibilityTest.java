@@ -26,13 +26,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The table of docs/compatibility.md has a row for everything that the programs of the peer and ours understand. What ours do is taken from
+ * The table of src/test/resources/compatibility.txt has a row for everything that the programs of the peer and ours understand. What ours do is taken from
  * their manuals, which other tests hold to the programs.
  */
 @Timeout(120)
 class CompatibilityTest {
     static final Set<String> VERDICTS = Set.of("same", "better", "different", "not yet");
-    private static final ComparisonTable TABLE = ComparisonTable.read(Path.of("docs/compatibility.md"));
+    private static final ComparisonTable TABLE = ComparisonTable.read(Path.of("src/test/resources/compatibility.txt"));
 
     /** What came to the peer after the release that Debian has: by list, the names. */
     private static final Map<String, Set<String>> AFTER_DEBIAN = Map.of(

@@ -64,7 +64,7 @@ class TidyTest {
         List<String> offences = new ArrayList<>();
         for (Path file : House.files()) {
             String name = file.toString();
-            if (!name.endsWith(".db") && !name.endsWith(".jar") && !name.endsWith(".tgz") && !name.equals("LICENSE")) {
+            if (Stream.of(".db", ".jar", ".tgz", ".png").noneMatch(name::endsWith) && !name.equals("LICENSE")) {
                 offences.addAll(wordOffences(name, House.text(file)));
             }
         }

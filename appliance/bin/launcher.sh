@@ -200,7 +200,7 @@ tool="$common -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=70 -Dslf4j.provider=d
 # A server. docs/decisions/jvm-options.md says what was measured. The heap starts small, whatever the size of the
 # database files, and may grow to a share of the machine, or of its container; a server that has no memory left ends
 # at once, so that whoever watches it can act.
-server="$common -XX:+UseCompactObjectHeaders -Xms64m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:-ShrinkHeapInSteps -XX:+ExitOnOutOfMemoryError --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false"
+server="$common -XX:+UseCompactObjectHeaders -Xms64m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=15 -XX:-ShrinkHeapInSteps -XX:+ExitOnOutOfMemoryError --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false"
 # Less work for the compilers, which take as much processor time as the server in its first seconds; and no classes generated for a first call by reflection.
 server="$server -XX:InlineSmallCode=1000 -XX:LoopUnrollLimit=0 -Djdk.reflect.useNativeAccessorOnly=true"
 # Only the second compiler uses the processor's instructions for SHA-1, which the check of a file needs from the start.

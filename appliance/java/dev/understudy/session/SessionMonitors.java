@@ -54,9 +54,9 @@ final class SessionMonitors {
     private static final int LONG_REQUEST_BYTES = 8 << 10;
     /** The download of a smaller database does not wait in the {@link DumpQueue}. */
     private static final int QUEUED_MIN_ROWS = 10_000;
-    /** A client that reads less than this in a period gives up its turn. Its download continues. */
-    private static final int TURN_MIN_BYTES = 256 << 10;
-    private static final int TURN_PERIOD_MS = 500;
+    /** A client loses its turn when it has read nothing for a period, or has had it for the limit. Its download continues. */
+    private static final int TURN_PERIOD_MS = 1_000;
+    private static final int TURN_LIMIT_MS = 10_000;
 
     private final Session session;
     private final ReplyOrder order;
@@ -290,13 +290,14 @@ final class SessionMonitors {
         return true;
     }
 
-    /** Ends the turn of a client that has stopped reading, so that it holds up no other. */
-    private void watchTurn(Watch watch, long sentBytes) {
+    /** Ends the turn of a slow client, so that it holds up no other. */
+    private void watchTurn(Watch watch, int leftMs) {
+        long sentBytes = connection.sentBytes();
         connection.executeIn(TURN_PERIOD_MS, () -> {
-            if (watch.dump == null || closed || connection.queuedBytes() > 0 && connection.sentBytes() - sentBytes < TURN_MIN_BYTES) {
+            if (watch.dump == null || closed || leftMs <= TURN_PERIOD_MS || connection.queuedBytes() > 0 && connection.sentBytes() == sentBytes) {
                 watch.endTurn();
             } else {
-                watchTurn(watch, connection.sentBytes());
+                watchTurn(watch, leftMs - TURN_PERIOD_MS);
             }
         });
     }
@@ -316,7 +317,7 @@ final class SessionMonitors {
         }), this::fault);
         join(watch);
         if (watch.turn != null) {
-            watchTurn(watch, connection.sentBytes());
+            watchTurn(watch, TURN_LIMIT_MS);
         }
         watch.dump.start();
     }

@@ -7,12 +7,12 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The functions of the system's OpenSSL 3. All that are used take at most four integers or pointers, which x86-64 and AArch64 pass in registers. So one
- * method handle calls them all; a handle for each signature would cost more CPU time than the handshake. Not thread-safe.
+ * The functions of the system's OpenSSL 3. All that are used take at most five integers or pointers, which x86-64 and AArch64 pass in registers. So one
+ * method handle calls them all; a handle for each signature would cost more CPU time than the handshake. Thread-safe.
  */
 final class OpenSsl {
     private static final String LIBRARY = "libssl.so.3";
@@ -21,13 +21,13 @@ final class OpenSsl {
 
     private final SymbolLookup library;
     private final MethodHandle caller;
-    private final Map<String, MemorySegment> functions = new HashMap<>();
+    private final Map<String, MemorySegment> functions = new ConcurrentHashMap<>();
 
     @SuppressWarnings("restricted")
     private OpenSsl(SymbolLookup library) {
         this.library = library;
         ValueLayout word = ValueLayout.JAVA_LONG;
-        this.caller = Linker.nativeLinker().downcallHandle(FunctionDescriptor.of(word, word, word, word, word));
+        this.caller = Linker.nativeLinker().downcallHandle(FunctionDescriptor.of(word, word, word, word, word, word));
     }
 
     /** Null when the system has no such library, or it does not initialize. */
@@ -51,7 +51,7 @@ final class OpenSsl {
             functions.put(name, function);
         }
         try {
-            return (long) caller.invokeExact(function, word(arguments, 0), word(arguments, 1), word(arguments, 2), word(arguments, 3));
+            return (long) caller.invokeExact(function, word(arguments, 0), word(arguments, 1), word(arguments, 2), word(arguments, 3), word(arguments, 4));
         } catch (RuntimeException | Error unchecked) {
             throw unchecked;
         } catch (Throwable impossible) {

@@ -113,6 +113,7 @@ public final class Tls {
             LOG.warn("Peer certificate validation disabled (this is a security risk)");
         }
         try {
+            OpenSslProvider.install();
             TlsContext loaded = TlsContext.load(wanted);
             if (context == null) {
                 TlsRehearsal.run(loaded);

@@ -98,7 +98,7 @@ public final class TlsContext {
                     trust = TlsTrust.vouchedFor(authorities);
                 }
             }
-            TlsIdentity identity = new TlsIdentity(key, withIssuers(chain, settings, authorities));
+            TlsIdentity identity = new TlsIdentity(OpenSslProvider.adopt(key), withIssuers(chain, settings, authorities));
             return new TlsContext(identity, trust, settings, !(settings.trust() instanceof TrustAnyone), bootstrapTo,
                     chain.getFirst().getNotAfter());
         } catch (GeneralSecurityException | IOException problem) {

@@ -43,6 +43,7 @@ public final class IoLoops implements AutoCloseable {
     private final AtomicLong unixConnections = new AtomicLong();
     private final UnfinishedBytes unfinished;
     private ThreadPoolExecutor background;
+    private HandshakeQueue handshakes;
 
     /** Starts loops with the default limits. */
     public IoLoops(int count) {
@@ -167,12 +168,25 @@ public final class IoLoops implements AutoCloseable {
     /** Threads for work that may block or take long; made when first used, gone when idle. */
     public synchronized Executor background() {
         if (background == null) {
-            // The queue needs no bound of its own: a connection has at most one message or handshake in it.
-            background = new ThreadPoolExecutor(BACKGROUND_THREADS, BACKGROUND_THREADS, BACKGROUND_IDLE_SECONDS, TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(), new DefaultThreadFactory("io-background", true));
-            background.allowCoreThreadTimeOut(true);
+            background = newPool(BACKGROUND_THREADS, "io-background");
         }
         return background;
+    }
+
+    /** Handshakes have threads of their own, so that a storm of them holds up nothing else. These end when they are idle. */
+    synchronized HandshakeQueue handshakes() {
+        if (handshakes == null) {
+            handshakes = new HandshakeQueue(newPool(Runtime.getRuntime().availableProcessors(), "tls-handshake"));
+        }
+        return handshakes;
+    }
+
+    /** The queue needs no bound of its own: a connection has at most one message or handshake in it. */
+    private static ThreadPoolExecutor newPool(int threads, String name) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(threads, threads, BACKGROUND_IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
+                new DefaultThreadFactory(name, true));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /** Where very long messages are checked. */

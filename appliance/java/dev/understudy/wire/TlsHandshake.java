@@ -72,7 +72,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     }
 
     private void start() {
-        SslHandler handler = new SslHandler(engine, loops.background());
+        SslHandler handler = new SslHandler(engine, loops.handshakes().executor(connection::isClosed));
         handler.setHandshakeTimeoutMillis(WireLimits.TLS_HANDSHAKE_LIMIT_MS);
         Channel channel = connection.channel();
         ChannelHandler early = channel.pipeline().get(EarlyEnd.class);

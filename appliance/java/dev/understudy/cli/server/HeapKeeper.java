@@ -6,11 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the memory of the process near what lives in it. The Serial collector, which serves this program best otherwise, enlarges the old
- * generation for as long as it may instead of collecting it; a database whose rows change all day would take most of the machine's memory
- * before the first full collection. This looks at the heap from time to time and asks for one when the heap has become much larger than what
- * lived after the last; and once more a while after one that found much more than the one before, which may have been a peak: clients that had not read for
- * long, and got everything at once. docs/decisions/jvm-options.md has the figures.
+ * Keeps the memory of the process near what lives in it. The Serial collector enlarges the old generation for as long as it may instead of collecting it, so a
+ * database whose rows change all day would take most of the machine's memory. This asks for a full collection when the heap has doubled, and after peaks.
+ * A full collection stops the server, so there is none in the first minute, when clients come back, unless the heap doubles.
  */
 final class HeapKeeper {
     /** How often the heap is looked at, in milliseconds. */
@@ -19,24 +17,39 @@ final class HeapKeeper {
     static final long GROWTH_FACTOR = 2;
     /** How much the heap may always grow after a full collection, in bytes. */
     static final long SLACK_BYTES = 128L << 20;
-    /** How much more it may grow before the first one while clients write, in bytes. That is the size with which it starts, so no later limit is lower. */
-    static final long BUSY_SLACK_BYTES = 64L << 20;
     /** How many looks after what may have been a peak the heap is collected again. */
     static final int PEAK_LOOKS = 12;
+    /** Only a collection frees the texts that downloads have shared outside the heap. It is due when this much has been released. */
+    static final long RELEASED_BYTES = 64L << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger("memory");
 
-    private long limitBytes = SLACK_BYTES;
-    private long liveBytes = SLACK_BYTES / GROWTH_FACTOR;
+    private long limitBytes;
+    private long liveBytes;
     /** How many more looks are left until the heap is collected whatever its size; 0 when it need not be. */
     private int looksLeft;
-    private boolean isFirst = true;
+    /** Whether the garbage of the start is still there. It is collected after a minute without commits. */
+    private boolean isFirst;
+
+    /**
+     * Takes the heap after the start for what lives.
+     *
+     * @param usedBytes what is in use, garbage included
+     */
+    HeapKeeper(long usedBytes, long heapBytes) {
+        setLimit(Math.max(usedBytes, SLACK_BYTES / GROWTH_FACTOR), heapBytes);
+        isFirst = heapBytes > SLACK_BYTES;
+        looksLeft = isFirst ? PEAK_LOOKS : 0;
+    }
 
     /** Looks after the heap of this process until it ends, on a daemon thread of its own. */
     static void start(Administration server) {
         Thread.ofPlatform().daemon().name("heap").start(() -> {
             try {
-                new HeapKeeper().keep(Runtime.getRuntime(), server);
+                Thread.sleep(LOOK_INTERVAL_MS);
+                server.awaitSteady();
+                Runtime runtime = Runtime.getRuntime();
+                new HeapKeeper(runtime.totalMemory() - runtime.freeMemory(), runtime.totalMemory()).keep(runtime, server);
             } catch (InterruptedException e) {
                 LOG.debug("the heap is no longer looked after");
             }
@@ -50,12 +63,7 @@ final class HeapKeeper {
             Thread.sleep(LOOK_INTERVAL_MS);
             long before = runtime.totalMemory();
             long droppedDirectBytes = Monitors.droppedDirectBytes();
-            // A server that is only read from would collect nothing by itself, however much of this there is.
-            if (isDue(before + droppedDirectBytes - freedDirectBytes, server.commitCount() != commits)) {
-                if (isFirst) {
-                    // It finds little but the databases that were loaded, so it can wait.
-                    server.awaitSteady();
-                }
+            if (isDue(before, droppedDirectBytes - freedDirectBytes, server.commitCount() != commits)) {
                 freedDirectBytes = droppedDirectBytes;
                 System.gc();
                 long after = runtime.totalMemory();
@@ -68,10 +76,12 @@ final class HeapKeeper {
     /**
      * Looks at a heap of this size; returns whether a full collection is due.
      *
+     * @param releasedBytes what has been released outside the heap since the last collection
      * @param isBusy whether anything was committed since the last look
      */
-    boolean isDue(long heapBytes, boolean isBusy) {
-        return heapBytes > limitBytes + (isFirst && isBusy ? BUSY_SLACK_BYTES : 0) || looksLeft > 0 && --looksLeft == 0;
+    boolean isDue(long heapBytes, long releasedBytes, boolean isBusy) {
+        looksLeft = isFirst && isBusy ? PEAK_LOOKS + 1 : looksLeft;
+        return heapBytes > limitBytes || releasedBytes >= Math.max(RELEASED_BYTES, liveBytes / 4) || looksLeft > 0 && --looksLeft == 0;
     }
 
     /**
@@ -83,6 +93,10 @@ final class HeapKeeper {
     void collected(long foundBytes, long heapBytes) {
         looksLeft = foundBytes > GROWTH_FACTOR * liveBytes ? PEAK_LOOKS : 0;
         isFirst = false;
+        setLimit(foundBytes, heapBytes);
+    }
+
+    private void setLimit(long foundBytes, long heapBytes) {
         liveBytes = foundBytes;
         limitBytes = SLACK_BYTES + Math.max(GROWTH_FACTOR * foundBytes, heapBytes);
     }

@@ -1,6 +1,7 @@
 package dev.understudy.bench;
 
 import dev.understudy.real.Certificates;
+import dev.understudy.tls.OpenSslProvider;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -44,7 +45,9 @@ final class FleetCertificates extends X509ExtendedKeyManager {
         files = Certificates.makeWithRsa(directory);
         files.sign(MODEL);
         try {
-            key = readKey(MODEL);
+            // Real clients calculate on their own machines. With the JDK's arithmetic the generator would take more CPU time than the server.
+            OpenSslProvider.install();
+            key = OpenSslProvider.adopt(readKey(MODEL));
             certificates = new X509Certificate[count];
             X509Certificate model = parse(Files.readAllBytes(files.certificate(MODEL)));
             PrivateKey authority = readKey("authority");

@@ -129,14 +129,14 @@ class SickMemberTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 20", "3, 20", "3, 100"})
-    void theLeaderIsKickedThroughAFollowerUnderWrites(int members, int syncMs) {
+    @CsvSource({"2, 20, 20", "2, 0, 700", "3, 20, 20", "3, 100, 100"})
+    void theLeaderIsKickedThroughAFollowerUnderWrites(int members, int leaderSyncMs, int followerSyncMs) {
         try (Cluster cluster = Cluster.withSickDisks(directory, members, 1_000); Writers writers = new Writers(cluster.forClients(), 8, 1, 4, Cluster.LIMIT,
                 0)) {
-            IntStream.range(0, members).forEach(member -> cluster.disk(member).slow(Duration.ofMillis(syncMs)));
+            int kicked = cluster.leader();
+            IntStream.range(0, members).forEach(member -> cluster.disk(member).slow(Duration.ofMillis(member == kicked ? leaderSyncMs : followerSyncMs)));
             writers.start();
             awaitWrites(writers);
-            int kicked = cluster.leader();
             int follower = (kicked + 1) % members;
             cluster.control(follower, "cluster/kick", "Ledger", cluster.member(kicked).address());
             cluster.server(kicked).awaitLog("removing database Ledger because storage disconnected permanently");

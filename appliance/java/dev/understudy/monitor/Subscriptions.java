@@ -10,12 +10,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 
 /** The views of an {@link Audience} by their clauses: for a row, it finds the views that see it without looking at the others. Not thread safe. */
 final class Subscriptions {
+    /** A table is indexed from its first change on. Many of the tables that ovn-controller has conditions for never change. */
     private final Map<TableSchema, Map<KeyExtractor, Map<Datum, Group>>> tables = new HashMap<>();
-    private final Map<SharedView, Subscriber> subscribers = new HashMap<>();
+    private final Map<SharedView, Subscriber> subscribers = new LinkedHashMap<>();
 
     /** A view and the monitors that have it. */
     static final class Subscriber {
@@ -50,10 +50,7 @@ final class Subscriptions {
         Subscriber subscriber = subscribers.computeIfAbsent(view, Subscriber::new);
         subscriber.monitors.add(monitor);
         if (subscriber.monitors.size() == 1) {
-            forEachLookup(view, (extractors, lookup) -> {
-                Map<Datum, Group> groups = extractors.computeIfAbsent(lookup.extractor(), any -> new HashMap<>());
-                lookup.keys().forEach(key -> groups.computeIfAbsent(key, any -> new Group()).subscribers.add(subscriber));
-            });
+            tables.forEach((table, extractors) -> subscribe(subscriber, table, extractors));
         }
     }
 
@@ -62,24 +59,28 @@ final class Subscriptions {
         subscriber.monitors.remove(monitor);
         if (subscriber.monitors.isEmpty()) {
             subscribers.remove(view);
-            forEachLookup(view, (extractors, lookup) -> {
-                Map<Datum, Group> groups = extractors.get(lookup.extractor());
-                lookup.keys().forEach(key -> groups.compute(key, (same, group) -> group.noteLeaving() ? null : group));
-                if (groups.isEmpty()) {
-                    extractors.remove(lookup.extractor());
-                }
-            });
+            tables.forEach((table, extractors) -> unsubscribe(subscriber, table, extractors));
         }
     }
 
-    private void forEachLookup(SharedView view, BiConsumer<Map<KeyExtractor, Map<Datum, Group>>, RowFilter.Lookup> consumer) {
-        for (int position = 0; position < view.spec().size(); position++) {
-            WatchedTable watched = view.spec().get(position);
-            if (watched.tellsChanges()) {
-                Map<KeyExtractor, Map<Datum, Group>> extractors = tables.computeIfAbsent(watched.table(), any -> new LinkedHashMap<>());
-                for (RowFilter.Lookup lookup : view.filter(position).lookups()) {
-                    consumer.accept(extractors, lookup);
-                }
+    private static RowFilter.Lookup[] lookups(SharedView view, TableSchema table) {
+        int position = view.spec().position(table);
+        return position >= 0 && view.spec().get(position).tellsChanges() ? view.filter(position).lookups() : new RowFilter.Lookup[0];
+    }
+
+    private static void subscribe(Subscriber subscriber, TableSchema table, Map<KeyExtractor, Map<Datum, Group>> extractors) {
+        for (RowFilter.Lookup lookup : lookups(subscriber.view, table)) {
+            Map<Datum, Group> groups = extractors.computeIfAbsent(lookup.extractor(), any -> new HashMap<>());
+            lookup.keys().forEach(key -> groups.computeIfAbsent(key, any -> new Group()).subscribers.add(subscriber));
+        }
+    }
+
+    private static void unsubscribe(Subscriber subscriber, TableSchema table, Map<KeyExtractor, Map<Datum, Group>> extractors) {
+        for (RowFilter.Lookup lookup : lookups(subscriber.view, table)) {
+            Map<Datum, Group> groups = extractors.get(lookup.extractor());
+            lookup.keys().forEach(key -> groups.compute(key, (same, group) -> group.noteLeaving() ? null : group));
+            if (groups.isEmpty()) {
+                extractors.remove(lookup.extractor());
             }
         }
     }
@@ -88,8 +89,15 @@ final class Subscriptions {
         return subscribers.isEmpty();
     }
 
+    /** Call it before {@link #groups} of the table. */
     boolean isWatched(TableSchema table) {
-        return !tables.getOrDefault(table, Map.of()).isEmpty();
+        return !tables.computeIfAbsent(table, this::index).isEmpty();
+    }
+
+    private Map<KeyExtractor, Map<Datum, Group>> index(TableSchema table) {
+        Map<KeyExtractor, Map<Datum, Group>> extractors = new LinkedHashMap<>();
+        subscribers.values().forEach(subscriber -> subscribe(subscriber, table, extractors));
+        return extractors;
     }
 
     /** The groups whose clause holds for a row. Those without a condition are included for a missing row too, which keeps their rows in one text. */

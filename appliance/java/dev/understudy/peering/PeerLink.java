@@ -12,6 +12,8 @@ import dev.understudy.wire.JsonRpcMessage;
 import dev.understudy.wire.JsonRpcWriter;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Collection;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -46,6 +48,8 @@ public final class PeerLink implements ConnectionHandler {
     /** Who gets everything, when the other side is a server of another kind. */
     private ConnectionHandler plain;
     private boolean warned;
+    /** What this side has said last. A hello may catch a refusal that ends before anybody else has seen it. */
+    private volatile Hello told;
     /** Whether the other side has reason to speak several times in a second: it is active, or gets records. */
     private volatile boolean speaks;
     /** What had come and gone when something last did, and when. */
@@ -148,11 +152,25 @@ public final class PeerLink implements ConnectionHandler {
         return speaks && nowMs - movedMs > MessageLimits.SILENCE_MS;
     }
 
+    private Hello describe(Collection<String> names, boolean follows) {
+        Hello now = peers.describe(names, follows);
+        told = now;
+        return now;
+    }
+
+    /** Whether a database has begun or ceased to refuse writes since the other side was told of it. Any thread may call. */
+    boolean hasToldOtherRefusals() {
+        return told.databases().entrySet().stream().anyMatch(database -> {
+            LocalServer.Kept kept = peers.home().find(database.getKey());
+            return kept != null && !Objects.equals(kept.refusal(), database.getValue().refusal());
+        });
+    }
+
     /** Says who is here, as the first thing on a connection that this side made. */
     void greet() {
         JsonWriter out = new JsonWriter();
         JsonRpcWriter.beginRequest(out, HELLO_ID, PeerMethod.HELLO);
-        peers.describe(databases(), isDialled()).write(out.beginArray());
+        describe(databases(), isDialled()).write(out.beginArray());
         out.endArray();
         JsonRpcWriter.endRequest(out);
         connection.sendCopy(out);
@@ -245,7 +263,7 @@ public final class PeerLink implements ConnectionHandler {
         }
         JsonWriter out = new JsonWriter();
         JsonRpcWriter.beginReply(out, request);
-        peers.describe(theirs.databases().keySet(), false).write(out);
+        describe(theirs.databases().keySet(), false).write(out);
         JsonRpcWriter.endReply(out);
         connection.sendCopy(out);
         hello = theirs.from(peers.trust().nameOf(this, theirs.server()));
@@ -257,7 +275,7 @@ public final class PeerLink implements ConnectionHandler {
         Hello theirs = hello;
         if (theirs != null) {
             JsonWriter out = begin(PeerMethod.DATABASES);
-            peers.describe(databases(), isDialled()).write(out);
+            describe(databases(), isDialled()).write(out);
             end(out);
         }
     }

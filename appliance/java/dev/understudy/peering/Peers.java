@@ -42,8 +42,6 @@ public final class Peers implements Participation.Post, AutoCloseable {
     private final LocalServer home;
     private final LongSupplier clockMs;
     private final SnapshotProgress copies;
-    /** Why databases take no writes although they are active here, as others were told. */
-    private Map<String, String> toldRefusals = Map.of();
     /** The databases that take a copy of another in their place, whatever they are. */
     private final Set<String> replacing = ConcurrentHashMap.newKeySet();
     private final Routes routes = new Routes();
@@ -301,18 +299,11 @@ public final class Peers implements Participation.Post, AutoCloseable {
      * about once in a second, by one thread at a time.
      */
     public void look() {
-        Map<String, String> now = new TreeMap<>();
         for (PeerLink link : routes.links()) {
-            for (String name : link.hello().databases().keySet()) {
-                LocalServer.Kept kept = home.find(name);
-                if (kept != null && kept.refusal() != null) {
-                    now.put(name, kept.refusal());
-                }
+            if (link.hasToldOtherRefusals()) {
+                link.announce();
+                changed(link);
             }
-        }
-        if (!now.equals(toldRefusals)) {
-            toldRefusals = now;
-            announce();
         }
         for (PeerLink link : routes.links()) {
             if (link.isSilent(clockMs.getAsLong())) {

@@ -76,6 +76,20 @@ class PeersTest {
     }
 
     @Test
+    void aRefusalThatOnlyAHelloHasSeenIsTakenBack() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            a.failure = "not confirmed";
+            b.dial(a);
+            Site.await("b knows", () -> b.status().peers().stream().anyMatch(peer -> "not confirmed".equals(peer.refusal())));
+            a.failure = null;
+            Site.await("b knows that it has ended", () -> {
+                a.peers.look();
+                return b.status().peers().getFirst().refusal() == null;
+            });
+        }
+    }
+
+    @Test
     void aBackupHearsWhetherTheActiveServerTakesWrites() throws Exception {
         try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
             b.dial(a);

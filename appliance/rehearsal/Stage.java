@@ -8,20 +8,32 @@ import java.util.stream.Stream;
 
 /** Where the programs of a checkout are rehearsed: a directory for what they leave, which goes in the end. */
 final class Stage implements AutoCloseable {
-    /** What a run leaves: an ahead-of-time cache for the launchers of the checkout, or a list of the classes that it loaded. */
-    enum Yield { CACHES, CLASS_LISTS }
+    /** What the runs leave. */
+    enum Yield {
+        /** An ahead-of-time cache for each program of a checkout. */
+        CACHES,
+        /** Lists of the classes that the programs of a checkout load. */
+        CLASS_LISTS,
+        /** A cache for each kind of server of an installed package. Its name ends in ".new", so that no server uses it before it is whole. */
+        SERVER_CACHES
+    }
 
     /** A step that takes longer than this has failed. */
     static final int STEP_LIMIT_SECONDS = 120;
 
-    private final Path checkout;
+    /** A checkout, or the directory of an installed package. */
+    private final Path home;
     private final Yield yield;
     private final Path directory;
 
-    Stage(Path checkout, Yield yield) throws IOException {
-        this.checkout = checkout;
+    Stage(Path home, Yield yield) throws IOException {
+        this.home = home;
         this.yield = yield;
         this.directory = Files.createTempDirectory("rehearsal");
+    }
+
+    boolean isPackage() {
+        return yield == Yield.SERVER_CACHES;
     }
 
     Path resolve(String name) {
@@ -39,12 +51,15 @@ final class Stage implements AutoCloseable {
     }
 
     private Path sample(String name) {
-        return checkout.resolve("appliance/resources/dev/understudy/sample").resolve(name);
+        return home.resolve(isPackage() ? "sample" : "appliance/resources/dev/understudy/sample").resolve(name);
     }
 
     /** Where the cache of a program shall be, or the list of its classes. There is no cache from now on: a JVM uses none while it makes either. */
     Path newCache(String program) throws IOException {
-        Path cache = checkout.resolve("target").resolve(program + ".aot");
+        if (isPackage()) {
+            return home.resolve(program + ".aot.new");
+        }
+        Path cache = home.resolve("target").resolve(program + ".aot");
         Files.deleteIfExists(cache);
         return yield == Yield.CACHES ? cache : directory.resolve(program + ".classes");
     }
@@ -56,7 +71,7 @@ final class Stage implements AutoCloseable {
      */
     void run(Path cache, String... command) throws Exception {
         String[] words = command.clone();
-        words[0] = checkout.resolve("appliance/bin").resolve(command[0]).toString();
+        words[0] = home.resolve(isPackage() ? "bin" : "appliance/bin").resolve(command[0]).toString();
         Path output = Files.createTempFile(directory, "output", "");
         ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().put("OVS_RUNDIR", directory.toString());
@@ -65,7 +80,7 @@ final class Stage implements AutoCloseable {
         builder.environment().put("UNDERSTUDY_JAVA", System.getProperty("java.home"));
         if (cache != null) {
             switch (yield) {
-                case CACHES -> builder.environment().put("UNDERSTUDY_AOT_OUTPUT", cache.toString());
+                case CACHES, SERVER_CACHES -> builder.environment().put("UNDERSTUDY_AOT_OUTPUT", cache.toString());
                 case CLASS_LISTS -> builder.environment().put("UNDERSTUDY_JVM_OPTIONS", "-XX:DumpLoadedClassList=" + cache);
             }
         }

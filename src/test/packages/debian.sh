@@ -5,7 +5,7 @@ schema=/packages/theatre.ovsschema
 PATH=/usr/lib/understudy/bin:$PATH
 if command -v java; then exit 1; fi
 
-dpkg -i "$package"
+UNDERSTUDY_TRAIN=yes dpkg -i "$package"
 id understudy
 [ "$(stat -c '%U:%G %a' /var/lib/understudy /var/log/understudy)" = "$(printf 'understudy:understudy 750\nunderstudy:understudy 750')" ]
 [ -z "$(systemctl list-units --plain --no-legend 'understudy@*')" ]
@@ -28,7 +28,7 @@ process=$(systemctl show -P MainPID understudy@theatre)
 readlink "/proc/$process/exe" | grep '/usr/lib/understudy/runtime/bin/java$'
 [ "$(pidof ovsdb-server)" = "$process" ]
 grep -z -x -- -Xmx200m "/proc/$process/cmdline"
-grep -m 1 /usr/lib/understudy/server.jsa "/proc/$process/maps"
+grep -m 1 /usr/lib/understudy/server.aot "/proc/$process/maps"
 [ "$(ovsdb-client list-dbs tcp:127.0.0.1:641)" = "$(printf 'Theatre\n_Server')" ]
 ovsdb-client transact unix:/run/understudy/theatre.sock '["Theatre", {"op": "insert", "table": "Actor", "row": {"name": "Before the upgrade"}}]'
 ovs-appctl -t /run/understudy/theatre."$process".ctl version

@@ -39,7 +39,7 @@ final class Machine implements AutoCloseable {
         // The shell that runs own-machine, unshare, and then process 1.
         init = machine.children().flatMap(ProcessHandle::children).findFirst().orElseThrow().pid();
         terminal = new ProcessBuilder("nsenter", "--target", Long.toString(init), "--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup", "--root",
-                "env", "-i", "--chdir=/packages", "HOME=/root", "JAVA_HOME=" + System.getProperty("java.home"), "LC_ALL=C.UTF-8",
+                "env", "-i", "--chdir=/packages", "HOME=/root", "JAVA_HOME=" + System.getProperty("java.home"), "LC_ALL=C.UTF-8", "UNDERSTUDY_TRAIN=no",
                 "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "bash")
                 .redirectError(ProcessBuilder.Redirect.INHERIT).start();
         keyboard = terminal.outputWriter(StandardCharsets.UTF_8);

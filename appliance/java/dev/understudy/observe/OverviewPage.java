@@ -83,8 +83,8 @@ final class OverviewPage {
         List<Trend.Point> trend = samples.trend(database.name());
         to.add("<div class=\"charts\">");
         Chart.draw("Changes a second", List.of(new Chart.Curve("one", "", trend.stream().map(Trend.Point::commits).toList())), NumberText::number, to);
-        Chart.draw("Time to answer", List.of(new Chart.Curve("one", "half within ", trend.stream().map(Trend.Point::medianSeconds).toList()),
-                new Chart.Curve("two", "99 % within ", trend.stream().map(Trend.Point::slowSeconds).toList())),
+        Chart.draw("Latency", List.of(new Chart.Curve("one", "p50 ", trend.stream().map(Trend.Point::medianSeconds).toList()),
+                new Chart.Curve("two", "p99 ", trend.stream().map(Trend.Point::slowSeconds).toList())),
                 seconds -> seconds == 0 ? "–" : NumberText.seconds(seconds), to);
         to.add("</div>");
         RoleTimeline.draw(server.roleHistory(database.name()), System.currentTimeMillis(), to);

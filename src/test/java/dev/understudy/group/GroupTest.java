@@ -190,6 +190,7 @@ class GroupTest {
         Path others = Files.createDirectory(directory.resolve("others"));
         Certificates foreign = Certificates.make(others);
         Lab lab = Lab.of(directory, "a", "b", "c");
+        lab.keepLog();
         Group a = Group.open(lab.settings("a"), tls(certificates, "server"), () -> Publication.NONE);
         open.add(a);
         Group b = Group.open(lab.settings("b"), tls(certificates, "client"), () -> Publication.NONE);
@@ -197,7 +198,7 @@ class GroupTest {
         Group c = Group.open(lab.settings("c"), tls(foreign, "client"), () -> Publication.NONE);
         open.add(c);
         Lab.awaitAll(List.of(a, b));
-        Thread.sleep(2_000);
+        lab.awaitRefusal("a", "");
         assertEquals(Presence.UNSEEN, a.member("c").presence(), "its certificate is of another authority");
         assertEquals(Presence.UNSEEN, c.member("a").presence());
     }

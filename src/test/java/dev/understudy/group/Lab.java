@@ -1,8 +1,11 @@
 package dev.understudy.group;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
+
 import dev.understudy.harness.pair.Ports;
 import dev.understudy.harness.pair.Waiting;
 import dev.understudy.tls.TlsContext;
+import dev.understudy.vlog.Vlog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,6 +74,17 @@ final class Lab {
         return new Publication(List.of("tcp:" + name + ".example:6641"), "manual", List.of(new DatabaseReport("db",
                 name.equals(active) ? DatabaseReport.Role.ACTIVE : DatabaseReport.Role.BACKUP, "lineage", epoch, active, durable, durable,
                 true, "sync", Health.GOOD, "as it should be", 0, "test", name.equals(active) ? "" : active, true)));
+    }
+
+    /** Sends the log of this process to a file beside the secret, for {@link #awaitRefusal}. */
+    void keepLog() {
+        assertNull(Vlog.system().openFile(secret.resolveSibling("log")));
+    }
+
+    /** Waits until a server that has connected to this member has logged that it did not get in. */
+    void awaitRefusal(String member, String text) throws GroupException {
+        String line = " at 127.0.0.1:" + address(member).port() + " " + text;
+        Waiting.until("the log says" + line, () -> Files.readString(secret.resolveSibling("log")).contains(line));
     }
 
     static void awaitPresence(GroupView group, String name, Presence presence) {

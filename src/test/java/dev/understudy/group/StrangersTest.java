@@ -55,6 +55,7 @@ class StrangersTest {
     @BeforeEach
     void twoMembers() throws Exception {
         lab = Lab.of(directory, "a", "b", "c");
+        lab.keepLog();
         a = lab.open("a");
         b = lab.open("b");
         open.add(a);
@@ -86,7 +87,8 @@ class StrangersTest {
         Path other = Files.writeString(directory.resolve("other"), "some other secret, long enough");
         Group c = Group.open(GroupSettings.of("c", lab.list, other), null, () -> Lab.publication("c", 9, "c", 9));
         open.add(c);
-        Thread.sleep(4_000);
+        lab.awaitRefusal("a", "");
+        lab.awaitRefusal("b", "");
         assertUndisturbed();
         assertEquals(Presence.UNSEEN, c.member("a").presence());
         assertEquals(Publication.NONE, c.member("a").publication());
@@ -242,7 +244,7 @@ class StrangersTest {
         String elsewhere = lab.list.replace("b=127.0.0.1", "b=127.0.0.2");
         Group second = Group.open(GroupSettings.of("b", elsewhere, lab.secret), null, () -> Lab.publication("b", 9, "b", 9));
         open.add(second);
-        Thread.sleep(3_000);
+        lab.awaitRefusal("a", "refuses this server: another process is member b already");
         assertUndisturbed();
         assertEquals(Lab.publication("b", 1, "", 0), a.member("b").publication());
         assertEquals(0, second.member("a").publishedMs());

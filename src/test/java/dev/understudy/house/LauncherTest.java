@@ -98,7 +98,7 @@ class LauncherTest {
     @Test
     void theManualOfUnderstudyHasTheCommandsOfItsLauncher() {
         ManualCheck.commands("understudy", Section.Kind.COMMANDS, List.of("server", "tool", "client", "appctl", "witness", "setup", "remove", "migrate",
-                "status", "history", "promote", "demote", "switchover", "rejoin", "top", "mirror", "replay", "help"));
+                "status", "history", "promote", "demote", "switchover", "rejoin", "top", "clients", "mirror", "replay", "help"));
     }
 
     @Test

@@ -217,14 +217,12 @@ class ResourceAgentTest {
                     printf '<node id="%s" uname="%s"/>\n<node_state uname="%s" crmd="online" join="member"/>\n' $node $node $node
                 done
                 cat VALUES""".replace("VALUES", values.toString()));
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", "echo '" + question + "' | " + Path.of("ocf/register").toAbsolutePath());
+        // The program keeps a file under /run, which belongs to this machine's own installation.
+        ProcessBuilder builder = new ProcessBuilder("unshare", "--mount", "sh", "-c",
+                "mount -t tmpfs tmpfs /run && echo '" + question + "' | " + Path.of("ocf/register").toAbsolutePath());
         builder.environment().merge("PATH", directory.resolve("bin").toString(), (path, first) -> first + ":" + path);
         builder.environment().putAll(Map.of("UNDERSTUDY_RESOURCE", "server", "UNDERSTUDY_NODE", "n1"));
-        try {
-            return new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        } finally {
-            Files.deleteIfExists(Path.of("/run/understudy-register"));
-        }
+        return new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     @Test

@@ -24,6 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server that waits to take over serves clients of its own, and nobody sees anything of that. */
 class WarmUpTest {
@@ -52,6 +54,18 @@ class WarmUpTest {
             appctl(server, "understudy/warm-up").output();
             assertEquals(1, server.logText().lines().filter(line -> line.contains(DONE)).count(), server::tail);
             assertFalse(server.logText().contains("Theatre") || server.logText().contains("WARN"), server::tail);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOptionTurnsItOff(boolean isOff) throws IOException {
+        try (ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).options(isOff ? List.of("--no-warm-up") : List.of())
+                .database(DatabaseFile.create(ServerKind.OURS, directory, "T", TestServer.SCHEMA)).start()) {
+            // The thread is started before this line is logged.
+            server.awaitLog("|ovsdb_server|INFO|ovsdb-server (Open vSwitch)");
+            String threads = Program.of("ps", "-L", "-o", "comm=", "-p", Long.toString(server.pid())).output();
+            assertEquals(!isOff, threads.lines().anyMatch("warm-up"::equals), threads);
         }
     }
 

@@ -10,8 +10,8 @@ import dev.understudy.record.Pace;
 import dev.understudy.record.Position;
 import dev.understudy.storage.LoggedDatabase;
 import dev.understudy.transact.CommitListener;
+import dev.understudy.transact.Journal;
 import dev.understudy.transact.Timings;
-import dev.understudy.value.UuidAtom;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -112,9 +112,9 @@ final class ClusterCompaction {
     CommitListener before(CommitListener database) {
         return new CommitListener() {
             @Override
-            public void committed(UuidAtom id, Changes change, boolean persistent) {
+            public void committed(Journal.Entry entry, Changes change) {
                 changes.add(change);
-                database.committed(id, change, persistent);
+                database.committed(entry, change);
             }
 
             @Override

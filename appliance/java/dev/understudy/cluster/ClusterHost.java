@@ -85,6 +85,8 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     private volatile BacklogThreshold backlogThreshold = BacklogThreshold.DEFAULT;
     /** Whether the contents are known; used by the thread that tells of the log. */
     private boolean isLoaded;
+    /** Whether the contents are wrong, so that they must be loaded even from a snapshot that is older. */
+    private volatile boolean needsSnapshot;
     private volatile Path gone;
     private volatile long sizeBytes;
 
@@ -133,7 +135,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     private void install(Database database, UuidAtom id) {
         ServedDatabase next = new ServedDatabase(database.schema(), new History(id, database::atomCount));
         ClusteredModel.Parts parts = new ClusteredModel.Parts(self, supervisor, membership, availability, contacts, outgoing, conversion, compaction);
-        next.serve(new ClusteredModel(database, parts, copy.new OwnJournal(), compaction.before(next), execution));
+        next.serve(new ClusteredModel(database, parts, copy.new OwnJournal(means.namesClients()), compaction.before(next), execution));
         writer.serve(next);
         copy.open(writer.transactor());
     }
@@ -231,6 +233,12 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         }
     }
 
+    /** The contents are wrong. This member stops voting and leading, and is replaced like one with a damaged file. */
+    void discard(String reason) {
+        needsSnapshot = true;
+        membership.condemn(reason);
+    }
+
     Path path() {
         return file.path();
     }
@@ -271,6 +279,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         MemberLogFile log = file.log();
         LoggedDatabase next = log.load(uuids, schema);
         isLoaded = true;
+        needsSnapshot = false;
         compaction.restored(log.snapshot().layout().lengthBytes());
         if (next.database().schema() == schema) {
             CompletableFuture<DatabaseSnapshot> present = new CompletableFuture<>();
@@ -393,6 +402,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
                 locks.ask();
                 yield CompletableFuture.completedFuture(ClusterMessage.YES);
             }
+            case VERIFY -> served().answerVerification(ClusterMessage.raw(reader));
             case JOIN, REMOVE, LISTEN -> membership.asked(message, reader, text);
             case null -> CompletableFuture.completedFuture(ClusterMessage.NO);
         };
@@ -467,7 +477,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     private final class MembershipOwner implements ClusterMembership.Owner {
         @Override
         public void start(MemberSettings settings) throws IOException {
-            Member member = new Member(settings, ClusterHost.this, availability.index());
+            Member member = new Member(settings, ClusterHost.this, needsSnapshot ? 0 : availability.index());
             member.setBacklogThreshold(backlogThreshold);
             supervisor.adopt(member);
             // The log may have changed the timer while the member was starting.

@@ -83,6 +83,8 @@ final class ClusterMembership implements AutoCloseable {
     private volatile SortedMap<String, String> members;
     /** Joins, leaves, or waits for the address; or null. */
     private volatile Thread attempt;
+    /** Why the contents of this member are wrong; or null. */
+    private volatile DamagedFileException condemnation;
 
     ClusterMembership(Owner owner, ClusterIdentity self, MemberSupervisor supervisor, ClusterResources means, ScheduledExecutorService timer) {
         this.owner = owner;
@@ -196,13 +198,21 @@ final class ClusterMembership implements AutoCloseable {
         Optional.ofNullable(attempt).ifPresent(Thread::interrupt);
     }
 
+    /** Stops the member, and has it replaced although its file can be read. */
+    void condemn(String reason) {
+        condemnation = new DamagedFileException(file.path(), reason);
+        supervisor.failed(condemnation.getMessage(), true);
+    }
+
     /** Starts the member again, and repairs it if it is damaged. Waits until the others could connect. */
     void restart() throws IOException, InterruptedException {
         if (!isAlone()) {
             Port.await(self.address());
         }
         try {
-            if (!isRemoved) {
+            if (condemnation != null) {
+                throw condemnation;
+            } else if (!isRemoved) {
                 participate();
             }
         } catch (DamagedFileException e) {
@@ -221,6 +231,7 @@ final class ClusterMembership implements AutoCloseable {
                 case NO_LEADER -> throw new IOException(awaitingRepair(damage), damage);
                 case REMOVED -> removed();
                 case REPLACED -> {
+                    condemnation = null;
                     hasJoined = false;
                     isLeaving.set(false);
                     inBackground(this::join);

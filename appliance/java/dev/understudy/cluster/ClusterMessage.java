@@ -24,6 +24,8 @@ enum ClusterMessage {
     LOCKS("locks"),
     /** Who holds a lock has changed: the other member is to ask by {@link #LOCKS}. */
     HOLDERS("holders"),
+    /** Another member compares its contents with those here. Earlier releases answer {@link #NO}. */
+    VERIFY("verify"),
     /** A server wants to be a member; answered by {@link #YES} when that is under way, or by why it cannot be. */
     JOIN("join"),
     /** A member is to be removed; answered as {@link #JOIN}. */

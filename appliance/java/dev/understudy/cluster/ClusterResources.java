@@ -22,5 +22,5 @@ import java.util.function.Function;
  * @param onLeft told the name of a database whose cluster this server is no member of any more
  */
 public record ClusterResources(FileLocks locks, Path runDirectory, Function<String, Execution.Means> execution,
-        Function<Path, Credentials> credentials, Credentials secret, boolean repairsItself, Executor background, Runnable onCompacted,
-                Consumer<String> onLeft) {}
+        Function<Path, Credentials> credentials, Credentials secret, boolean repairsItself, boolean namesClients, Executor background,
+        Runnable onCompacted, Consumer<String> onLeft) {}

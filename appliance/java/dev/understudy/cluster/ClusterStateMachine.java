@@ -2,6 +2,7 @@ package dev.understudy.cluster;
 
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
+import dev.understudy.engine.Provenance;
 import dev.understudy.monitor.ChangeDigest;
 import dev.understudy.raft.Entry;
 import dev.understudy.raft.FailureTest;
@@ -80,10 +81,22 @@ final class ClusterStateMachine {
 
     /** Where the records of transactions go: into the log of the cluster, by {@link #written}. */
     final class OwnJournal implements Journal {
+        private final boolean namesClients;
+
+        OwnJournal(boolean namesClients) {
+            this.namesClients = namesClients;
+        }
+
         @Override
-        public Journal.Entry append(Changes changes, String comment) {
-            Position position = log.append(changes, comment, writer.dateMs());
-            return new Journal.Entry(position.index(), position.id(), true);
+        public boolean namesClients() {
+            return namesClients;
+        }
+
+        @Override
+        public Journal.Entry append(Changes changes, String comment, String client) {
+            Provenance provenance = new Provenance(writer.dateMs(), client, comment);
+            Position position = log.append(changes, provenance);
+            return new Journal.Entry(position.index(), position.id(), true, provenance);
         }
 
         @Override
@@ -272,7 +285,7 @@ final class ClusterStateMachine {
     void show(Changes changes, ChangeDigest digest) {
         writer.transactor().replace(log.database(), progress.committed().index());
         writer.transactor().gate().reset(progress.committed().index());
-        writer.served().replaced(progress.committed().id(), changes, digest, true, true);
+        writer.served().replaced(progress.committed().id(), changes, digest, true, true, null);
     }
 
     /** Does something once all is committed that was executed here until now. */

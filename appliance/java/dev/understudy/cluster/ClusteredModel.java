@@ -1,8 +1,10 @@
 package dev.understudy.cluster;
 
+import dev.understudy.clusterfile.MemberRecords;
 import dev.understudy.engine.Database;
 import dev.understudy.raft.MemberStatus;
 import dev.understudy.raft.MemberSupervisor;
+import dev.understudy.record.StoredRecords;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.transact.CommitListener;
@@ -125,6 +127,11 @@ final class ClusteredModel implements ServiceModel {
         } catch (CompletionException e) {
             throw OvsdbException.io(schema.name() + ": compaction failed", String.valueOf(e.getCause().getMessage()));
         }
+    }
+
+    @Override
+    public StoredRecords stored(UuidAtom shown) {
+        return new MemberRecords(parts.self().file(), shown);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.understudy.raft.FailureTest;
 import dev.understudy.raft.Member;
 import dev.understudy.raft.MemberStatus;
 import dev.understudy.schema.OvsdbException;
+import dev.understudy.transact.Copies;
 import dev.understudy.transact.DatabaseOwner;
 import dev.understudy.transact.LockTable;
 import dev.understudy.transact.ServedDatabase;
@@ -119,6 +120,10 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
     public Path file(String name) {
         ClusterHost host = hosts.get(name);
         return host == null ? null : host.path();
+    }
+
+    public Copies copies(String name) {
+        return new MemberCopies(() -> hosts.get(name));
     }
 
     /** The damaged files that repairs have kept, by database. Waits for the disk. */

@@ -11,6 +11,12 @@ import dev.understudy.json.JsonReader;
  * @param transactions a reader at their array
  */
 record ForwardedBatch(String from, String origin, long term, JsonReader transactions) {
+    /**
+     * The origin of a transaction travels among its client's locks, behind this mark, because earlier releases accept no further member. No lock can have such
+     * a name.
+     */
+    static final String ORIGIN_MARK = "=";
+
     /** Returns null when a member of the object is missing. Members that a later release has added are skipped. */
     static ForwardedBatch read(JsonReader message) {
         String from = null;

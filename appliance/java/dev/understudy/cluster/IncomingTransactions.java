@@ -162,6 +162,8 @@ final class IncomingTransactions {
                 MessageId id = new MessageId(request.text(), request.idFrom(), request.idTo());
                 Client client = new Client(origin, name, serial, identity);
                 PendingTransaction transaction = new PendingTransaction(client, writer.served(), request, id, startNs);
+                identity.locks().keySet().stream().filter(lock -> lock.startsWith(ForwardedBatch.ORIGIN_MARK))
+                        .forEach(lock -> transaction.setOrigin(lock.substring(ForwardedBatch.ORIGIN_MARK.length())));
                 origin.open.put(serial, transaction);
                 writer.served().model().transact(transaction, null);
             }

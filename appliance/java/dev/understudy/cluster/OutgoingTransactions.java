@@ -207,6 +207,7 @@ final class OutgoingTransactions implements Execution.Elsewhere {
         }
         message.beginObject();
         identity.locks().forEach((lock, number) -> message.name(lock).value(number.longValue()));
+        message.name(ForwardedBatch.ORIGIN_MARK + transaction.origin()).value(0);
         message.endObject().raw(transaction.request().text()).endArray();
     }
 }

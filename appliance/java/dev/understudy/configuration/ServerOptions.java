@@ -16,11 +16,12 @@ import java.nio.file.Path;
  * @param failover what holds for all databases that other servers have copies of
  * @param clusterSecret by which the members of its clusters know each other, or null
  * @param repairsItself whether a member or a backup whose files are damaged replaces them with a copy from the other servers
+ * @param archive null if transactions are not archived
  */
 public record ServerOptions(Path runDirectory, Durability durability, TlsNames tls, boolean columnDiff, int ioLoops, Tape tape,
-        FailoverSettings failover, Credentials clusterSecret, boolean repairsItself) {
+        FailoverSettings failover, Credentials clusterSecret, boolean repairsItself, ArchiveSettings archive) {
     /** Options of a server that takes what comes as it comes. */
     public ServerOptions(Path runDirectory, Durability durability, TlsNames tls, boolean columnDiff, int ioLoops) {
-        this(runDirectory, durability, tls, columnDiff, ioLoops, Tape.NONE, FailoverSettings.DEFAULT, null, true);
+        this(runDirectory, durability, tls, columnDiff, ioLoops, Tape.NONE, FailoverSettings.DEFAULT, null, true, null);
     }
 }

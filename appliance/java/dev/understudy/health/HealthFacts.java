@@ -5,6 +5,7 @@ import dev.understudy.configuration.FailoverMode;
 import dev.understudy.disk.CutTail;
 import dev.understudy.failover.ServerId;
 import dev.understudy.peering.DatabaseStatus;
+import dev.understudy.verify.Verifier;
 import dev.understudy.vote.VoterTrouble;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,16 @@ import java.util.Set;
  * @param deaf the remotes on which no client can connect although one should
  * @param isReachable whether there is any remote left, or none is wanted
  */
-public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote> deaf, boolean isReachable) {
+public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote> deaf, boolean isReachable, Audit audit) {
+    /**
+     * The state of the archive, and what comparisons have found.
+     *
+     * @param archive why it is not up to date; or null
+     */
+    public record Audit(String archive, Verifier.Findings findings) {
+        public static final Audit CLEAN = new Audit(null, Verifier.Findings.NONE);
+    }
+
     /**
      * The disk that holds a database.
      *

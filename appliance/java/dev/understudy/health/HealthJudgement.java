@@ -8,6 +8,8 @@ import dev.understudy.failover.RoleStatus;
 import dev.understudy.group.Health;
 import dev.understudy.health.HealthFacts.DeafRemote;
 import dev.understudy.peering.PeerStatus;
+import dev.understudy.verify.Check;
+import dev.understudy.verify.Verifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,8 +52,10 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             case HealthFacts.Relay relay -> judge.relay(relay);
         };
         judge.remotes(facts.deaf(), facts.isReachable());
+        judge.audit(facts.audit(), facts.part());
         judge.findings.sort(Comparator.comparing(Finding::health).reversed());
         boolean isFit = facts.part() instanceof HealthFacts.Copy copy && facts.isReachable()
+                && (!facts.audit().findings().isOutvoted() || copy.status().roleStatus().isActive())
                 && isFit(copy.storage(), facts.disk(), copy.status().roleStatus().isActive());
         return new HealthJudgement(isServing && judge.findings.stream().noneMatch(finding -> finding.health() == Health.BROKEN), isFit, judge.backups,
                 judge.findings);
@@ -321,6 +325,28 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 add("source", Health.DEGRADED, "not connected to " + relay.source() + ": what clients read may be old, and they cannot write", remedy);
             }
             return relay.isConnected();
+        }
+
+        // ---- the archive and the comparisons ----
+
+        void audit(HealthFacts.Audit audit, HealthFacts.Part part) {
+            Verifier.Findings found = audit.findings();
+            if (audit.archive() != null) {
+                add("archive", Health.DEGRADED, audit.archive(), "writes go on; see to the directory, its permissions and its free space: df -h");
+            }
+            if (found.file() != null) {
+                add("file contents", Health.DEGRADED, "the file " + found.file().text(), "compare with the other servers or a backup (understudy verify); "
+                        + "if the memory is right, write the file again: ovs-appctl ovsdb-server/compact " + database);
+            }
+            for (Check other : found.copies()) {
+                String reason = other.subject() + " " + other.text() + (found.isOutvoted() ? ", and this server is wrong" : "");
+                add("contents " + other.subject(), Health.DEGRADED, reason, switch (part) {
+                    case HealthFacts.Copy _ -> "on the server that is wrong, after a switchover if it is active: understudy rejoin --replace " + database;
+                    case HealthFacts.Member _ -> "a member that a majority contradicts replaces itself; otherwise remove the wrong one and join it "
+                            + "again: ovs-appctl cluster/kick " + database + " SERVER";
+                    case HealthFacts.Relay _ -> "";
+                });
+            }
         }
 
         // ---- who can connect ----

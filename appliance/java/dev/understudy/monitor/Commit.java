@@ -1,6 +1,7 @@
 package dev.understudy.monitor;
 
 import dev.understudy.engine.Changes;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.Row;
 import dev.understudy.engine.TableChanges;
 import dev.understudy.schema.ColumnSchema;
@@ -20,6 +21,8 @@ public final class Commit {
     private final long totalBytes;
     private final long totalAtoms;
     private final EphemeralTag tag;
+    /** Null if it stands for transactions that this server has missed. */
+    private final Provenance provenance;
     private volatile Commit next;
     private volatile ChangeSegment segment;
 
@@ -31,7 +34,8 @@ public final class Commit {
      */
     record Touched(TableChanges changes, boolean membership, long columns) {}
 
-    private Commit(UuidAtom id, UuidAtom lastPersistentId, long sequence, boolean live, Touched[] touched, long totalBytes, long totalAtoms, EphemeralTag tag) {
+    private Commit(UuidAtom id, UuidAtom lastPersistentId, long sequence, boolean live, Touched[] touched, long totalBytes, long totalAtoms, EphemeralTag tag,
+            Provenance provenance) {
         this.id = id;
         this.lastPersistentId = lastPersistentId;
         this.sequence = sequence;
@@ -40,11 +44,12 @@ public final class Commit {
         this.totalBytes = totalBytes;
         this.totalAtoms = totalAtoms;
         this.tag = tag;
+        this.provenance = provenance;
     }
 
     /** The commit before the first one of a history. */
     static Commit base(UuidAtom id) {
-        return new Commit(id, id, 0, false, new Touched[0], 0, 0, null);
+        return new Commit(id, id, 0, false, new Touched[0], 0, 0, null, Provenance.NONE);
     }
 
     /**
@@ -52,9 +57,10 @@ public final class Commit {
      *
      * @param tagsIds false if the ids come from another server, which has tagged them
      */
-    Commit following(UuidAtom nextId, ChangeDigest digest, boolean persistent, boolean isLive, boolean tagsIds) {
+    Commit following(UuidAtom nextId, ChangeDigest digest, boolean persistent, boolean isLive, boolean tagsIds, Provenance origin) {
         return new Commit(nextId, persistent ? nextId : lastPersistentId, sequence + 1, isLive, digest.touched(),
-                totalBytes + digest.sizeBytes() + COMMIT_BYTES, totalAtoms + digest.atomCount(), tagsIds ? EphemeralTag.after(tag, digest.tag()) : null);
+                totalBytes + digest.sizeBytes() + COMMIT_BYTES + (origin == null ? 0 : origin.comment().length()), totalAtoms + digest.atomCount(),
+                tagsIds ? EphemeralTag.after(tag, digest.tag()) : null, origin);
     }
 
     /** One bit for a column; some columns of a table with more than 63 share one, so a bit says "perhaps" and its absence "no". */
@@ -79,6 +85,10 @@ public final class Commit {
 
     boolean isPersistent() {
         return id.equals(lastPersistentId);
+    }
+
+    Provenance provenance() {
+        return provenance;
     }
 
     Changes changes() {

@@ -122,7 +122,7 @@ final class DumpCache {
     }
 
     private synchronized boolean keeps(Name name, Piece piece, int bytes) {
-        boolean isOfTable = name.place().extractor() == KeyExtractor.EVERY_ROW;
+        boolean isOfTable = name.place().extractor() == KeyExtractor.Test.EVERY_ROW;
         long allowed = piece.uses > 1 ? limitBytes : isOfTable ? Math.min(limitBytes, ALONE_LIMIT_BYTES) : 0;
         if (bytes == 0 || pieces.get(name) != piece || usedBytes + bytes > allowed) {
             return false;

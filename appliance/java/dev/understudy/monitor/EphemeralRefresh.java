@@ -45,7 +45,8 @@ final class EphemeralRefresh {
             return !column.type().isComposite() || value.equals(column.defaultDatum());
         }
         AtomMap status = (AtomMap) value;
-        return IntStream.range(0, status.size()).allMatch(i -> BLANK_STATUS.get(status.key(i)) instanceof Atom blank && !blank.equals(status.value(i)));
+        return IntStream.range(0, status.size()).allMatch(i -> BLANK_STATUS.get(status.key(i)) != null
+                && !BLANK_STATUS.get(status.key(i)).equals(status.value(i)));
     }
 
     private static boolean isStatus(ColumnSchema column) {

@@ -1,6 +1,7 @@
 package dev.understudy.monitor;
 
 import dev.understudy.engine.Changes;
+import dev.understudy.engine.Provenance;
 import dev.understudy.value.UuidAtom;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -69,8 +70,8 @@ public final class History {
      *
      * @param persistent whether it changed more than ephemeral columns, so that its id is found in the file too
      */
-    public Commit append(UuidAtom id, Changes changes, boolean persistent) {
-        return append(head.following(id, ChangeDigest.of(changes), persistent, true, tagsIds));
+    public Commit append(UuidAtom id, Changes changes, boolean persistent, Provenance provenance) {
+        return append(head.following(id, ChangeDigest.of(changes), persistent, true, tagsIds, provenance));
     }
 
     /**
@@ -79,9 +80,10 @@ public final class History {
      * @param digest what changed, gone through already
      * @param persistent whether it changed more than ephemeral columns
      * @param exact whether no client can know the id with other contents of ephemeral columns
+     * @param provenance of a rollback; null if the changes stand for transactions that this server has missed
      */
-    public Commit append(UuidAtom id, ChangeDigest digest, boolean persistent, boolean exact) {
-        return append(head.following(id, digest, persistent, exact, tagsIds));
+    public Commit append(UuidAtom id, ChangeDigest digest, boolean persistent, boolean exact, Provenance provenance) {
+        return append(head.following(id, digest, persistent, exact, tagsIds, provenance));
     }
 
     /** Forgets all commits up to the head: nobody can continue from an id of theirs, though monitors that have their place there can. Called by the writer. */
@@ -91,8 +93,8 @@ public final class History {
     }
 
     /** Appends a transaction that was read from the file, so that what it did to ephemeral columns is not known. Called by the writer. */
-    public Commit replay(UuidAtom id, Changes changes) {
-        return append(head.following(id, ChangeDigest.of(changes), true, false, tagsIds));
+    public Commit replay(UuidAtom id, Changes changes, Provenance provenance) {
+        return append(head.following(id, ChangeDigest.of(changes), true, false, tagsIds, provenance));
     }
 
     private Commit append(Commit commit) {

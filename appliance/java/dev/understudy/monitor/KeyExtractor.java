@@ -22,8 +22,6 @@ import java.util.function.Consumer;
 sealed interface KeyExtractor {
     /** The key of the clauses that have no argument to look up. */
     Datum HOLDS = BooleanAtom.TRUE;
-    /** Gives every row the key {@link #HOLDS}. */
-    KeyExtractor EVERY_ROW = new Test(new Condition.Constant(true));
 
     /** Calls the consumer with each key of a row. */
     void forEachKey(Row row, Consumer<? super Datum> consumer);
@@ -109,6 +107,9 @@ sealed interface KeyExtractor {
 
     /** For any other clause. */
     record Test(Clause clause) implements KeyExtractor {
+        /** Gives every row the key {@link #HOLDS}. */
+        static final KeyExtractor EVERY_ROW = new Test(new Condition.Constant(true));
+
         @Override
         public void forEachKey(Row row, Consumer<? super Datum> consumer) {
             if (clause.holds(row)) {

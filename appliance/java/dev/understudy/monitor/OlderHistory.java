@@ -1,6 +1,7 @@
 package dev.understudy.monitor;
 
 import dev.understudy.engine.Changes;
+import dev.understudy.engine.Provenance;
 import dev.understudy.monitor.HistoryStore.Step;
 import dev.understudy.value.UuidAtom;
 import java.util.ArrayList;
@@ -137,7 +138,7 @@ public final class OlderHistory {
         List<Commit> commits = new ArrayList<>();
         commits.add(Commit.base(steps.isEmpty() ? chain.anchor().lastPersistentId() : steps.getLast().parent()));
         for (Step step : steps.reversed()) {
-            Commit commit = commits.getLast().following(step.id(), ChangeDigest.of(step.changes()), true, false, false);
+            Commit commit = commits.getLast().following(step.id(), ChangeDigest.of(step.changes()), true, false, false, Provenance.NONE);
             commits.getLast().link(commit);
             commits.add(commit);
         }

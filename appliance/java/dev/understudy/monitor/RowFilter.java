@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /** The rows of a table that a monitor sees: those for which any of its clauses holds. Immutable; equal when it has the same clauses. */
 final class RowFilter {
     /** Sees every row. */
-    static final RowFilter ALL = new RowFilter(Map.of(KeyExtractor.EVERY_ROW, Set.of(KeyExtractor.HOLDS)));
+    static final RowFilter ALL = new RowFilter(Map.of(KeyExtractor.Test.EVERY_ROW, Set.of(KeyExtractor.HOLDS)));
 
     private final Lookup[] lookups;
     private final int hash;

@@ -99,7 +99,7 @@ final class RowIndexes {
         List<Part> parts = new ArrayList<>(table.pageCount());
         Predicate<Row> isWanted = filter == RowFilter.ALL ? null : filter::sees;
         for (int page = 0; page < table.pageCount(); page++) {
-            parts.add(new Part(new Place(KeyExtractor.EVERY_ROW, KeyExtractor.HOLDS, page), table.page(page), isWanted));
+            parts.add(new Part(new Place(KeyExtractor.Test.EVERY_ROW, KeyExtractor.HOLDS, page), table.page(page), isWanted));
         }
         return parts;
     }

@@ -104,7 +104,7 @@ final class Subscriptions {
     List<Group> groups(TableSchema table, Row row) {
         List<Group> found = new ArrayList<>(2);
         tables.get(table).forEach((extractor, groups) -> {
-            if (row != null || extractor == KeyExtractor.EVERY_ROW) {
+            if (row != null || extractor == KeyExtractor.Test.EVERY_ROW) {
                 extractor.forEachKey(row, key -> {
                     Group group = groups.get(key);
                     if (group != null) {

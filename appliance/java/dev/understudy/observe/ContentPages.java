@@ -4,6 +4,7 @@ import dev.understudy.engine.DatabaseSnapshot;
 import dev.understudy.engine.Row;
 import dev.understudy.engine.TableSnapshot;
 import dev.understudy.schema.TableSchema;
+import dev.understudy.server.Audits;
 import dev.understudy.server.Observation;
 import dev.understudy.value.UuidAtom;
 import java.util.Map;
@@ -16,14 +17,16 @@ final class ContentPages {
     private static final int PATIENCE_MS = 2_000;
 
     private final Observation observation;
+    private final HistorySection history;
 
-    ContentPages(Observation observation) {
+    ContentPages(Observation observation, Audits audits) {
         this.observation = observation;
+        this.history = new HistorySection(audits);
     }
 
     Map<String, Route> routes() {
         return Map.of("/tables", new Route(Authorization.Audience.AUTHORIZED, true, this::tables), "/rows",
-                new Route(Authorization.Audience.AUTHORIZED, true, this::rows));
+                new Route(Authorization.Audience.AUTHORIZED, true, this::rows), "/history", new Route(Authorization.Audience.AUTHORIZED, true, this::changes));
     }
 
     private HttpAnswer tables(PageQuery question) {
@@ -43,6 +46,21 @@ final class ContentPages {
         });
     }
 
+    private HttpAnswer changes(PageQuery question) {
+        String database = question.get("db");
+        if (observation.databases().stream().noneMatch(served -> served.name().equals(database))) {
+            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such database");
+        }
+        return PageLayout.page(database, question, (asked, to) -> {
+            writePath(database, "", to);
+            if (asked.get("id") == null) {
+                history.writeTimeline(database, asked.get("until"), to);
+            } else {
+                history.writeTransaction(database, asked.get("id"), to);
+            }
+        });
+    }
+
     private HttpAnswer rows(PageQuery question) {
         DatabaseSnapshot contents = contents(question.get("db"));
         TableSchema schema = contents == null || question.get("table") == null ? null : contents.schema().table(question.get("table"));
@@ -54,8 +72,22 @@ final class ContentPages {
             return PageLayout.page(schema.name(), question, (asked, to) -> new RowsPage(contents, table, asked).write(to));
         }
         Row row = row(table, question.get("row"));
-        return row == null ? HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such row, or no more")
-                : PageLayout.page(RowNames.of(schema, row), question, (asked, to) -> new RowPage(contents, schema, row).write(to));
+        String database = contents.schema().name();
+        UuidAtom uuid = UuidAtom.parse(question.get("row"));
+        if (row == null && (uuid == null || !history.hasArchive(database))) {
+            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such row, or no more");
+        }
+        return PageLayout.page(row == null ? RowNames.brief(uuid) : RowNames.of(schema, row), question, (asked, to) -> {
+            if (row == null) {
+                writePath(database, schema.name(), to);
+                to.add("<section id=\"row\"><h2>%s <small>is not in %s now</small></h2></section>", uuid, schema.name());
+            } else {
+                new RowPage(contents, schema, row).write(to);
+            }
+            if (history.hasArchive(database)) {
+                history.writeRow(database, schema.name(), uuid, to);
+            }
+        });
     }
 
     private static Row row(TableSnapshot table, String text) {

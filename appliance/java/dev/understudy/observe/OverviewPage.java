@@ -121,7 +121,8 @@ final class OverviewPage {
             }
         }
         fact("views watched", Integer.toString(database.monitors()), to);
-        to.add("<div><dt>contents</dt><dd><a href=\"/tables?db=%s\">browse</a></dd></div></dl>", database.name());
+        to.add("<div><dt>contents</dt><dd><a href=\"/tables?db=%s\">browse</a>, <a href=\"/history?db=%s\">changes</a></dd></div></dl>", database.name(),
+                database.name());
     }
 
     private static void fact(String name, String value, Html to) {

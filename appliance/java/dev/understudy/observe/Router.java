@@ -36,7 +36,7 @@ final class Router implements AutoCloseable {
         routes.put("/metrics", new Route(Authorization.Audience.OPERATORS, false,
                 question -> new HttpAnswer(HttpAnswer.OK, Metrics.CONTENT_TYPE, metrics.text(question.isAuthorized()))));
         routes.put("/", new Route(Authorization.Audience.OPERATORS, true, new OverviewPage(server, samples, HostFacts.find().name())::answer));
-        routes.putAll(new ContentPages(server.observation()).routes());
+        routes.putAll(new ContentPages(server.observation(), server.audits()).routes());
     }
 
     /** The databases are there that shall be. */

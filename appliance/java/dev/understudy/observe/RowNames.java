@@ -1,29 +1,24 @@
 package dev.understudy.observe;
 
+import dev.understudy.archive.RowLabels;
 import dev.understudy.engine.DatabaseSnapshot;
 import dev.understudy.engine.Row;
-import dev.understudy.engine.TableSnapshot;
 import dev.understudy.schema.BaseType;
 import dev.understudy.schema.ColumnSchema;
 import dev.understudy.schema.TableSchema;
 import dev.understudy.value.Atom;
 import dev.understudy.value.AtomMap;
 import dev.understudy.value.Datum;
-import dev.understudy.value.StringAtom;
 import dev.understudy.value.UuidAtom;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** What people call the rows that others refer to. */
 final class RowNames {
-    /** Columns that name a row, the most telling first: the name of an OVN chassis is a UUID. */
-    static final List<String> COLUMNS = List.of("hostname", "name", "logical_port");
-    /** Where OVN's datapaths have their names: the second is the one that people gave. */
-    private static final List<StringAtom> KEYS = List.of(StringAtom.of("name2"), StringAtom.of("name"));
     private static final int SHORT_LENGTH = 8;
 
     private final Map<Atom, String> names = new HashMap<>();
@@ -67,21 +62,7 @@ final class RowNames {
 
     /** The name of a row, or how its UUID begins when it has none. */
     static String of(TableSchema schema, Row row) {
-        for (String name : COLUMNS) {
-            ColumnSchema column = schema.column(name);
-            if (column != null && row.get(column) instanceof StringAtom text && !text.text().isEmpty()) {
-                return text.text();
-            }
-        }
-        ColumnSchema ids = schema.column("external_ids");
-        if (ids != null && row.get(ids) instanceof AtomMap map) {
-            for (StringAtom key : KEYS) {
-                if (map.get(key) instanceof StringAtom text) {
-                    return text.text();
-                }
-            }
-        }
-        return brief(row.uuid());
+        return Objects.requireNonNullElseGet(new RowLabels(schema).name(row::get), () -> brief(row.uuid()));
     }
 
     /** How a UUID begins: enough to tell rows apart that stand together. */

@@ -1,5 +1,6 @@
 package dev.understudy.observe;
 
+import dev.understudy.archive.RowLabels;
 import dev.understudy.engine.DatabaseSnapshot;
 import dev.understudy.engine.Row;
 import dev.understudy.engine.TableSnapshot;
@@ -98,7 +99,7 @@ final class RowsPage {
     private List<ColumnSchema> choose() {
         List<String> wanted = question.parameters().getOrDefault("column", List.of());
         return table.schema().columns().stream().filter(column -> wanted.isEmpty() ? isUsed(column) : wanted.contains(column.name()))
-                .sorted(Comparator.comparing(column -> RowNames.COLUMNS.contains(column.name()) ? 0 : column.type().isMap() ? 2 : 1)).toList();
+                .sorted(Comparator.comparing(column -> RowLabels.COLUMNS.contains(column.name()) ? 0 : column.type().isMap() ? 2 : 1)).toList();
     }
 
     private boolean isUsed(ColumnSchema column) {

@@ -4,6 +4,7 @@ import dev.understudy.configuration.PairModel;
 import dev.understudy.engine.Database;
 import dev.understudy.failover.ClientService;
 import dev.understudy.failover.Epoch;
+import dev.understudy.record.StoredRecords;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.transact.CommitListener;
 import dev.understudy.transact.Execution;
@@ -112,6 +113,11 @@ final class ActiveBackup implements ServiceModel {
     @Override
     public void compact() {
         host.compact();
+    }
+
+    @Override
+    public StoredRecords stored(UuidAtom shown) {
+        return host.model() == this ? host.stored() : null;
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.DatabaseReplacement;
 import dev.understudy.engine.DatabaseSnapshot;
+import dev.understudy.engine.Provenance;
 import dev.understudy.monitor.ChangeDigest;
 import dev.understudy.record.Position;
 import dev.understudy.storage.DatabaseFile;
@@ -98,7 +99,7 @@ final class CopyRewriting {
         }
         Changes back = file.recede(end);
         if (back != null) {
-            show(file.database(), end, back, ChangeDigest.of(back));
+            show(file.database(), end, back, ChangeDigest.of(back), rollback());
             next.run();
             return;
         }
@@ -109,17 +110,21 @@ final class CopyRewriting {
             ChangeDigest digest = ChangeDigest.of(difference);
             return () -> {
                 file.adopt(past, end);
-                show(past, end, difference, digest);
+                show(past, end, difference, digest, rollback());
                 next.run();
             };
         }, () -> { });
     }
 
-    /** Serves other contents of the same schema. */
-    private void show(Database next, Position at, Changes difference, ChangeDigest digest) {
+    private Provenance rollback() {
+        return new Provenance(host.dateMs(), "", Provenance.ROLLBACK);
+    }
+
+    /** Serves other contents of the same schema. The provenance is as in {@link dev.understudy.transact.ServedDatabase#replaced}. */
+    private void show(Database next, Position at, Changes difference, ChangeDigest digest, Provenance provenance) {
         copy.transactor().replace(next, at.index());
         copy.cameTo(at);
-        host.served().replaced(at.id(), difference, digest, true, false);
+        host.served().replaced(at.id(), difference, digest, true, false, provenance);
     }
 
     private void putAside(Position end) {
@@ -157,7 +162,7 @@ final class CopyRewriting {
                 installation.swap();
                 installation.close();
                 if (isSameSchema) {
-                    show(contents, at, difference, digest);
+                    show(contents, at, difference, digest, null);
                 } else {
                     host.serveAnother(at);
                 }

@@ -19,6 +19,7 @@ import dev.understudy.record.Fork;
 import dev.understudy.record.HistoryLimits;
 import dev.understudy.record.Position;
 import dev.understudy.record.RowCounts;
+import dev.understudy.record.StoredRecords;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
@@ -31,6 +32,7 @@ import dev.understudy.transact.DatabaseOwner;
 import dev.understudy.transact.Execution;
 import dev.understudy.transact.Journal;
 import dev.understudy.transact.RandomUuids;
+import dev.understudy.transact.ReleaseGate;
 import dev.understudy.transact.ServedDatabase;
 import dev.understudy.transact.Transactor;
 import dev.understudy.transact.WorkerThreads;
@@ -154,7 +156,7 @@ public final class DatabaseHost implements AutoCloseable {
     private void serve(History history) {
         facts.setSchema(file.database().schema().text());
         served = new ServedDatabase(file.database().schema(), history);
-        Journal journal = new FileJournal(file, syncer, uuids, options.tape()::dateMs, served.timings().write());
+        Journal journal = new FileJournal(file, syncer, uuids, options.tape()::dateMs, served.timings().write(), options.archive() != null);
         model = new ActiveBackup(file.database(), this, journal, served,
                 options.durability() == Durability.ALWAYS, new Execution.Means(writer, threads.encoders(), threads.timer(), clockMs));
         served.serve(model);
@@ -163,7 +165,7 @@ public final class DatabaseHost implements AutoCloseable {
 
     private History history() {
         History history = new History(file.historyStart().id());
-        file.history().forEach(entry -> history.replay(entry.position().id(), entry.changes()));
+        file.history().forEach(entry -> history.replay(entry.position().id(), entry.changes(), entry.provenance()));
         return history;
     }
 
@@ -250,6 +252,12 @@ public final class DatabaseHost implements AutoCloseable {
     /** What the records after an index change: a line for each table. Reads them; any thread but the writer and I/O loops. */
     List<String> changesAfter(long index) {
         return RowCounts.after(index, file.records().view()).lines();
+    }
+
+    /** As {@link dev.understudy.transact.ServiceModel#stored}. */
+    StoredRecords stored() {
+        ReleaseGate gate = execution().transactor().gate();
+        return isRewriting() ? null : file.stored(gate.isOpen() ? file.applied().index() : gate.shown());
     }
 
     /** Keeps a copy of the file as it is now. Any thread that may wait. */

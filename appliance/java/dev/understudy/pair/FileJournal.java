@@ -1,7 +1,9 @@
 package dev.understudy.pair;
 
 import dev.understudy.engine.Changes;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.UuidSource;
+import dev.understudy.raft.Entry;
 import dev.understudy.record.Position;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.storage.DatabaseFile;
@@ -19,6 +21,7 @@ final class FileJournal implements Journal {
     private final UuidSource uuids;
     private final LongSupplier dateMs;
     private final Durations writes;
+    private final boolean namesClients;
     /** Whether something was appended since the last write. */
     private boolean isWaiting;
 
@@ -26,22 +29,29 @@ final class FileJournal implements Journal {
      * @param dateMs the time that records tell, in ms since 1970
      * @param writes where it is counted how long writing takes
      */
-    FileJournal(DatabaseFile file, Syncer syncer, UuidSource uuids, LongSupplier dateMs, Durations writes) {
+    FileJournal(DatabaseFile file, Syncer syncer, UuidSource uuids, LongSupplier dateMs, Durations writes, boolean namesClients) {
         this.file = file;
         this.syncer = syncer;
         this.uuids = uuids;
         this.dateMs = dateMs;
         this.writes = writes;
+        this.namesClients = namesClients;
     }
 
     @Override
-    public Entry append(Changes changes, String comment) {
+    public Entry append(Changes changes, String comment, String client) {
         if (!changes.isPersistent()) {
-            return new Entry(file.position().index(), UuidAtom.of(uuids.nextHigh(), uuids.nextLow()), false);
+            return new Entry(file.position().index(), UuidAtom.of(uuids.nextHigh(), uuids.nextLow()), false, Provenance.NONE);
         }
         isWaiting = true;
-        Position position = file.append(changes, comment, dateMs.getAsLong());
-        return new Entry(position.index(), position.id(), true);
+        Provenance provenance = new Provenance(dateMs.getAsLong(), client, comment);
+        Position position = file.append(changes, provenance);
+        return new Entry(position.index(), position.id(), true, provenance);
+    }
+
+    @Override
+    public boolean namesClients() {
+        return namesClients;
     }
 
     @Override

@@ -32,6 +32,7 @@ import dev.understudy.peering.Peers;
 import dev.understudy.peering.PeersAdministration;
 import dev.understudy.peering.RequestOutcome;
 import dev.understudy.tls.Tls;
+import dev.understudy.transact.Copies;
 import dev.understudy.transact.RandomUuids;
 import dev.understudy.transact.WorkerThreads;
 import dev.understudy.value.UuidAtom;
@@ -39,6 +40,7 @@ import dev.understudy.vlog.EventLog;
 import dev.understudy.vote.VoterTrouble;
 import dev.understudy.wire.Connection;
 import dev.understudy.wire.ConnectionHandler;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -387,6 +389,16 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     @Override
     public List<String> changesAfter(String database, long index) {
         return hosts.get(database).changesAfter(index);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> answerVerification(String database, byte[] question) {
+        DatabaseHost host = hosts.get(database);
+        return host == null ? CompletableFuture.failedFuture(new IOException("no such database")) : host.served().answerVerification(question);
+    }
+
+    public Copies copies(String database) {
+        return new PairCopies(this, database, options.repairsItself());
     }
 
     @Override

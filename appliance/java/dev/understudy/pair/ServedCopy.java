@@ -3,6 +3,7 @@ package dev.understudy.pair;
 import dev.understudy.configuration.PairModel;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
+import dev.understudy.engine.Provenance;
 import dev.understudy.failover.ClientService;
 import dev.understudy.failover.CopyEvents;
 import dev.understudy.failover.Epoch;
@@ -296,7 +297,7 @@ final class ServedCopy implements LocalCopy {
             told = position.index();
             synced.sync(position);
             if (isApplied) {
-                transactor().applied(List.of(new HistoryEntry(position, Changes.NONE)));
+                transactor().applied(List.of(new HistoryEntry(position, Changes.NONE, Provenance.NONE)));
             }
         });
     }

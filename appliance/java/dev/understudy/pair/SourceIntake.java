@@ -30,7 +30,7 @@ record SourceIntake(DatabaseFile file, Journal journal, Transactor transactor, S
             database.revert(changes);
             throw e;
         }
-        served.committed(entry.id(), changes, entry.persistent());
+        served.committed(entry, changes);
         served.batchEnded();
         transactor.replace(database, entry.index());
     }
@@ -49,11 +49,11 @@ record SourceIntake(DatabaseFile file, Journal journal, Transactor transactor, S
         Journal.Entry entry = write(changes, comment);
         file.adopt(next);
         transactor.replace(next, entry.index());
-        served.replaced(entry.id(), changes, digest, entry.persistent(), true);
+        served.replaced(entry.id(), changes, digest, entry.persistent(), true, null);
     }
 
     private Journal.Entry write(Changes changes, String comment) {
-        Journal.Entry entry = journal.append(changes, comment);
+        Journal.Entry entry = journal.append(changes, comment, "");
         journal.flush();
         return entry;
     }

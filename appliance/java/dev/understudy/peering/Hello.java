@@ -25,7 +25,9 @@ import java.util.TreeMap;
  */
 record Hello(long protocol, ServerId server, String instance, String key, String fingerprint, Map<String, Described> databases) {
     /** What this server speaks. */
-    static final long PROTOCOL = 1;
+    static final long PROTOCOL = 2;
+    /** The first protocol that has {@link PeerMethod#COMPARE}. */
+    static final long COMPARING_PROTOCOL = 2;
 
     /**
      * A database.

@@ -7,6 +7,7 @@ import dev.understudy.record.Position;
 import dev.understudy.schema.DatabaseSchema;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
 
 /** The server whose databases others may follow. Any thread calls, I/O loops among them; nothing here may wait. */
 public interface LocalServer {
@@ -78,6 +79,9 @@ public interface LocalServer {
 
     /** What this server shows to those that it was told to connect to, and to nobody else, so that they know it again; the same after a restart. */
     String key();
+
+    /** Answers a server that compares its contents with those here. */
+    CompletableFuture<byte[]> answerVerification(String database, byte[] question);
 
     /** Which servers belong together. */
     Membership membership();

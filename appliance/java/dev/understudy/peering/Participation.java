@@ -75,6 +75,8 @@ public final class Participation implements CopyEvents {
      */
     public record Means(ScheduledExecutorService timer, Executor own, LongSupplier clockMs, LongSupplier dateMs, BiConsumer<RoleStatus, String> roles) {}
 
+    /** Why the contents are known to be wrong; or null. */
+    private volatile String disqualification;
     private final String database;
     private final Settings settings;
     private final Post post;
@@ -200,6 +202,7 @@ public final class Participation implements CopyEvents {
 
     @Override
     public void installed(Position at) {
+        disqualification = null;
         post(() -> {
             step(new Event.Installed(at));
             watch.look(participant.roleStatus(nowMs())); // Others are told of it next.
@@ -238,13 +241,29 @@ public final class Participation implements CopyEvents {
         });
     }
 
+    /** The contents are wrong. The server stops following, and only force promotes it until it has installed a copy. */
+    public void disqualify(String reason) {
+        disqualification = reason;
+        failed(reason);
+    }
+
+    public boolean isDisqualified() {
+        return disqualification != null;
+    }
+
+    private CompletableFuture<RequestOutcome> askIfQualified(Event event, String reason) {
+        String obstacle = disqualification;
+        return obstacle == null ? ask(event, new OperatorRequest.Promotion(), reason) : CompletableFuture.completedFuture(new RequestOutcome(false, obstacle));
+    }
+
     public CompletableFuture<RequestOutcome> promote(boolean force, String reason) {
-        return ask(new Event.Promote(force, reason), new OperatorRequest.Promotion(), reason);
+        return !force ? askIfQualified(new Event.Promote(false, reason), reason)
+                : ask(new Event.Promote(true, reason), new OperatorRequest.Promotion(), reason);
     }
 
     /** Takes the place of the active server, as {@link Event.Succeed}. */
     public CompletableFuture<RequestOutcome> succeed(String reason) {
-        return ask(new Event.Succeed(reason), new OperatorRequest.Promotion(), reason);
+        return askIfQualified(new Event.Succeed(reason), reason);
     }
 
     public CompletableFuture<RequestOutcome> demote() {

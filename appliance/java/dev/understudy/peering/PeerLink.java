@@ -34,6 +34,7 @@ public final class PeerLink implements ConnectionHandler {
     /** Whether the other side may only be a replica. */
     private final boolean restricted;
     private final SnapshotTransfers copies;
+    private final Comparisons comparisons;
     /** The databases of which the other side was no backup in sync since it is connected. */
     private final Set<String> joining = ConcurrentHashMap.newKeySet();
     /** Who is there; null before the hello. */
@@ -63,6 +64,7 @@ public final class PeerLink implements ConnectionHandler {
         this.purpose = purpose;
         this.restricted = restricted;
         this.copies = new SnapshotTransfers(peers, this);
+        this.comparisons = new Comparisons(peers, this);
     }
 
     /** Any thread may call. */
@@ -128,6 +130,10 @@ public final class PeerLink implements ConnectionHandler {
             joining.add(database);
         }
         return isInSync && joining.contains(database);
+    }
+
+    Comparisons comparisons() {
+        return comparisons;
     }
 
     SnapshotTransfers copies() {
@@ -358,6 +364,7 @@ public final class PeerLink implements ConnectionHandler {
         switch (message.method()) {
             case PeerMethod.DATABASES -> described(message);
             case PeerMethod.CONTENTS, PeerMethod.ROWS, PeerMethod.CONTENTS_END, PeerMethod.TAKEN -> copies.heard(new MessageReader(message), message);
+            case PeerMethod.COMPARE, PeerMethod.COMPARED -> comparisons.heard(message);
             case PeerMethod.CHALLENGE, PeerMethod.PROOF -> LOG.debug("{}: {} at the wrong time", connection.name(), message.method());
             default -> receive(new MessageReader(message));
         }

@@ -31,6 +31,10 @@ public final class PeerMethod {
     static final String CONTENTS_END = PREFIX + "contents_end";
     /** Rows of a copy were taken, so more may come. */
     static final String TAKEN = PREFIX + "taken";
+    /** Compares contents: the database, a number, and the question. Since protocol 2. */
+    static final String COMPARE = PREFIX + "compare";
+    /** The same with the answer. */
+    static final String COMPARED = PREFIX + "compared";
 
     private PeerMethod() {}
 

@@ -377,6 +377,18 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     // ---- what is shown ----
 
+    /** The servers that share a database with this one, and how to ask them for a comparison. A stranger that follows has no say in who is right. */
+    public Map<String, Function<byte[], CompletableFuture<byte[]>>> comparable(String database) {
+        Map<String, Function<byte[], CompletableFuture<byte[]>>> servers = new TreeMap<>();
+        for (PeerLink link : routes.links()) {
+            Participation participation = routes.participation(database, link);
+            if (participation != null && (link.isDialled() || trust.believes(link, participation))) {
+                servers.put(link.server().name(), question -> link.comparisons().ask(database, question));
+            }
+        }
+        return servers;
+    }
+
     /** The servers that do not share a database with this one although they or this one wanted to, and why. */
     public List<PeerStatus> troubled(String database) {
         return routes.troubles(database).entrySet().stream()

@@ -1,6 +1,7 @@
 package dev.understudy.record;
 
 import dev.understudy.engine.Changes;
+import dev.understudy.engine.Provenance;
 import dev.understudy.json.JsonWriter;
 import java.security.DigestException;
 import java.security.MessageDigest;
@@ -35,12 +36,12 @@ public final class AppendBuffer {
     }
 
     /** Adds the record of a transaction and returns its hash, which the next call overwrites. */
-    byte[] add(Changes changes, String comment, long dateMs, boolean columnDiffs) {
+    byte[] add(Changes changes, Provenance provenance, boolean columnDiffs) {
         boolean differences = columnDiffs && RecordWriter.canBeDifferences(changes);
         int start = begin();
         try {
             text.beginObject();
-            RecordWriter.writeMembers(text, dateMs, null, comment, differences);
+            RecordWriter.writeMembers(text, provenance, differences);
             RecordWriter.writeChanges(text, changes, differences);
             text.endObject();
             return end(start);

@@ -149,6 +149,18 @@ public record CompactFile(String schemaLine, String rowsLine, long schemaOffset,
         return contents(database, reader.ephemeral());
     }
 
+    /** Shows the rows to a visitor, in little memory. Their hash is not checked. */
+    public void visit(FileChannel channel, TransactionVisitor visitor) throws IOException {
+        long rowsBytes = textBytes(rowsLine);
+        if (rowsBytes < RecordReader.LARGE_BYTES) {
+            TransactionScan.scan(new JsonReader(LogFile.read(channel, rowsOffset(), (int) rowsBytes)), visitor);
+            return;
+        }
+        try (LargeRecord rows = new LargeRecord(channel, rowsOffset(), rowsBytes, LongWork.NONE)) {
+            TransactionScan.scan(rows, visitor);
+        }
+    }
+
     private static Contents contents(Database database, EphemeralColumns named) {
         return new Contents(database, named == null ? EphemeralColumns.NONE : named.in(database.schema()));
     }

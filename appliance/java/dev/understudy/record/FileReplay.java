@@ -2,6 +2,7 @@ package dev.understudy.record;
 
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.UuidSource;
 import dev.understudy.json.JsonException;
 import dev.understudy.json.JsonReader;
@@ -172,7 +173,7 @@ public final class FileReplay {
         }
         if (loaded) {
             note(named);
-            follow(stated, null, true, Changes.NONE);
+            follow(stated, null, true, Changes.NONE, Provenance.NONE);
         } else {
             database = new Database(schema, uuids);
             apply(new TransactionReader(database), true);
@@ -192,14 +193,14 @@ public final class FileReplay {
             throw e;
         }
         note(transactions.ephemeral());
-        follow(transactions.position(), transactions.fork(), first, changes);
+        follow(transactions.position(), transactions.fork(), first, changes, transactions.provenance());
     }
 
     private void note(EphemeralColumns named) {
         ephemeral = named == null ? ephemeral : named.in(schema);
     }
 
-    private void follow(Position stated, Fork fork, boolean first, Changes changes) {
+    private void follow(Position stated, Fork fork, boolean first, Changes changes, Provenance provenance) {
         recordCount++;
         boolean isSnapshot = first && stated != null;
         if (isSnapshot) {
@@ -212,7 +213,7 @@ public final class FileReplay {
             recent.reset(applied);
             index.begin(applied, records.end());
         } else {
-            recent.add(applied, changes, records.end() - records.recordOffset());
+            recent.add(applied, changes, provenance, records.end() - records.recordOffset());
             index.add(applied, records.end());
         }
         if (fork != null) {

@@ -2,6 +2,7 @@ package dev.understudy.record;
 
 import dev.understudy.disk.LogFile;
 import dev.understudy.engine.Changes;
+import dev.understudy.engine.Provenance;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
 import java.io.IOException;
@@ -60,8 +61,8 @@ public final class LogWriter {
     }
 
     /** Adds the record of a transaction, and returns the position after it. */
-    public Position append(Changes changes, String comment, long dateMs, boolean columnDiffs) {
-        return advance(buffer.add(changes, comment, dateMs, columnDiffs));
+    public Position append(Changes changes, Provenance provenance, boolean columnDiffs) {
+        return advance(buffer.add(changes, provenance, columnDiffs));
     }
 
     /** Adds the record that says that an epoch begins, and returns the position after it. */

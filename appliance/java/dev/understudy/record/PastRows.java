@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** The rows of a snapshot as they were before its last transactions, taken from what those changed: the present need not be copied for that. */
-final class PastRows {
+public final class PastRows {
     private final DatabaseSnapshot present;
     /** By table index, the rows that were different: what they were, or null when they were not there. */
     private final List<Map<UuidAtom, Row>> different = new ArrayList<>();
 
     /** @param newestFirst the transactions to look behind, the last of which led to {@code present} */
-    PastRows(DatabaseSnapshot present, List<Changes> newestFirst, Pace pace) {
+    public PastRows(DatabaseSnapshot present, List<Changes> newestFirst, Pace pace) {
         this.present = present;
         present.tables().forEach(table -> different.add(new HashMap<>()));
         for (Changes changes : newestFirst) {
@@ -35,12 +35,12 @@ final class PastRows {
     }
 
     /** About how many rows there are. */
-    long rowCount() {
+    public long rowCount() {
         return present.rowCount();
     }
 
     /** Calls with each row that a table had then. */
-    void forEachRow(TableSnapshot table, Consumer<? super Row> consumer) {
+    public void forEachRow(TableSnapshot table, Consumer<? super Row> consumer) {
         Map<UuidAtom, Row> then = different.get(table.schema().index());
         if (then.isEmpty()) {
             table.forEach(consumer);
@@ -58,7 +58,7 @@ final class PastRows {
         });
     }
 
-    List<TableSnapshot> tables() {
+    public List<TableSnapshot> tables() {
         return present.tables();
     }
 }

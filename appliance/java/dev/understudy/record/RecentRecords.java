@@ -1,6 +1,7 @@
 package dev.understudy.record;
 
 import dev.understudy.engine.Changes;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.RowChange;
 import dev.understudy.engine.TableChanges;
 import java.util.ArrayDeque;
@@ -16,7 +17,7 @@ public final class RecentRecords {
      * @param position the position after it
      * @param weightBytes an estimate of what remembering it costs
      */
-    private record Entry(Position position, Changes changes, long weightBytes) {}
+    private record Entry(Position position, Changes changes, Provenance provenance, long weightBytes) {}
 
     private final int limitRecords;
     private final long limitBytes;
@@ -34,9 +35,9 @@ public final class RecentRecords {
     }
 
     /** Adds a record, which takes so many bytes of the file. */
-    public void add(Position position, Changes changes, long lengthBytes) {
+    public void add(Position position, Changes changes, Provenance provenance, long lengthBytes) {
         long weight = lengthBytes + deletedBytes(changes);
-        entries.addLast(new Entry(position, changes, weight));
+        entries.addLast(new Entry(position, changes, provenance, weight));
         weightBytes += weight;
         forgetSurplus();
     }
@@ -104,7 +105,7 @@ public final class RecentRecords {
     /** All that are remembered, oldest first. */
     public List<HistoryEntry> history() {
         List<HistoryEntry> history = new ArrayList<>(entries.size());
-        entries.forEach(entry -> history.add(new HistoryEntry(entry.position(), entry.changes())));
+        entries.forEach(entry -> history.add(new HistoryEntry(entry.position(), entry.changes(), entry.provenance())));
         return history;
     }
 

@@ -1,6 +1,7 @@
 package dev.understudy.record;
 
 import dev.understudy.engine.Changes;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.Row;
 import dev.understudy.engine.RowChange;
 import dev.understudy.engine.TableChanges;
@@ -15,6 +16,7 @@ public final class RecordWriter {
     private static final byte[] DATE = JsonWriter.encodeName(RecordMember.DATE.word());
     private static final byte[] COMMENT = JsonWriter.encodeName(RecordMember.COMMENT.word());
     private static final byte[] IS_DIFF = JsonWriter.encodeName(RecordMember.IS_DIFF.word());
+    private static final byte[] CLIENT = JsonWriter.encodeName(ClientText.MEMBER);
 
     private RecordWriter() {}
 
@@ -35,6 +37,14 @@ public final class RecordWriter {
         if (differences) {
             writer.name(IS_DIFF).value(true);
         }
+    }
+
+    /** Writes the members of a transaction's record that are not tables. */
+    public static void writeMembers(JsonWriter writer, Provenance provenance, boolean differences) {
+        if (!provenance.client().isEmpty()) {
+            writer.name(COMMENT).beginObject().name(CLIENT).value(provenance.client()).endObject();
+        }
+        writeMembers(writer, provenance.dateMs(), null, provenance.comment(), differences);
     }
 
     /**

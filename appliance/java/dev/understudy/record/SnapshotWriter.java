@@ -4,6 +4,7 @@ import dev.understudy.engine.Changes;
 import dev.understudy.engine.DatabaseSnapshot;
 import dev.understudy.engine.TableSnapshot;
 import dev.understudy.json.JsonWriter;
+import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.vlog.LongWork;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,6 +33,12 @@ public final class SnapshotWriter {
     private long at;
     private long syncedAt;
     private IOException failure;
+
+    /** Writes the members of a record that hold its tables. It may be asked twice. */
+    public interface Rows {
+        /** @param afterRow to be called after each row */
+        void write(JsonWriter text, Runnable afterRow);
+    }
 
     /** For a snapshot that speaks of neither differences nor ephemeral columns. */
     public SnapshotWriter(FileChannel channel) {
@@ -66,23 +73,23 @@ public final class SnapshotWriter {
     public long write(DatabaseSnapshot present, List<Changes> newestFirst, Position position, String comment, long dateMs, long guessBytes)
             throws IOException {
         PastRows rows = new PastRows(present, newestFirst, pace);
-        AppendBuffer schema = new AppendBuffer();
-        schema.add(present.schema().text());
-        writeFully(schema.bytes(), 0, schema.length());
-        long start = at;
-        int digits = digits(Math.max(guessBytes, 1));
         try (LongWork work = LongWork.begin("writing " + present.schema().name(), rows.rowCount())) {
-            return write(rows, position, comment, dateMs, start, digits, work);
+            return write(present.schema(), (out, afterRow) -> writeTables(rows, work, afterRow), position, comment, dateMs, guessBytes);
         }
     }
 
-    private long write(PastRows rows, Position position, String comment, long dateMs, long start, int guessedDigits, LongWork work) throws IOException {
-        int digits = guessedDigits;
+    /** The same for rows that are not in memory. */
+    public long write(DatabaseSchema schema, Rows rows, Position position, String comment, long dateMs, long guessBytes) throws IOException {
+        AppendBuffer first = new AppendBuffer();
+        first.add(schema.text());
+        writeFully(first.bytes(), 0, first.length());
+        long start = at;
+        int digits = digits(Math.max(guessBytes, 1));
         while (true) {
             int header = RecordHeader.writtenBytes(FileKind.STANDALONE, digits);
             at = start + header;
             digest = Sha1.digest();
-            long length = writeRows(rows, position, comment, dateMs, work);
+            long length = writeRows(rows, position, comment, dateMs);
             if (digits(length) == digits) {
                 writeHeader(start, header, length);
                 return at;
@@ -103,15 +110,25 @@ public final class SnapshotWriter {
         channel.truncate(end);
     }
 
-    private long writeRows(PastRows rows, Position position, String comment, long dateMs, LongWork work) throws IOException {
+    private long writeRows(Rows rows, Position position, String comment, long dateMs) throws IOException {
         long start = at;
-        long[] written = new long[1];
         // What is left in the text is the last byte written already: it tells whether a comma is needed.
         text.truncate(0);
         text.put('\n');
         text.beginObject();
         ephemeral.write(text);
         RecordWriter.writeMembers(text, dateMs, position, comment, differences);
+        rows.write(text, this::writePiece);
+        text.endObject().put('\n');
+        flush();
+        if (failure != null) {
+            throw failure;
+        }
+        return at - start;
+    }
+
+    private void writeTables(PastRows rows, LongWork work, Runnable afterRow) {
+        long[] written = new long[1];
         for (TableSnapshot table : rows.tables()) {
             boolean[] open = new boolean[1];
             rows.forEachRow(table, row -> {
@@ -124,18 +141,12 @@ public final class SnapshotWriter {
                 if (written[0] % STEP_ROWS == 0) {
                     pace.step();
                 }
-                writePiece();
+                afterRow.run();
             });
             if (open[0]) {
                 text.endObject();
             }
         }
-        text.endObject().put('\n');
-        flush();
-        if (failure != null) {
-            throw failure;
-        }
-        return at - start;
     }
 
     private void writePiece() {

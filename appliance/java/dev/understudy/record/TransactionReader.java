@@ -2,6 +2,7 @@ package dev.understudy.record;
 
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.Row;
 import dev.understudy.engine.Transaction;
 import dev.understudy.json.JsonException;
@@ -20,6 +21,8 @@ public final class TransactionReader {
     private int start;
     private Position position;
     private long dateMs;
+    private String client = "";
+    private String comment = "";
     private Fork fork;
     private EphemeralColumns ephemeral;
 
@@ -40,6 +43,8 @@ public final class TransactionReader {
         start = text.position();
         position = null;
         dateMs = 0;
+        client = "";
+        comment = "";
         fork = null;
         ephemeral = null;
         rows.use(text);
@@ -56,6 +61,11 @@ public final class TransactionReader {
     /** The position that the record applied last states, or null. */
     Position position() {
         return position;
+    }
+
+    /** The date, client and comment of the record applied last. */
+    public Provenance provenance() {
+        return new Provenance(dateMs, client, comment);
     }
 
     /** What the record applied last says about a new epoch, or null. */
@@ -111,6 +121,16 @@ public final class TransactionReader {
     private void readComment() {
         int here = reader.position();
         boolean isObject = reader.peek() == JsonToken.OBJECT;
+        if (reader.peek() == JsonToken.STRING) {
+            comment = reader.readString();
+            return;
+        }
+        String named = isObject ? ClientText.read(reader) : null;
+        if (named != null) {
+            client = named;
+            return;
+        }
+        reader.seek(here);
         Position stated = PositionText.read(reader);
         if (stated != null) {
             position = stated;

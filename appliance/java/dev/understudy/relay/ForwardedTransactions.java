@@ -2,6 +2,7 @@ package dev.understudy.relay;
 
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
+import dev.understudy.replication.Follower;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.transact.PendingTransaction;
@@ -23,6 +24,8 @@ final class ForwardedTransactions {
     private long sent;
     /** Where to send, or null while no source is followed. */
     private Connection source;
+    /** The client that was last named to the source. */
+    private String origin = "";
 
     ForwardedTransactions(LongSupplier requestIds) {
         this.requestIds = requestIds;
@@ -51,6 +54,14 @@ final class ForwardedTransactions {
     }
 
     private void send(long id, PendingTransaction transaction) {
+        if (!transaction.origin().equals(origin)) {
+            origin = transaction.origin();
+            JsonWriter claim = new JsonWriter();
+            JsonRpcWriter.beginNotification(claim, Follower.CLIENT);
+            claim.beginArray().value(origin).endArray();
+            JsonRpcWriter.endNotification(claim);
+            source.send(claim.toByteArray());
+        }
         JsonRpcMessage request = transaction.request();
         JsonWriter writer = new JsonWriter(request.text().length + 64);
         JsonRpcWriter.beginRequest(writer, id, "transact");
@@ -63,6 +74,7 @@ final class ForwardedTransactions {
     /** From now on the source is there: sends what waits for it. */
     synchronized void begin(Connection connection) {
         source = connection;
+        origin = "";
         send();
     }
 

@@ -4,6 +4,7 @@ import dev.understudy.configuration.SourceSettings;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.DatabaseSnapshot;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.UuidSource;
 import dev.understudy.monitor.ChangeDigest;
 import dev.understudy.monitor.History;
@@ -13,6 +14,7 @@ import dev.understudy.replication.Event;
 import dev.understudy.replication.Follower;
 import dev.understudy.replication.SourceTransaction;
 import dev.understudy.replication.Staging;
+import dev.understudy.transact.Copies;
 import dev.understudy.transact.DatabaseOwner;
 import dev.understudy.transact.Execution;
 import dev.understudy.transact.Journal;
@@ -23,12 +25,13 @@ import dev.understudy.value.UuidAtom;
 import dev.understudy.wire.Connection;
 import dev.understudy.wire.JsonRpcMessage;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps a database that is a copy of another server's: has it followed, and puts what comes from there in the place of what is served. */
-final class RelayHost implements AutoCloseable {
+final class RelayHost implements Copies, AutoCloseable {
     private static final CopyTerms TERMS = new CopyTerms.Relay();
     private static final Logger LOG = LoggerFactory.getLogger("relay");
 
@@ -36,6 +39,7 @@ final class RelayHost implements AutoCloseable {
     private final Execution.Means means;
     private final SourceLink link;
     private final ForwardedTransactions forwarding;
+    private final SourceQuestions questions;
     /** For ids of transactions whose source gives none. Used on the writer. */
     private final UuidSource ids = new RandomUuids();
     private volatile ServedDatabase served;
@@ -53,6 +57,7 @@ final class RelayHost implements AutoCloseable {
         this.means = means;
         AtomicLong requestIds = new AtomicLong();
         this.forwarding = new ForwardedTransactions(requestIds::incrementAndGet);
+        this.questions = new SourceQuestions(name, requestIds::incrementAndGet);
         this.link = new SourceLink("relay", name, new Follower(name, TERMS, requestIds::incrementAndGet), network, this::act, SourceLink.NO_GREETING);
         serve(new Database(ServedDatabase.placeFor(name), new RandomUuids()), false, UuidAtom.ZERO);
     }
@@ -80,12 +85,34 @@ final class RelayHost implements AutoCloseable {
         return source;
     }
 
+    @Override
+    public Map<String, Channel> others() {
+        return Map.of("source " + source, questions);
+    }
+
+    @Override
+    public boolean isCache() {
+        return true;
+    }
+
+    @Override
+    public void discard(String reason) {
+        model.execute(() -> {
+            broken = true;
+            link.step(new Event.ApplyFailed(reason));
+        }, null);
+    }
+
     private void act(Effect.OfContents effect, Connection connection) {
         switch (effect) {
             case Effect.Install install -> install(install);
             case Effect.Apply apply -> apply(apply, connection);
-            case Effect.Began() -> forwarding.begin(connection);
+            case Effect.Began() -> {
+                questions.setSource(connection);
+                forwarding.begin(connection);
+            }
             case Effect.Ended() -> {
+                questions.setSource(null);
                 List<PendingTransaction> lost = forwarding.end();
                 model.execute(() -> lost.forEach(PendingTransaction::giveUp), null);
             }
@@ -99,6 +126,7 @@ final class RelayHost implements AutoCloseable {
 
     /** The writer gets the answer behind the changes that came before it, so that the client hears of them first. */
     private void answer(long id, JsonRpcMessage message, Connection connection) {
+        questions.answered(id, message);
         PendingTransaction transaction = forwarding.take(id);
         if (transaction != null) {
             model.execute(() -> ForwardedTransactions.answer(transaction, message), connection == null ? null : connection.loopExecutor());
@@ -125,7 +153,7 @@ final class RelayHost implements AutoCloseable {
             Changes changes = SourceTransaction.apply(database, change.updates());
             UuidAtom head = served.history().head().id();
             boolean nothing = changes.isEmpty() && (change.id().equals(UuidAtom.ZERO) || change.id().equals(head));
-            return nothing ? null : new Execution.Identified(changes, new Journal.Entry(0, idOr(change.id()), changes.isPersistent()));
+            return nothing ? null : new Execution.Identified(changes, new Journal.Entry(0, idOr(change.id()), changes.isPersistent(), Provenance.NONE));
         } catch (RuntimeException | Error e) {
             broken = true;
             link.step(new Event.ApplyFailed(String.valueOf(e.getMessage())));
@@ -188,7 +216,7 @@ final class RelayHost implements AutoCloseable {
         }
         model.execution().replace(staging.database());
         if (!staging.changes().isEmpty() || !id.equals(now.history().head().id())) {
-            now.replaced(idOr(id), staging.changes(), digest, persistent, id.equals(UuidAtom.ZERO));
+            now.replaced(idOr(id), staging.changes(), digest, persistent, id.equals(UuidAtom.ZERO), null);
         }
         link.step(new Event.Installed());
     }

@@ -3,6 +3,7 @@ package dev.understudy.relay;
 import dev.understudy.configuration.AdministrationException;
 import dev.understudy.configuration.SourceSettings;
 import dev.understudy.schema.OvsdbException;
+import dev.understudy.transact.Copies;
 import dev.understudy.transact.DatabaseOwner;
 import dev.understudy.transact.Execution;
 import dev.understudy.transact.ServedDatabase;
@@ -48,6 +49,11 @@ public final class Relays implements AutoCloseable {
     public String source(String name) {
         RelayHost host = hosts.get(name);
         return host == null ? null : host.source();
+    }
+
+    /** Null when a database is no relay. */
+    public Copies copies(String name) {
+        return hosts.get(name);
     }
 
     /** Removes a relay, if there is one of the name. */

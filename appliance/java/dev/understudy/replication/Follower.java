@@ -27,6 +27,10 @@ public final class Follower {
      * and so the clients of a copy can go on at any other copy. Open vSwitch's servers ignore it.
      */
     public static final String EACH_TRANSACTION = "understudy.tell_each_transaction";
+    /** A notification of ours by which a relay names the client whose transactions follow. Open vSwitch's servers ignore it. */
+    public static final String CLIENT = "understudy.client";
+    /** A request of ours by which a relay compares its contents with those of its source. */
+    public static final String VERIFY = "understudy.verify";
     /** For how long after the source was followed last the copy still counts as connected. */
     public static final long CONNECTED_GRACE_MS = 30_000;
     /** Why a server that is its own source cannot be followed, in the peer's words. */

@@ -158,6 +158,9 @@ public interface Administration extends AutoCloseable {
     /** What can be seen without waiting. */
     Observation observation();
 
+    /** The archives and the verifiers of the databases. */
+    Audits audits();
+
     /** Closes every session, so that clients come back: {@code CONN: disconnecting (REASON)} is logged for each. */
     void reconnectAll(String reason);
 

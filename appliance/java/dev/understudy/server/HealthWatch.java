@@ -73,7 +73,7 @@ final class HealthWatch implements AutoCloseable {
      */
     record Sources(Databases databases, Map<String, DatabaseHost> hosts, Clusters clusters, Supplier<List<DatabaseStatus>> copies,
             Supplier<ServerId> self, Function<String, PairSettings> pair, Function<String, String> obstacle, Relays relays,
-            Remotes remotes, Tls tls, FailoverSettings failover, Supplier<VoterTrouble> voter) {}
+            Remotes remotes, Tls tls, FailoverSettings failover, Supplier<VoterTrouble> voter, Audits audits) {}
 
     /** @param dateMs ms since 1970 */
     HealthWatch(Sources sources, LongSupplier dateMs) {
@@ -134,7 +134,7 @@ final class HealthWatch implements AutoCloseable {
         for (ServedDatabase database : sources.databases().all()) {
             HealthFacts.Part part = database.isReserved() ? null : part(database, copies.get(database.name()));
             if (part != null) {
-                HealthFacts facts = new HealthFacts(database.name(), part, disk(database.name()), deaf, isReachable);
+                HealthFacts facts = new HealthFacts(database.name(), part, disk(database.name()), deaf, isReachable, sources.audits().facts(database.name()));
                 all.put(database.name(), dated(database.name(), HealthJudgement.of(facts)));
             }
         }

@@ -81,6 +81,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private final Map<String, DatabaseHost> hosts = new ConcurrentHashMap<>();
     private final Map<String, HistoryWriter> histories = new ConcurrentHashMap<>();
     private final WorkerThreads threads;
+    private final Audits audits;
     private final MemoryTrim memoryTrim;
     private final HealthWatch health;
     private final WarmUp warmUp;
@@ -93,6 +94,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         this.id = UuidAtom.of(uuids.nextHigh(), uuids.nextLow());
         this.loops = new IoLoops(options.ioLoops(), WireLimits.defaults(), options.tape());
         this.threads = new WorkerThreads(loops, options.tape());
+        this.audits = new Audits(options.archive(), threads);
         this.memoryTrim = new MemoryTrim(threads.timer(), databases::commitCount, System::gc);
         this.serverDatabase = new ServerDatabase(options.tape(), threads, this::nowMs);
         databases.add(serverDatabase.served());
@@ -115,10 +117,11 @@ public final class Server implements Administration, Sessions.Converter, Databas
                 threads.timer(), this::nowMs);
         this.relays = new Relays(network, means, this);
         this.clusters = new Clusters(new ClusterResources(fileLocks, options.runDirectory(), means, tls::forMembers, options.clusterSecret(),
-                options.repairsItself(), threads.administration(), memoryTrim::compacted, this::removeDatabase), this, locks, threads.timer());
+                options.repairsItself(), options.archive() != null, threads.administration(), memoryTrim::compacted, this::removeDatabase), this, locks,
+                threads.timer());
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
                 () -> participations.pairing().server(), backups::settings, backups::obstacle, relays, remotes, tls.tls(),
-                options.failover(), participations::voterTrouble), options.tape()::dateMs);
+                options.failover(), participations::voterTrouble, audits), options.tape()::dateMs);
         participations.join(tls.tls(), remotes::sources, backups::activeIs); // The members hear at once how this server fares.
         if (options.tape().isLive()) {
             health.start();
@@ -240,6 +243,10 @@ public final class Server implements Administration, Sessions.Converter, Databas
         if (file != null && options.tape().isLive()) {
             histories.computeIfAbsent(database.name(), name -> new HistoryWriter(file, threads)).follow(database);
         }
+        if (options.tape().isLive()) {
+            String name = database.name();
+            audits.follow(database, file, host != null ? participations.copies(name) : file != null ? clusters.copies(name) : relays.copies(name));
+        }
         database.observe(changes -> {
             remotes.changed(database, changes);
             tls.changed(database, changes, threads.administration());
@@ -343,6 +350,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         if (host != null) {
             host.close();
         }
+        audits.remove(name);
     }
 
     @Override
@@ -370,6 +378,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         databases.compact(name);
         // The file may hold no history any more.
         histories.values().forEach(HistoryWriter::flush);
+        audits.compacted();
     }
 
     @Override
@@ -407,6 +416,11 @@ public final class Server implements Administration, Sessions.Converter, Databas
     @Override
     public Observation observation() {
         return new Observation(databases, sessions, hosts, remotes, loops, tls.tls(), health);
+    }
+
+    @Override
+    public Audits audits() {
+        return audits;
     }
 
     @Override
@@ -481,6 +495,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         loops.close();
         hosts.values().forEach(DatabaseHost::close);
         histories.values().forEach(HistoryWriter::close);
+        audits.close();
         threads.close();
     }
 }

@@ -2,7 +2,9 @@ package dev.understudy.server;
 
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
+import dev.understudy.engine.Provenance;
 import dev.understudy.monitor.History;
+import dev.understudy.raft.Entry;
 import dev.understudy.record.EphemeralColumns;
 import dev.understudy.record.Position;
 import dev.understudy.replay.Tape;
@@ -49,9 +51,10 @@ final class WarmUpServer implements AutoCloseable {
     /** Encodes records as for a file, and forgets them. */
     private record Unkept(LoggedDatabase log) implements Journal {
         @Override
-        public Entry append(Changes changes, String comment) {
-            Position position = log.append(changes, comment, System.currentTimeMillis());
-            return new Entry(position.index(), position.id(), true);
+        public Entry append(Changes changes, String comment, String client) {
+            Provenance provenance = new Provenance(System.currentTimeMillis(), client, comment);
+            Position position = log.append(changes, provenance);
+            return new Entry(position.index(), position.id(), true, provenance);
         }
 
         @Override

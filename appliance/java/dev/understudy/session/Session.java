@@ -2,6 +2,7 @@ package dev.understudy.session;
 
 import dev.understudy.failover.ServerId;
 import dev.understudy.json.JsonReader;
+import dev.understudy.json.JsonText;
 import dev.understudy.json.JsonToken;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.peering.PeerLink;
@@ -144,6 +145,7 @@ final class Session implements ConnectionHandler, Watcher {
                 switch (message.method()) {
                     case "cancel" -> transactions.cancel(message.params());
                     case Follower.EACH_TRANSACTION -> monitors.tellEachTransaction();
+                    case Follower.CLIENT -> transactions.claimOrigin(message.params());
                     case String ours when peer != null && PeerMethod.isOurs(ours) -> peer.heard(message);
                     default -> LOG.debug("{}: received unexpected notification", name());
                 }
@@ -217,6 +219,7 @@ final class Session implements ConnectionHandler, Watcher {
             case "set_db_change_aware" -> setDatabaseChangeAware(request);
             case "convert" -> new SchemaConversion(all, this, connection).run(request, options);
             case PeerMethod.HELLO -> meet(request);
+            case Follower.VERIFY -> verify(request);
             default -> refuse(request, "unknown method");
         }
     }
@@ -337,6 +340,18 @@ final class Session implements ConnectionHandler, Watcher {
             // The library that needs this says so after its monitor began; programs that print what they are told say so before.
             monitors.repeatLastIds();
         }
+    }
+
+    /** A relay compares its contents with those here. That can cost a scan of the database, so restricted clients may not ask. */
+    private void verify(JsonRpcMessage request) {
+        JsonReader params = request.params();
+        ServedDatabase database = database(params, request.method());
+        if (options.readOnly() || !options.role().isEmpty() || !params.nextElement()) {
+            refuse(request, "not allowed");
+            return;
+        }
+        database.answerVerification(JsonText.canonical(params)).whenComplete((answer, failure) -> connection.execute(() ->
+                inTurn(failure == null ? () -> reply(request, writer -> writer.raw(answer)) : () -> refuse(request, "syntax error"), false)));
     }
 
     /** The client is another Understudy server, with copies of our databases. */

@@ -1,9 +1,11 @@
 package dev.understudy.session;
 
 import dev.understudy.engine.AccessControl;
+import dev.understudy.engine.ClientIdentity;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.RoleBasedAccess;
 import dev.understudy.json.JsonReader;
+import dev.understudy.json.JsonToken;
 import dev.understudy.monitor.DumpSink;
 import dev.understudy.monitor.PacedWork;
 import dev.understudy.schema.ErrorTag;
@@ -39,6 +41,7 @@ final class SessionTransactions implements PendingTransaction.Client {
     /** How long a client that says nothing more is kept for answers that wait for others: it may have gone altogether, and hold locks. */
     private static final int END_PATIENCE_MS = 5_000;
 
+    private static final int CLAIM_LIMIT_CHARACTERS = 1_024;
     private static final CloseReason ELSEWHERE = CloseReason.local("its writes are for another server now");
     private static final CloseReason TOO_MUCH = CloseReason.local("too many answers wait for their turn");
     private static final CloseReason UNKNOWN = CloseReason.local("not active any more, and whether a write was made is unknown");
@@ -64,6 +67,8 @@ final class SessionTransactions implements PendingTransaction.Client {
     private boolean goesElsewhere;
     /** Whether the client will ask for nothing more. */
     private boolean inputEnded;
+    /** The origin of the next transactions, if the client is a relay that has named its own client; else null. */
+    private String relayedOrigin;
 
     SessionTransactions(Session session, ReplyOrder order, Connection connection, SessionOptions options, SessionLocks locks, SessionMonitors monitors) {
         this.session = session;
@@ -78,6 +83,7 @@ final class SessionTransactions implements PendingTransaction.Client {
     boolean transact(JsonRpcMessage request, ServedDatabase database, long nowNs) {
         MessageId id = new MessageId(request.text(), request.idFrom(), request.idTo());
         PendingTransaction transaction = new PendingTransaction(this, database, request, id, nowNs);
+        transaction.setOrigin(relayedOrigin);
         ReplyOrder.Place place = new ReplyOrder.Place(transaction);
         if (pending.size() >= PENDING_TRANSACTIONS_LIMIT) {
             throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED,
@@ -109,6 +115,18 @@ final class SessionTransactions implements PendingTransaction.Client {
     public String description() {
         String name = connection.clientName();
         return name.isEmpty() ? connection.name() : connection.name() + " (" + name + ")";
+    }
+
+    @Override
+    public String origin() {
+        return connection.clientIdentity();
+    }
+
+    /** A relay names the client whose transactions follow. Any client can send this, so it is recorded as a claim. */
+    void claimOrigin(JsonReader params) {
+        params.beginArray();
+        String claim = params.nextElement() && params.peek() == JsonToken.STRING ? params.readString() : "";
+        relayedOrigin = claim.length() > CLAIM_LIMIT_CHARACTERS ? null : ClientIdentity.withClaim(origin(), claim);
     }
 
     /** Does "cancel". */

@@ -2,12 +2,14 @@ package dev.understudy.storage;
 
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.Row;
 import dev.understudy.engine.RowChange;
 import dev.understudy.engine.TableChanges;
 import dev.understudy.json.JsonException;
 import dev.understudy.record.FileReplay;
 import dev.understudy.record.Fork;
+import dev.understudy.record.HistoryEntry;
 import dev.understudy.record.LogRecord;
 import dev.understudy.record.Position;
 import dev.understudy.record.RecentRecords;
@@ -56,14 +58,14 @@ final class AppliedDatabase {
     }
 
     /** A transaction that was executed here became a record. */
-    void executed(Position position, Changes changes, long lengthBytes) {
+    void executed(Position position, Changes changes, Provenance provenance, long lengthBytes) {
         applied = position;
-        recent.add(position, changes, lengthBytes);
+        recent.add(position, changes, provenance, lengthBytes);
     }
 
     /** An epoch that begins here became a record. */
     void executed(Position position, Fork fork, long lengthBytes) {
-        executed(position, Changes.NONE, lengthBytes);
+        executed(position, Changes.NONE, Provenance.NONE, lengthBytes);
         forks.add(fork);
     }
 
@@ -75,18 +77,19 @@ final class AppliedDatabase {
     }
 
     /** Applies the next record; when it does not fit, nothing of it. */
-    Changes apply(LogRecord record) {
+    HistoryEntry apply(LogRecord record) {
         if (record.position().index() != applied.index() + 1) {
             throw new IllegalStateException("record " + record.position().text() + " cannot be applied after " + applied.text());
         }
         reader = reader == null ? new TransactionReader(database) : reader;
         try {
             Changes changes = reader.apply(record.reader());
-            executed(record.position(), changes, record.size());
+            Provenance provenance = reader.provenance();
+            executed(record.position(), changes, provenance, record.size());
             if (reader.fork() != null) {
                 forks.add(reader.fork());
             }
-            return changes;
+            return new HistoryEntry(record.position(), changes, provenance);
         } catch (JsonException e) {
             throw new OvsdbException(ErrorTag.SYNTAX_ERROR, "record " + record.position().text() + " is not valid JSON (" + e.getMessage() + ")");
         }

@@ -6,6 +6,8 @@ import dev.understudy.disk.LogFile;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.DatabaseSnapshot;
+import dev.understudy.engine.Provenance;
+import dev.understudy.record.FileKind;
 import dev.understudy.record.FileReplay;
 import dev.understudy.record.Fork;
 import dev.understudy.record.HistoryEntry;
@@ -13,13 +15,16 @@ import dev.understudy.record.LogRecord;
 import dev.understudy.record.LogView;
 import dev.understudy.record.LogWriter;
 import dev.understudy.record.Position;
+import dev.understudy.record.RecordFile;
 import dev.understudy.record.RecordIndex;
+import dev.understudy.record.StoredRecords;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 
 /**
@@ -174,18 +179,16 @@ public final class DatabaseFile implements AutoCloseable {
      * Encodes a transaction, to be written by {@link #flush}. One that changed nothing that outlives the server makes no record and leaves
      * the position as it is.
      *
-     * @param comment what the client said about it; may be empty
-     * @param dateMs when, in ms since 1970
      * @return the position after it
      */
-    public Position append(Changes changes, String comment, long dateMs) {
+    public Position append(Changes changes, Provenance provenance) {
         if (!changes.isPersistent()) {
             return log.position();
         }
         memory.requireApplied(log.position());
         int start = log.waitingBytes();
-        Position position = log.append(changes, comment, dateMs, columnDiffs);
-        memory.executed(position, changes, log.waitingBytes() - start);
+        Position position = log.append(changes, provenance, columnDiffs);
+        memory.executed(position, changes, provenance, log.waitingBytes() - start);
         return position;
     }
 
@@ -229,7 +232,7 @@ public final class DatabaseFile implements AutoCloseable {
      * @throws OvsdbException when it does not fit the database; nothing is changed then
      */
     public HistoryEntry apply(LogRecord record) {
-        return new HistoryEntry(record.position(), memory.apply(record));
+        return memory.apply(record);
     }
 
     /** Uses another object that holds the same database from now on. */
@@ -263,6 +266,25 @@ public final class DatabaseFile implements AutoCloseable {
             throw new OvsdbException(ErrorTag.OVSDB_ERROR, name() + ": has no position " + position.text());
         }
         return open.stateAt(position, view.end(position.index()), log.file().channel(), memory.database().schema());
+    }
+
+    /** The records up to an index, which must be written. */
+    public StoredRecords stored(long index) {
+        LogFile written = log.file();
+        long end = log.index().view().end(index);
+        return (visitor, afterRecord) -> {
+            try (RecordFile records = RecordFile.open(open.path(), EnumSet.of(FileKind.STANDALONE))) {
+                if (log.file() != written || !written.isInPlace() || !records.next()) {
+                    return false;
+                }
+                records.verify();
+                while (records.end() < end && records.next()) {
+                    records.visit(visitor);
+                    afterRecord.run();
+                }
+                return true;
+            }
+        };
     }
 
     /** Transactions up to an index are not taken back any more; at first, none are ever. Compactions keep the records of the others. */

@@ -5,6 +5,7 @@ import dev.understudy.disk.LocalDisk;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.DatabaseSnapshot;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.UuidSource;
 import dev.understudy.json.JsonReader;
 import dev.understudy.json.JsonWriter;
@@ -127,16 +128,14 @@ public final class LoggedDatabase {
     /**
      * Encodes a transaction that was executed on the database.
      *
-     * @param comment what the client said about it; may be empty
-     * @param dateMs when, in ms since 1970
      * @return the position after it
      */
-    public Position append(Changes changes, String comment, long dateMs) {
+    public Position append(Changes changes, Provenance provenance) {
         boolean differences = RecordWriter.canBeDifferences(changes);
         int start = text.length();
         try {
             text.beginObject();
-            RecordWriter.writeMembers(text, dateMs, null, comment, differences);
+            RecordWriter.writeMembers(text, provenance, differences);
             RecordWriter.writeChanges(text, changes, differences);
             text.endObject().put('\n');
         } catch (RuntimeException | Error e) {
@@ -167,7 +166,7 @@ public final class LoggedDatabase {
     public HistoryEntry applyAt(Position position, byte[] transaction) {
         Changes changes = reader.apply(new JsonReader(transaction));
         chain.reset(position);
-        return new HistoryEntry(position, changes);
+        return new HistoryEntry(position, changes, reader.provenance());
     }
 
     /**
@@ -182,7 +181,7 @@ public final class LoggedDatabase {
             end = start;
             while (records[end++] != '\n') { }
             Changes changes = reader.apply(new JsonReader(records, start, end));
-            applied.add(new HistoryEntry(chain.advance(records, start, end - 1), changes));
+            applied.add(new HistoryEntry(chain.advance(records, start, end - 1), changes, reader.provenance()));
         }
         return applied;
     }

@@ -155,7 +155,7 @@ public final class Batch {
 
     private static void show(Executed one, CommitListener listener) {
         try {
-            listener.committed(one.entry().id(), one.changes(), one.entry().persistent());
+            listener.committed(one.entry(), one.changes());
         } catch (RuntimeException | Error bug) {
             Writer.report(bug);
         }

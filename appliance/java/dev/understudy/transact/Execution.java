@@ -264,6 +264,11 @@ public final class Execution {
         }), loop);
     }
 
+    /** Whether something is written and not yet shown. Any thread; the answer may be a moment old. */
+    public boolean holdsCommits() {
+        return transactor.gate().heldBatches() > 0;
+    }
+
     /** What waits here. Any thread; numbers may be a moment old. */
     public List<ObservedQueue> queues() {
         return List.of(new ObservedQueue("transactions", writer.waitingTasks(), ObservedQueue.NO_LIMIT),

@@ -1,6 +1,7 @@
 package dev.understudy.transact;
 
 import dev.understudy.engine.Changes;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.UuidSource;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.value.UuidAtom;
@@ -15,7 +16,7 @@ public interface Journal {
      * @param id the transaction's id
      * @param persistent whether the id outlives the server
      */
-    record Entry(long index, UuidAtom id, boolean persistent) {}
+    record Entry(long index, UuidAtom id, boolean persistent, Provenance provenance) {}
 
     /**
      * That of a database that lives in memory only: gives out ids and keeps nothing.
@@ -24,8 +25,8 @@ public interface Journal {
      */
     record InMemory(UuidSource uuids) implements Journal {
         @Override
-        public Entry append(Changes changes, String comment) {
-            return new Entry(0, UuidAtom.of(uuids.nextHigh(), uuids.nextLow()), changes.isPersistent());
+        public Entry append(Changes changes, String comment, String client) {
+            return new Entry(0, UuidAtom.of(uuids.nextHigh(), uuids.nextLow()), changes.isPersistent(), Provenance.NONE);
         }
 
         @Override
@@ -37,8 +38,17 @@ public interface Journal {
         }
     }
 
-    /** Adds a transaction to what the next {@link #flush} writes. */
-    Entry append(Changes changes, String comment);
+    /**
+     * Adds a transaction to what the next {@link #flush} writes.
+     *
+     * @param client as in {@link Provenance}
+     */
+    Entry append(Changes changes, String comment, String client);
+
+    /** Whether records name their clients. Otherwise {@link #append} is given none. */
+    default boolean namesClients() {
+        return false;
+    }
 
     /**
      * Hands everything appended since the last flush to the operating system, in one piece.

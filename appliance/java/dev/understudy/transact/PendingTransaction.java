@@ -45,6 +45,11 @@ public final class PendingTransaction {
         /** Counts time that was spent on one of its transactions. Any thread may call. */
         default void addWork(long durationNs) { }
 
+        /** Who the client is, in the form of {@link dev.understudy.engine.ClientIdentity}. Any thread may call. */
+        default String origin() {
+            return "";
+        }
+
         /** What the log calls the client. */
         default String description() {
             return "a client";
@@ -102,6 +107,8 @@ public final class PendingTransaction {
     private volatile boolean passable;
     private boolean takesLong;
     private Fate fate = Fate.PLAIN;
+    /** Null unless it differs from that of the client. */
+    private String origin;
 
     /** @param startNs when the request came in, on the clock of the database */
     public PendingTransaction(Client client, ServedDatabase database, JsonRpcMessage request, MessageId id, long startNs) {
@@ -114,6 +121,16 @@ public final class PendingTransaction {
 
     public Client client() {
         return client;
+    }
+
+    /** Who has requested this, for its record. */
+    public String origin() {
+        return origin == null ? client.origin() : origin;
+    }
+
+    /** For a transaction that another server has forwarded. Call before submitting it. */
+    public void setOrigin(String forwarded) {
+        origin = forwarded;
     }
 
     public ServedDatabase database() {

@@ -1,6 +1,7 @@
 package dev.understudy.transact;
 
 import dev.understudy.engine.Changes;
+import dev.understudy.engine.Provenance;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.monitor.Audience;
 import dev.understudy.monitor.ChangeDigest;
@@ -13,8 +14,10 @@ import dev.understudy.value.UuidAtom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** One database of the server as its sessions see it: its service model, its history, and who watches it. Any thread may call. */
@@ -26,6 +29,7 @@ public final class ServedDatabase implements CommitListener {
     private final TransactionLog transactionLog;
     private final List<Consumer<Changes>> observers = new CopyOnWriteArrayList<>();
     private volatile ServiceModel model;
+    private volatile Copies.Channel verifier = question -> CompletableFuture.completedFuture(new byte[] {'{', '}'});
 
     /** @param history the transactions of the recent past */
     public ServedDatabase(DatabaseSchema schema, History history) {
@@ -110,6 +114,23 @@ public final class ServedDatabase implements CommitListener {
         model.withSnapshot(snapshot -> reader.accept(new HistorySnapshot(snapshot, history().head())), loop);
     }
 
+    /** The same for a thread that may wait. Returns null if the writer is busy for longer than the limit. */
+    public HistorySnapshot awaitMoment(long limitMs) {
+        CompletableFuture<HistorySnapshot> moment = new CompletableFuture<>();
+        withMoment(moment::complete, null);
+        return moment.completeOnTimeout(null, limitMs, TimeUnit.MILLISECONDS).join();
+    }
+
+    /** Sets what answers when another server compares its contents with these. */
+    public void setVerifier(Copies.Channel answering) {
+        verifier = answering;
+    }
+
+    /** Answers a server that compares its contents with these. Does not block. */
+    public CompletableFuture<byte[]> answerVerification(byte[] question) {
+        return verifier.ask(question);
+    }
+
     /** Numbers of things held in memory, by the names that the control command "memory/show" prints. Waits for the writer, so not for I/O loops. */
     Map<String, Long> memory() {
         Map<String, Long> counts = new HashMap<>(model.memory());
@@ -129,8 +150,8 @@ public final class ServedDatabase implements CommitListener {
     }
 
     @Override
-    public void committed(UuidAtom id, Changes changes, boolean persistent) {
-        history().append(id, changes, persistent);
+    public void committed(Journal.Entry entry, Changes changes) {
+        history().append(entry.id(), changes, entry.persistent(), entry.provenance());
         tell(changes);
     }
 
@@ -140,9 +161,10 @@ public final class ServedDatabase implements CommitListener {
      * @param digest what history must know of the changes
      * @param persistent whether more than ephemeral columns changed
      * @param exact whether no client can know the id with other contents of ephemeral columns
+     * @param provenance of a rollback; null if the changes stand for transactions that this server has missed
      */
-    public void replaced(UuidAtom id, Changes changes, ChangeDigest digest, boolean persistent, boolean exact) {
-        history().append(id, digest, persistent, exact);
+    public void replaced(UuidAtom id, Changes changes, ChangeDigest digest, boolean persistent, boolean exact, Provenance provenance) {
+        history().append(id, digest, persistent, exact, provenance);
         tell(changes);
         batchEnded();
     }

@@ -5,6 +5,7 @@ import dev.understudy.engine.Database;
 import dev.understudy.engine.DatabaseSnapshot;
 import dev.understudy.engine.Transaction;
 import dev.understudy.failover.ClientService;
+import dev.understudy.record.StoredRecords;
 import dev.understudy.schema.DatabaseSchema;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
@@ -143,6 +144,15 @@ public interface ServiceModel {
      * @throws OvsdbException when it failed
      */
     default void compact() {}
+
+    /**
+     * The records in the database's file up to what clients see. Null if it has no file, or that is being rewritten. Call on the writer, between batches.
+     *
+     * @param shown the id of the last persistent transaction that clients see
+     */
+    default StoredRecords stored(UuidAtom shown) {
+        return null;
+    }
 
     /** What is wrong with where the database is stored, in one line; or null. */
     default String trouble() {

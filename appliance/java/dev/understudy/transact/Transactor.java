@@ -204,7 +204,8 @@ public final class Transactor {
             }
             case TransactOutcome.Committed(Changes changes, String comment, boolean durable) -> {
                 if (elsewhere == null || OperationSurvey.changesNothing(transaction.params())) {
-                    finish(transaction, outcome, changes.isEmpty() ? null : append(changes, comment), answerFrom);
+                    String client = journal.namesClients() && !changes.isEmpty() ? transaction.origin() : "";
+                    finish(transaction, outcome, changes.isEmpty() ? null : append(changes, comment, client), answerFrom);
                 } else {
                     forward(transaction, changes, answerFrom);
                 }
@@ -272,9 +273,9 @@ public final class Transactor {
     }
 
     /** Appends a transaction to the journal, or undoes it. */
-    private Journal.Entry append(Changes changes, String comment) {
+    private Journal.Entry append(Changes changes, String comment, String client) {
         try {
-            return journal.append(changes, comment);
+            return journal.append(changes, comment, client);
         } catch (RuntimeException | Error e) {
             database.revert(changes);
             throw e;
@@ -287,7 +288,7 @@ public final class Transactor {
             try {
                 Changes changes = edit.commit(database);
                 if (!changes.isEmpty()) {
-                    batch.add(new TransactOutcome.Committed(changes, comment, false), append(changes, comment));
+                    batch.add(new TransactOutcome.Committed(changes, comment, false), append(changes, comment, ""));
                 }
             } catch (RuntimeException | Error e) {
                 LOG.warn("{}: a change by the server failed: {}", database.schema().name(), e.getMessage());
@@ -431,7 +432,8 @@ public final class Transactor {
     /** Tells of records that the database was brought up to, and shows what is released of them. */
     public void applied(List<HistoryEntry> records) {
         for (HistoryEntry record : records) {
-            batch.add(new TransactOutcome.Committed(record.changes(), "", false), new Journal.Entry(record.position().index(), record.position().id(), true));
+            batch.add(new TransactOutcome.Committed(record.changes(), "", false),
+                    new Journal.Entry(record.position().index(), record.position().id(), true, record.provenance()));
         }
         finishBatches();
     }

@@ -365,6 +365,11 @@ public final class Connection {
         return clientName.text(peerCommonName);
     }
 
+    /** Who the other side is, for the records of its transactions. */
+    public String clientIdentity() {
+        return clientName.identity(peerCommonName);
+    }
+
     /** Counts time that a thread has spent on this connection's requests or updates. From any thread. */
     public void addWork(long durationNs) {
         workNs.addAndGet(durationNs);

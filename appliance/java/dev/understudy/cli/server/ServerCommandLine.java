@@ -51,6 +51,7 @@ final class ServerCommandLine {
     private String configurationFile;
     private final PairOptionsReader pair;
     private final HttpOptions http = new HttpOptions();
+    private final ArchiveOptions archive = new ArchiveOptions();
     private String run;
     private String clusterSecret;
     private Durability durability = Durability.PEER;
@@ -79,7 +80,7 @@ final class ServerCommandLine {
         ConfigurationFile file = file(operands);
         return new ServerSettings(configuration, file, controlSocket(), daemon, run, tlsNames(), durability, columnDiff, dataConversion, tape.ofServer(),
                 pair.failover(daemon::lasting, () -> databaseFiles(configuration, file)), http.settings(tls, daemon::lasting), clusterSecret(), warmsUp,
-                repairsItself);
+                repairsItself, archive.settings(daemon::lasting));
     }
 
     /** The database files that the server starts with, sorted by name. */
@@ -106,6 +107,7 @@ final class ServerCommandLine {
                 tape.options(),
                 pair.options(),
                 http.options(),
+                archive.options(),
                 List.of(Option.flag("no-dbs", () -> noDatabases = true),
                         Option.flag("disable-file-column-diff", () -> columnDiff = false),
                         Option.flag("disable-file-no-data-conversion", () -> dataConversion = false),
@@ -148,6 +150,9 @@ final class ServerCommandLine {
 
     /** What comes from other servers, and when, is not recorded. */
     private void checkThatTapesCan(Configuration configuration) {
+        if (archive.settings(daemon::lasting) != null) {
+            throw new FatalException(tape.given() + " is mutually exclusive with --archive");
+        }
         if (configurationFile != null || configuration.sync().backup()) {
             throw new FatalException(tape.given() + " is mutually exclusive with " + (configurationFile != null ? "--config-file" : "--sync-from"));
         }

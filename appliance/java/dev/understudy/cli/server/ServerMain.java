@@ -24,6 +24,6 @@ public final class ServerMain {
         String program = System.getProperty("understudy.program", "ovsdb-server");
         return new ServerProgram(program, System.getenv(), (settings, directories) -> new Server(new ServerOptions(
                 directories.run(), settings.durability(), settings.tls(), settings.columnDiff(), IO_LOOPS, settings.tape(), settings.failover(),
-                settings.clusterSecret(), settings.repairsItself())), ready);
+                settings.clusterSecret(), settings.repairsItself(), settings.archive())), ready);
     }
 }

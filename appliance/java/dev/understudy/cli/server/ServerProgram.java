@@ -13,6 +13,7 @@ import dev.understudy.configuration.AdministrationException;
 import dev.understudy.configuration.Configuration;
 import dev.understudy.configuration.ConfigurationFile;
 import dev.understudy.configuration.PairSettings;
+import dev.understudy.control.AuditCommands;
 import dev.understudy.control.ClusterCommands;
 import dev.understudy.control.Command;
 import dev.understudy.control.CommandReply;
@@ -208,6 +209,7 @@ final class ServerProgram {
             return CommandReply.empty();
         }));
         ClusterCommands.register(commands, server);
+        AuditCommands.register(commands, () -> server.audits());
         ConfigurationCommands.register(commands, server, configurator, settings.configurationFile(), resolver);
         if (!settings.columnDiff()) {
             FileCommands.registerColumnDiff(commands, server);

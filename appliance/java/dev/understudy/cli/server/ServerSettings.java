@@ -1,6 +1,7 @@
 package dev.understudy.cli.server;
 
 import dev.understudy.cli.DaemonOptions;
+import dev.understudy.configuration.ArchiveSettings;
 import dev.understudy.configuration.Configuration;
 import dev.understudy.configuration.ConfigurationFile;
 import dev.understudy.configuration.Durability;
@@ -29,8 +30,9 @@ import java.nio.file.Path;
  * @param clusterSecret by which the members of its clusters know each other, or null
  * @param warmsUp whether it warms up while it waits to take over
  * @param repairsItself whether it replaces damaged files with a copy from the other servers
+ * @param archive null if transactions are not archived
  */
 record ServerSettings(Configuration configuration, ConfigurationFile configurationFile, Path unixctl, DaemonOptions daemon, String run, TlsNames tls,
         Durability durability, boolean columnDiff, boolean dataConversion, Tape tape, FailoverSettings failover, HttpSettings http, Credentials clusterSecret,
-        boolean warmsUp, boolean repairsItself) {
+        boolean warmsUp, boolean repairsItself, ArchiveSettings archive) {
 }

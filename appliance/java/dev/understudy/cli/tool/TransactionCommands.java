@@ -6,6 +6,7 @@ import dev.understudy.cli.Option;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.EffortLimit;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.RoleBasedAccess;
 import dev.understudy.engine.TransactOutcome;
 import dev.understudy.engine.TransactRequest;
@@ -89,7 +90,7 @@ final class TransactionCommands {
         }
         Changes changes = committed.changes();
         if (writable) {
-            file.append(changes, committed.comment(), surroundings.clock().millis());
+            file.append(changes, new Provenance(surroundings.clock().millis(), "", committed.comment()));
             file.flush();
             file.sync();
         } else if (changes.isPersistent()) {

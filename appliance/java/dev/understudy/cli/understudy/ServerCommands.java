@@ -24,10 +24,10 @@ import java.util.stream.Stream;
 final class ServerCommands {
     private static final String DEFAULT_TARGET = "ovsdb-server";
     /** The exit status when the server refused. */
-    private static final int REFUSED = 2;
+    static final int REFUSED = 2;
     /** The exit statuses when what a server does is asked for with {@code --check}, and all is not well. */
-    private static final int DEGRADED = 3;
-    private static final int FAILED = 4;
+    static final int DEGRADED = 3;
+    static final int FAILED = 4;
 
     private static final String STATUS = "understudy/status";
     private static final String CHECK = "--check";
@@ -72,6 +72,17 @@ final class ServerCommands {
                 Option.required("sort", key -> flags.add("--sort=" + key)).yielding(),
                 Option.required("limit", count -> flags.add("--limit=" + count)).yielding(),
                 flag("check"), flag("json"), flag("force"), flag("dry-run"), flag("replace"));
+    }
+
+    /** The options that were given for the server. */
+    List<String> flags() {
+        return flags;
+    }
+
+    /** Gives a command to the server that is meant. Thread-safe. */
+    JsonRpcMessage call(String method, List<String> arguments) {
+        timeout.start();
+        return call(server(), method, arguments);
     }
 
     private Option flag(String name) {

@@ -142,6 +142,7 @@ final class SetupCommand {
             return;
         }
         steps.server(directories);
+        lines.add("--archive");
         InitialDatabase plan = plan(database);
         String scheme = readTls(lines);
         if (model != DeploymentModel.CLUSTER) {

@@ -54,6 +54,8 @@ final class UnderstudyProgram {
     private final Set<String> given = new LinkedHashSet<>();
     /** The options that only make instances or take them away. */
     private final Set<String> ofInstances;
+    /** The options that only commands about the past take. */
+    private final Set<String> ofTimeline;
 
     UnderstudyProgram(String program, Map<String, String> environment) {
         this.program = program;
@@ -64,19 +66,24 @@ final class UnderstudyProgram {
         ProgramRunner programs = new ProgramRunner(Path.of(System.getProperty("understudy.bin", "")));
         Instances instances = new Instances(directories, programs);
         ServerCommands servers = new ServerCommands(program, directories, instances, timeout, out);
-        Dialog dialog = new Dialog(Terminal.is(0), new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)), System.err);
+        BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        Dialog dialog = new Dialog(Terminal.is(0), in, System.err);
+        TimelineCommands timeline = new TimelineCommands(program, servers, in, out);
         SetupCommand setup = new SetupCommand(directories, instances, programs, dialog, tls);
         RemoveCommand remove = new RemoveCommand(directories, instances, programs);
         options.addAll(servers.options());
         ofInstances = Stream.of(setup.options(), remove.options()).flatMap(List::stream).map(Option::name).collect(Collectors.toSet());
         options.addAll(setup.options());
         options.addAll(remove.options());
+        ofTimeline = timeline.options().stream().map(Option::name).collect(Collectors.toSet());
+        options.addAll(timeline.options());
         options.replaceAll(this::noted);
         options.add(new LogOptions(Vlog.system(), directories, program).verbose());
         options.add(Option.answer("help", 'h', () -> help(arguments)));
         options.add(Option.answer("version", 'V', () -> Version.lines(program)));
         this.tasks = new ArrayList<>(servers.tasks());
         tasks.addAll(List.of(setup.task(), remove.task()));
+        tasks.addAll(timeline.tasks());
         tasks.add(new Subcommand(new ReplayCommand(this::connect, out).command(), replayOptions));
         tasks.add(new Subcommand(new MirrorCommand(this::connect, out).command(), replayOptions));
         tasks.add(new Subcommand(new Command("help", "[COMMAND]", 0, Command.ANY, words -> {
@@ -121,10 +128,10 @@ final class UnderstudyProgram {
             throw new FatalException("invalid syntax for '" + command.name() + "' (use --help for help)");
         }
         Subcommand task = tasks.stream().filter(each -> each.command() == command).findFirst().orElseThrow();
-        boolean isOfInstances = task.options().stream().anyMatch(ofInstances::contains);
+        boolean isStrict = task.options().stream().anyMatch(option -> ofInstances.contains(option) || ofTimeline.contains(option));
         for (String option : given) {
             // The other commands have always taken the options of each other, and scripts may give them.
-            if (!task.options().contains(option) && (isOfInstances || ofInstances.contains(option))) {
+            if (!task.options().contains(option) && (isStrict || ofInstances.contains(option) || ofTimeline.contains(option))) {
                 throw new FatalException("'" + command.name() + "' does not take --" + option + "; its arguments are " + command.usage());
             }
         }

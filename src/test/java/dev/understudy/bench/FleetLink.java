@@ -78,7 +78,8 @@ final class FleetLink {
     private ByteBuffer unwrap(ByteBuffer in) throws IOException {
         ByteBuffer plain = buffers.plain().clear();
         for (boolean moves = true; moves && in.hasRemaining(); ) {
-            moves = tls.unwrap(in, plain).bytesConsumed() > 0 | handshake();
+            boolean hasConsumed = tls.unwrap(in, plain).bytesConsumed() > 0;
+            moves = handshake() || hasConsumed;
         }
         partialRecord = Arrays.copyOfRange(in.array(), in.position(), in.limit());
         return plain;

@@ -10,6 +10,7 @@ import dev.understudy.pair.PromotionRanking;
 import dev.understudy.pair.SyncState;
 import dev.understudy.peering.PairAdministration;
 import dev.understudy.server.Administration;
+import dev.understudy.server.Audits;
 import dev.understudy.server.Observation;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,11 @@ public final class FakeAdministration implements Administration {
     public synchronized void setPair(String database, PairSettings settings) {
         calls.add((settings.backup() ? "backup of " + settings.source().target() : "active") + " " + database);
         pairs.put(database, settings);
+    }
+
+    @Override
+    public Audits audits() {
+        throw new AdministrationException("no archives");
     }
 
     @Override

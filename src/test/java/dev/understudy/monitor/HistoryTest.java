@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.engine.Provenance;
 import dev.understudy.value.UuidAtom;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,6 +132,6 @@ class HistoryTest {
         Commit third = db.commit(now -> now.update("T", 1, "a", "4"));
         assertEquals(third.id(), third.lastPersistentId());
         assertTrue(third.isLive());
-        assertFalse(db.history.replay(UuidAtom.of(5, 5), dev.understudy.engine.Changes.NONE).isLive());
+        assertFalse(db.history.replay(UuidAtom.of(5, 5), dev.understudy.engine.Changes.NONE, Provenance.NONE).isLive());
     }
 }

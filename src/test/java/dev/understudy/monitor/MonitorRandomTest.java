@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Condition;
 import dev.understudy.engine.DatabaseSnapshot;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.Row;
 import dev.understudy.engine.RowChange;
 import dev.understudy.engine.TableChanges;
@@ -188,7 +189,7 @@ class MonitorRandomTest {
         }
         UuidAtom id = UuidAtom.of(random.nextLong() | 1, random.nextLong());
         boolean persistent = changes.isPersistent();
-        db.history.append(id, changes, persistent);
+        db.history.append(id, changes, persistent, Provenance.NONE);
         if (older != null && random.nextInt(4) > 0) {
             older.write();
         }
@@ -216,7 +217,7 @@ class MonitorRandomTest {
         db = newDatabase();
         for (Logged logged : log) {
             Changes changes = db.change(now -> apply(now, logged.changes()));
-            db.history.replay(logged.id(), changes);
+            db.history.replay(logged.id(), changes, Provenance.NONE);
         }
     }
 

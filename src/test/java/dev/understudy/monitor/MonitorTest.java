@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.engine.Provenance;
 import dev.understudy.json.JsonWriter;
 import dev.understudy.value.UuidAtom;
 import java.nio.charset.StandardCharsets;
@@ -311,8 +312,8 @@ class MonitorTest {
     void afterARestartEphemeralScalarsAreSentAgainAndSetsNeedADownload() {
         History history = new History(UuidAtom.of(1, 1));
         TheatreDatabase restarted = new TheatreDatabase(new Random(2), history);
-        history.replay(UuidAtom.of(1, 2), restarted.change(now -> now.insert("T", 1, "a", "1")));
-        history.replay(UuidAtom.of(1, 3), restarted.change(now -> now.update("T", 1, "a", "2")));
+        history.replay(UuidAtom.of(1, 2), restarted.change(now -> now.insert("T", 1, "a", "1")), Provenance.NONE);
+        history.replay(UuidAtom.of(1, 3), restarted.change(now -> now.update("T", 1, "a", "2")), Provenance.NONE);
         String known = UuidAtom.of(1, 2).toString();
         Monitor plain = restarted.open(MonitorMethod.MONITOR_COND_SINCE, "['P','m',{'T':{'columns':['a']}},'" + known + "']");
         Monitor.Continued continued = assertInstanceOf(Monitor.Continued.class, plain.begin(restarted.moment()));

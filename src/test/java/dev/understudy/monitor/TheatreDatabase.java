@@ -2,6 +2,7 @@ package dev.understudy.monitor;
 
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.Transaction;
 import dev.understudy.json.JsonReader;
 import dev.understudy.schema.ColumnSchema;
@@ -112,7 +113,7 @@ final class TheatreDatabase {
     /** Runs a transaction and appends it to the history under a random id. */
     Commit commit(Consumer<TheatreDatabase> work) {
         Changes changes = change(work);
-        return history.append(UuidAtom.of(random.nextLong() | 1, random.nextLong()), changes, changes.isPersistent());
+        return history.append(UuidAtom.of(random.nextLong() | 1, random.nextLong()), changes, changes.isPersistent(), Provenance.NONE);
     }
 
     /** The transaction that runs. */

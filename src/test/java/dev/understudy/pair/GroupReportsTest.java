@@ -34,7 +34,8 @@ class GroupReportsTest {
         DatabaseStatus status = new DatabaseStatus("T", roleStatus, List.of(), 0, "");
         HealthFacts.Storage storage = new HealthFacts.Storage(Path.of("/data/T.db"), fileFailure, false, false, true, List.of(), null);
         HealthJudgement judgement = HealthJudgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, FailoverMode.VOTE, Set.of(), null, null, null,
-                storage), HealthFacts.Disk.HEALTHY, List.of(), true));
+                storage), HealthFacts.Disk.HEALTHY, List.of(), true,
+                HealthFacts.Audit.CLEAN));
         return GroupReports.report(self, status, judgement);
     }
 

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -257,6 +258,11 @@ final class Site implements LocalServer, AutoCloseable {
     @Override
     public String key() {
         return key;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> answerVerification(String database, byte[] question) {
+        return CompletableFuture.completedFuture(question);
     }
 
     @Override

@@ -26,8 +26,8 @@ class OvnPagesTest {
     @Test
     void aSwitchIsFoundAndItsPortFollowed() throws IOException {
         Path token = Files.writeString(directory.resolve("token"), TOKEN);
-        try (ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).option("--http=0").option("--http-token=" + token).database(
-                DatabaseFile.create(ServerKind.OURS, directory, "nb.db", DatabaseFile.NORTHBOUND),
+        try (ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).option("--http=0").option("--http-token=" + token).option("--archive")
+                .database(DatabaseFile.create(ServerKind.OURS, directory, "nb.db", DatabaseFile.NORTHBOUND),
                 DatabaseFile.create(ServerKind.OURS, directory, "sb.db", DatabaseFile.SOUTHBOUND)).start();
                 OvnNetwork network = new OvnNetwork(directory, "unix:" + server.socket(), "unix:" + server.socket());
                 JsonRpcClient client = server.connect(); Browser browser = new Browser(directory)) {
@@ -55,8 +55,24 @@ class OvnPagesTest {
             assertEquals("type of net-0042-3", browser.ask("document.getAnimations().map(mark => mark.effect.target).map(cell => cell.dataset.column + ' of '"
                     + " + cell.parentNode.querySelector('[data-column=name]').textContent.trim()).join()"));
             assertEquals("true", browser.ask("document.querySelector('#rows details').open"));
+            followHistory(browser, client);
             photographAll(browser);
         }
+    }
+
+    /** From the timeline to a transaction, and to the history of a row that it has deleted. */
+    private void followHistory(Browser browser, JsonRpcClient client) {
+        client.transact("['OVN_Northbound',{'op':'delete','table':'Logical_Switch','where':[['name','==','net-0042']]},"
+                + "{'op':'comment','comment':'<img src=x id=markup>'}]");
+        browser.open(address + "/history?db=OVN_Northbound");
+        browser.await("document.querySelector('#history article')?.textContent.includes('Logical_Switch_Port: 6 deleted')");
+        assertEquals("true true", browser.ask("document.querySelector('#history article').textContent.includes('<img src=x') + ' ' + !window.markup"));
+        PageTest.photograph(browser, "ovn-changes");
+        browser.ask("document.querySelector('#history article a.id').click()");
+        browser.await("document.querySelector('#history pre')?.textContent.includes('deleted Logical_Switch net-0042')");
+        browser.ask("[...document.querySelectorAll('#history a')].find(link => link.textContent == 'net-0042').click()");
+        browser.await("document.querySelector('#row')?.textContent.includes('is not in Logical_Switch now')"
+                + " && document.querySelector('#history').textContent.includes('inserted Logical_Switch net-0042')");
     }
 
     private void photographAll(Browser browser) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.engine.AccessControl;
 import dev.understudy.engine.Database;
 import dev.understudy.engine.EffortLimit;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.TransactOutcome;
 import dev.understudy.engine.TransactRequest;
 import dev.understudy.engine.TransactionContext;
@@ -142,7 +143,7 @@ class DiscardedFileTest {
     private static void add(Stage stage, String operations) {
         JsonWriter parameters = new JsonWriter().raw(("[\"Story\"," + operations + "]").getBytes(StandardCharsets.UTF_8));
         TransactOutcome.Committed committed = assertInstanceOf(TransactOutcome.Committed.class, execute(stage.database(), parameters));
-        stage.file().append(committed.changes(), committed.comment(), 1_700_000_000_000L);
+        stage.file().append(committed.changes(), new Provenance(1_700_000_000_000L, "", committed.comment()));
         stage.file().flush();
     }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.disk.FileLocks;
 import dev.understudy.disk.LocalDisk;
 import dev.understudy.engine.Database;
+import dev.understudy.engine.Provenance;
 import dev.understudy.engine.Row;
 import dev.understudy.engine.Transaction;
 import dev.understudy.harness.pair.Waiting;
@@ -381,7 +382,7 @@ class PeerToolTest {
         } else {
             transaction.modify(table, uuid, rows.readChanged(table, row.copyColumns(), false));
         }
-        file.append(transaction.commit(), "", 1);
+        file.append(transaction.commit(), new Provenance(1, "", ""));
         file.flush();
     }
 }

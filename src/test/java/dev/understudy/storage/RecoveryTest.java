@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.disk.FileLocks;
 import dev.understudy.disk.LocalDisk;
 import dev.understudy.engine.Changes;
+import dev.understudy.engine.Provenance;
 import dev.understudy.record.Contents;
 import dev.understudy.record.FileReplay;
 import dev.understudy.record.HistoryLimits;
@@ -66,7 +67,7 @@ class RecoveryTest {
                     if (!changes.isPersistent()) {
                         continue;
                     }
-                    file.append(changes, time % 3 == 0 ? "comment " + time : "", time);
+                    file.append(changes, new Provenance(time, "", time % 3 == 0 ? "comment " + time : ""));
                     file.flush();
                 }
                 ends.add(file.sizeBytes());
@@ -172,7 +173,7 @@ class RecoveryTest {
         while (!changes.isPersistent()) {
             changes = story.next();
         }
-        file.append(changes, "after", 1);
+        file.append(changes, new Provenance(1, "", "after"));
         file.flush();
     }
 

@@ -5,6 +5,7 @@ import dev.understudy.disk.FileLocks;
 import dev.understudy.disk.LocalDisk;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
+import dev.understudy.engine.Provenance;
 import dev.understudy.record.Contents;
 import dev.understudy.record.HistoryLimits;
 import dev.understudy.record.RandomStory;
@@ -69,7 +70,7 @@ final class Stage implements AutoCloseable {
         }
         time++;
         last = changes;
-        file.append(changes, time % 4 == 0 ? "transaction " + time : "", 1_700_000_000_000L + time);
+        file.append(changes, new Provenance(1_700_000_000_000L + time, "", time % 4 == 0 ? "transaction " + time : ""));
         return changes;
     }
 

@@ -3,6 +3,8 @@ package dev.understudy.transact;
 import dev.understudy.engine.AccessControl;
 import dev.understudy.engine.Changes;
 import dev.understudy.engine.Database;
+import dev.understudy.engine.Provenance;
+import dev.understudy.raft.Entry;
 import dev.understudy.schema.ErrorTag;
 import dev.understudy.schema.OvsdbException;
 import dev.understudy.schema.SchemaReader;
@@ -105,12 +107,12 @@ final class Theatre implements AutoCloseable {
         }
 
         @Override
-        public Entry append(Changes changes, String comment) {
+        public Entry append(Changes changes, String comment, String client) {
             if (failsToAppend) {
                 throw new IllegalStateException("cannot encode");
             }
             appended.add(comment);
-            return new Entry(++count, UuidAtom.of(0, count), true);
+            return new Entry(++count, UuidAtom.of(0, count), true, Provenance.NONE);
         }
 
         @Override
@@ -199,8 +201,8 @@ final class Theatre implements AutoCloseable {
         Timings timings = new Timings();
         CommitListener listener = new CommitListener() {
             @Override
-            public void committed(UuidAtom id, Changes changes, boolean persistent) {
-                told.add("commit " + id.low());
+            public void committed(Journal.Entry entry, Changes changes) {
+                told.add("commit " + entry.id().low());
             }
 
             @Override

@@ -1,0 +1,65 @@
+package dev.understudy.cli.server;
+
+import dev.understudy.archive.ArchiveLimits;
+import dev.understudy.cli.FatalException;
+import dev.understudy.cli.Option;
+import dev.understudy.configuration.ArchiveSettings;
+import dev.understudy.timeline.TimeText;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The options that turn the archive on and limit it. */
+final class ArchiveOptions {
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,6})([KMGT])(?:I?B)?");
+    private static final int UNIT_BITS = 10;
+
+    private boolean isOn;
+    private String directory;
+    private ArchiveLimits limits = ArchiveLimits.DEFAULT;
+    private boolean hasLimits;
+
+    List<Option> options() {
+        return Stream.of(Option.optional("archive", this::turnOn), Option.required("archive-max-age", this::setAge),
+                Option.required("archive-max-size", this::setSize)).map(Option::yielding).toList();
+    }
+
+    private void turnOn(String value) {
+        if ("".equals(value)) {
+            throw new FatalException("--archive=: the directory is missing");
+        }
+        isOn = true;
+        directory = value;
+    }
+
+    private void setAge(String value) {
+        if (TimeText.spanMs(value) <= 0) {
+            throw new FatalException("--archive-max-age=" + value + ": must be a duration, such as 12h or 30d");
+        }
+        limits = new ArchiveLimits(TimeText.spanMs(value), limits.sizeBytes());
+        hasLimits = true;
+    }
+
+    private void setSize(String value) {
+        Matcher size = SIZE.matcher(value.toUpperCase(Locale.ROOT));
+        long bytes = size.matches() ? Long.parseLong(size.group(1)) << UNIT_BITS * (1 + "KMGT".indexOf(size.group(2))) : 0;
+        if (bytes < ArchiveLimits.SIZE_MIN_BYTES) {
+            throw new FatalException("--archive-max-size=" + value + ": must be a size of at least " + (ArchiveLimits.SIZE_MIN_BYTES >> UNIT_BITS)
+                    + "K, such as 500M or 10G");
+        }
+        limits = new ArchiveLimits(limits.ageMs(), bytes);
+        hasLimits = true;
+    }
+
+    /** Null if there is to be no archive. */
+    ArchiveSettings settings(UnaryOperator<String> lasting) {
+        if (hasLimits && !isOn) {
+            throw new FatalException("--archive-max-age and --archive-max-size need --archive");
+        }
+        return isOn ? new ArchiveSettings(directory == null ? null : Path.of(lasting.apply(directory)), limits) : null;
+    }
+}

@@ -33,7 +33,9 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
         List<HistoryCursor.Step> list = steps.list();
         for (int i = 0; i < list.size(); i++) {
             HistoryCursor.Step step = list.get(i);
-            if (step.provenance() != null) {
+            if (i == 0 && !before(0).equals(writer.end()) && mayBeSnapshot(step)) {
+                continue;
+            } else if (step.provenance() != null) {
                 if (link(i, step.provenance().dateMs() > writer.endMs())) {
                     writer.append(step.id(), id(step), step.provenance(), step.changes());
                 }
@@ -43,6 +45,11 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
             }
         }
         link(list.size(), isSettled && list.isEmpty());
+    }
+
+    /** Open vSwitch's compaction leaves a record that looks like a transaction on an empty database. The database was never empty then. */
+    private static boolean mayBeSnapshot(HistoryCursor.Step step) {
+        return step.provenance() != null && step.provenance().comment().startsWith("compact") && step.provenance().client().isEmpty();
     }
 
     /** A rollback leads to an earlier position, whose id is taken. */

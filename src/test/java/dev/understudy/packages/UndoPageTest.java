@@ -19,7 +19,7 @@ class UndoPageTest {
 
     @Test
     void itsCommandsRun() throws IOException {
-        Path file = DatabaseFile.create(ServerKind.OURS, directory, "ovn-nb.db", DatabaseFile.NORTHBOUND);
+        Path file = DatabaseFile.create(ServerKind.OURS, directory, "ovn-nb", DatabaseFile.NORTHBOUND);
         List<Command> commands = Page.commands(Path.of("docs/undo.md")).stream().filter(command -> command.place().startsWith("docs/undo.md")).toList();
         assertTrue(commands.size() > 10, commands::toString);
         try (ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).database(file).option("--archive").start()) {

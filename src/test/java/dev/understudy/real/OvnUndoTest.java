@@ -28,10 +28,10 @@ class OvnUndoTest {
     @ParameterizedTest
     @EnumSource(names = {"PAIR", "CLUSTER"})
     void thePortsReturnWithTheirUuids(Servers.Model model) throws IOException {
-        Path empty = DatabaseFile.create(ServerKind.PEER, directory, "nb.db", DatabaseFile.NORTHBOUND);
+        Path empty = DatabaseFile.create(ServerKind.PEER, directory, "nb", DatabaseFile.NORTHBOUND);
         try (Servers north = new Servers(model, directory, "OVN_Northbound", empty);
                 ServerProcess south = ServerProcess.plan(ServerKind.OURS, directory).name("south")
-                        .database(DatabaseFile.create(ServerKind.PEER, directory, "sb.db", DatabaseFile.SOUTHBOUND)).start();
+                        .database(DatabaseFile.create(ServerKind.PEER, directory, "sb", DatabaseFile.SOUTHBOUND)).start();
                 Taps taps = Taps.to(north.addresses());
                 OvnNetwork network = new OvnNetwork(directory, IntStream.range(0, north.count()).mapToObj(north::remote).collect(Collectors.joining(",")),
                         south.remote(), taps.remotes(), south.remote(), List.of())) {

@@ -38,7 +38,7 @@ public final class Network {
     }
 
     public static Path create(Path directory) {
-        return DatabaseFile.create(ServerKind.PEER, directory, "first.db", schema(0));
+        return DatabaseFile.create(ServerKind.PEER, directory, "first", schema(0));
     }
 
     /** A switch with two ports, NAME-1 and NAME-2, which are in a new group. */

@@ -52,7 +52,7 @@ CLIENT_TESTS = OvnTest,ResumeTest,VsctlTest,PythonIdlTest,PythonIndexTest,Failov
 test-newest: build target/newest-peer target/stable-peer
 	@src/test/bin/install-packages
 	env --default-signal=HUP,INT,QUIT $(MVN) -B test -Dunderstudy.newest=target/newest-peer -Dunderstudy.differential.transactions=100000 \
-		-Dtest='dev/understudy/commands/*Test,dev/understudy/differential/*Test,CompatibilityTest,LibovsdbTest,ControllerRequestsTest,$(CLIENT_TESTS)'
+		-Dtest='dev/understudy/endtoend/commands/*Test,dev/understudy/endtoend/differential/*Test,CompatibilityTest,LibovsdbTest,ControllerRequestsTest,$(CLIENT_TESTS)'
 	$(MVN) -B test -Dunderstudy.newest=target/stable-peer -Dtest='$(CLIENT_TESTS)'
 	$(MVN) -B test -Dunderstudy.differential.transactions=100000 -Dtest=DifferentialTest
 
@@ -163,6 +163,6 @@ tools:
 
 simulate: tools
 	$(MVN) -B -q test-compile
-	@exec "$$(appliance/bin/find-java)" -cp target/classes:target/test-classes dev.understudy.simulator.Simulation $(SEED) $(SEEDS)
+	@exec "$$(appliance/bin/find-java)" -cp target/classes:target/test-classes dev.understudy.pair.simulator.Simulation $(SEED) $(SEEDS)
 
 .PHONY: help run test test-all test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade build simulate man clean tools

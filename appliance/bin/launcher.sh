@@ -195,7 +195,7 @@ common="$common --add-opens=java.base/sun.security.ssl=ALL-UNNAMED"
 
 # A tool ends soon: only the compiler that starts fastest, and answers to two questions for which the JDK and SLF4J would
 # otherwise search all jars. docs/decisions/jvm-options.md says what each is worth.
-tool="$common -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=70 -Dslf4j.provider=dev.understudy.vlog.VlogServiceProvider -Dslf4j.internal.verbosity=WARN -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"
+tool="$common -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=70 -Dslf4j.provider=dev.understudy.base.vlog.VlogServiceProvider -Dslf4j.internal.verbosity=WARN -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"
 
 # A server. docs/decisions/jvm-options.md says what was measured. The heap starts small, whatever the size of the
 # database files, and may grow to a share of the machine, or of its container; a server that has no memory left ends
@@ -255,7 +255,7 @@ limit_heap() {
 }
 
 # A witness: its heap holds next to nothing, and what it does it does in a moment. With -Xms8m the JVM does not start, as the package's archive has no room then.
-witness="$common -XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1 -Xms16m -Xmx64m -XX:MaxDirectMemorySize=32m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:+ExitOnOutOfMemoryError --sun-misc-unsafe-memory-access=allow -Dslf4j.provider=dev.understudy.vlog.VlogServiceProvider -Dslf4j.internal.verbosity=WARN"
+witness="$common -XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1 -Xms16m -Xmx64m -XX:MaxDirectMemorySize=32m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:+ExitOnOutOfMemoryError --sun-misc-unsafe-memory-access=allow -Dslf4j.provider=dev.understudy.base.vlog.VlogServiceProvider -Dslf4j.internal.verbosity=WARN"
 
 # logrotate's service forbids memory that is both writable and executable, and no JVM starts under that rule. Its scripts send vlog/reopen, so Perl takes over
 # that command. Returns if the JVM can start.

@@ -1,6 +1,6 @@
 package dev.understudy.cli;
 
-import dev.understudy.client.SystemError;
+import dev.understudy.net.client.SystemError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

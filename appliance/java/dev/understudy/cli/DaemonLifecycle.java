@@ -1,10 +1,10 @@
 package dev.understudy.cli;
 
-import dev.understudy.control.CommandTable;
-import dev.understudy.control.ControlServer;
-import dev.understudy.replay.Tape;
-import dev.understudy.socket.HostNames;
-import dev.understudy.vlog.Vlog;
+import dev.understudy.base.replay.Tape;
+import dev.understudy.base.vlog.Vlog;
+import dev.understudy.net.socket.HostNames;
+import dev.understudy.server.control.CommandTable;
+import dev.understudy.server.control.ControlServer;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;

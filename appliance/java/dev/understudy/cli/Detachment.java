@@ -1,6 +1,6 @@
 package dev.understudy.cli;
 
-import dev.understudy.vlog.Vlog;
+import dev.understudy.base.vlog.Vlog;
 
 /** Leaving the terminal: what is left of {@code --detach} when the launcher has already put the process into the background. */
 public final class Detachment {

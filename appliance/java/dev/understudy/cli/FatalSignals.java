@@ -1,6 +1,6 @@
 package dev.understudy.cli;
 
-import dev.understudy.vlog.Vlog;
+import dev.understudy.base.vlog.Vlog;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

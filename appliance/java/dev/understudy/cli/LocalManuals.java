@@ -1,6 +1,6 @@
 package dev.understudy.cli;
 
-import dev.understudy.manual.Manual;
+import dev.understudy.cli.manual.Manual;
 import java.util.Collection;
 import java.util.Map;
 

@@ -1,6 +1,6 @@
 package dev.understudy.cli;
 
-import dev.understudy.vlog.Vlog;
+import dev.understudy.base.vlog.Vlog;
 import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.LoggerFactory;

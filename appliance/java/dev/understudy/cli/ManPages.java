@@ -1,6 +1,6 @@
 package dev.understudy.cli;
 
-import dev.understudy.manual.Manual;
+import dev.understudy.cli.manual.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

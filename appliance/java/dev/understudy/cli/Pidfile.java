@@ -1,6 +1,6 @@
 package dev.understudy.cli;
 
-import dev.understudy.socket.OwnFiles;
+import dev.understudy.net.socket.OwnFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package dev.understudy.cli;
 
-import dev.understudy.schema.OvsdbException;
-import dev.understudy.vlog.Vlog;
+import dev.understudy.base.vlog.Vlog;
+import dev.understudy.data.schema.OvsdbException;
 import java.util.function.IntSupplier;
 import org.slf4j.LoggerFactory;
 

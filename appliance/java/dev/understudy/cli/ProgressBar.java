@@ -1,6 +1,6 @@
 package dev.understudy.cli;
 
-import dev.understudy.vlog.LongWork;
+import dev.understudy.base.vlog.LongWork;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,14 +1,14 @@
 package dev.understudy.cli;
 
-import dev.understudy.disk.IoErrors;
-import dev.understudy.json.JsonDiagnosis;
-import dev.understudy.json.JsonException;
-import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonToken;
-import dev.understudy.record.EphemeralColumns;
-import dev.understudy.schema.DatabaseSchema;
-import dev.understudy.schema.OvsdbException;
-import dev.understudy.schema.SchemaReader;
+import dev.understudy.data.json.JsonDiagnosis;
+import dev.understudy.data.json.JsonException;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.data.schema.SchemaReader;
+import dev.understudy.store.disk.IoErrors;
+import dev.understudy.store.record.EphemeralColumns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

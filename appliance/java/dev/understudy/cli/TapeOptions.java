@@ -1,8 +1,8 @@
 package dev.understudy.cli;
 
-import dev.understudy.replay.Recording;
-import dev.understudy.replay.Replay;
-import dev.understudy.replay.Tape;
+import dev.understudy.base.replay.Recording;
+import dev.understudy.base.replay.Replay;
+import dev.understudy.base.replay.Tape;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;

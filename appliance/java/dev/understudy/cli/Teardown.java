@@ -1,6 +1,6 @@
 package dev.understudy.cli;
 
-import dev.understudy.disk.DiskWatch;
+import dev.understudy.store.disk.DiskWatch;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

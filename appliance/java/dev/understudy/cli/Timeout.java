@@ -1,6 +1,6 @@
 package dev.understudy.cli;
 
-import dev.understudy.vlog.Vlog;
+import dev.understudy.base.vlog.Vlog;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

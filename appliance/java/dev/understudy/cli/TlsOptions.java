@@ -1,6 +1,6 @@
 package dev.understudy.cli;
 
-import dev.understudy.tls.TlsSettings;
+import dev.understudy.net.tls.TlsSettings;
 import java.nio.file.Path;
 import java.util.List;
 

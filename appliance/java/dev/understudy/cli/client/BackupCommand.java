@@ -1,14 +1,14 @@
 package dev.understudy.cli.client;
 
+import dev.understudy.base.vlog.LongWork;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Terminal;
-import dev.understudy.json.JsonStream;
-import dev.understudy.json.JsonWriter;
-import dev.understudy.schema.ColumnSchema;
-import dev.understudy.schema.DatabaseSchema;
-import dev.understudy.schema.DatumWriter;
-import dev.understudy.schema.TableSchema;
-import dev.understudy.vlog.LongWork;
+import dev.understudy.data.json.JsonStream;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.DatumWriter;
+import dev.understudy.data.schema.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
 

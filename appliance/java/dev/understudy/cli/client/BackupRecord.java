@@ -1,9 +1,9 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.client.SystemError;
-import dev.understudy.json.JsonWriter;
-import dev.understudy.json.PartwiseText;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.json.PartwiseText;
+import dev.understudy.net.client.SystemError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,15 +1,15 @@
 package dev.understudy.cli.client;
 
-import dev.understudy.json.JsonWriter;
-import dev.understudy.value.Atom;
-import dev.understudy.value.AtomMap;
-import dev.understudy.value.AtomSet;
-import dev.understudy.value.BooleanAtom;
-import dev.understudy.value.Datum;
-import dev.understudy.value.IntegerAtom;
-import dev.understudy.value.RealAtom;
-import dev.understudy.value.StringAtom;
-import dev.understudy.value.UuidAtom;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.value.Atom;
+import dev.understudy.data.value.AtomMap;
+import dev.understudy.data.value.AtomSet;
+import dev.understudy.data.value.BooleanAtom;
+import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.IntegerAtom;
+import dev.understudy.data.value.RealAtom;
+import dev.understudy.data.value.StringAtom;
+import dev.understudy.data.value.UuidAtom;
 import java.util.Iterator;
 
 /** Values without punctuation, for scripts that know what to expect: elements with spaces between them, pairs as {@code k=v}. */

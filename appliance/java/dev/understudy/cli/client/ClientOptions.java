@@ -1,5 +1,6 @@
 package dev.understudy.cli.client;
 
+import dev.understudy.base.vlog.Vlog;
 import dev.understudy.cli.DaemonOptions;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.LocalManuals;
@@ -8,9 +9,8 @@ import dev.understudy.cli.Option;
 import dev.understudy.cli.TapeOptions;
 import dev.understudy.cli.Timeout;
 import dev.understudy.cli.TlsOptions;
-import dev.understudy.control.Version;
-import dev.understudy.tls.TlsSettings;
-import dev.understudy.vlog.Vlog;
+import dev.understudy.net.tls.TlsSettings;
+import dev.understudy.server.control.Version;
 import java.util.ArrayList;
 import java.util.List;
 

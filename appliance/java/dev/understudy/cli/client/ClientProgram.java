@@ -10,7 +10,7 @@ import dev.understudy.cli.OptionParser;
 import dev.understudy.cli.ProgramExit;
 import dev.understudy.cli.Teardown;
 import dev.understudy.cli.client.ClientCommand.Needs;
-import dev.understudy.json.JsonException;
+import dev.understudy.data.json.JsonException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

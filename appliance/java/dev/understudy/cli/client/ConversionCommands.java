@@ -1,8 +1,8 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.SchemaFile;
-import dev.understudy.json.JsonWriter;
-import dev.understudy.schema.DatabaseSchema;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.DatabaseSchema;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.json.JsonWriter;
-import dev.understudy.schema.ColumnSchema;
-import dev.understudy.schema.ColumnType;
-import dev.understudy.schema.DatabaseSchema;
-import dev.understudy.schema.TableSchema;
-import dev.understudy.value.AtomType;
-import dev.understudy.value.Datum;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.ColumnType;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.AtomType;
+import dev.understudy.data.value.Datum;
 import java.util.ArrayList;
 import java.util.List;
 

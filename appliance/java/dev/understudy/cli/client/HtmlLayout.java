@@ -1,6 +1,6 @@
 package dev.understudy.cli.client;
 
-import dev.understudy.value.UuidAtom;
+import dev.understudy.data.value.UuidAtom;
 import java.nio.charset.StandardCharsets;
 
 /** An HTML table. A row's own UUID is an anchor, every other UUID a link to it; both show their first digits only. */

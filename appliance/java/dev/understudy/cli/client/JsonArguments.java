@@ -1,10 +1,10 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.json.JsonDiagnosis;
-import dev.understudy.json.JsonException;
-import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonToken;
+import dev.understudy.data.json.JsonDiagnosis;
+import dev.understudy.data.json.JsonException;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
 import java.nio.charset.StandardCharsets;
 
 /** JSON in arguments. */

@@ -1,8 +1,8 @@
 package dev.understudy.cli.client;
 
-import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonText;
-import dev.understudy.json.JsonWriter;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonText;
+import dev.understudy.data.json.JsonWriter;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 

@@ -1,14 +1,14 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.client.SystemError;
-import dev.understudy.control.Command;
-import dev.understudy.control.CommandException;
-import dev.understudy.control.CommandReply;
-import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonText;
-import dev.understudy.json.JsonWriter;
-import dev.understudy.wire.JsonRpcMessage;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonText;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.net.client.SystemError;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.server.control.Command;
+import dev.understudy.server.control.CommandException;
+import dev.understudy.server.control.CommandReply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

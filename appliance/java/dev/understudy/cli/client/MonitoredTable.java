@@ -1,10 +1,10 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.json.JsonWriter;
-import dev.understudy.json.NameTable;
-import dev.understudy.schema.ColumnSchema;
-import dev.understudy.schema.TableSchema;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.json.NameTable;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.TableSchema;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

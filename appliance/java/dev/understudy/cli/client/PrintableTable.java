@@ -1,13 +1,13 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonText;
-import dev.understudy.json.JsonWriter;
-import dev.understudy.schema.ColumnType;
-import dev.understudy.schema.DatumText;
-import dev.understudy.schema.DatumWriter;
-import dev.understudy.value.Datum;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonText;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ColumnType;
+import dev.understudy.data.schema.DatumText;
+import dev.understudy.data.schema.DatumWriter;
+import dev.understudy.data.value.Datum;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

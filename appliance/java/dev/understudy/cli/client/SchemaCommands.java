@@ -1,10 +1,10 @@
 package dev.understudy.cli.client;
 
-import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonText;
-import dev.understudy.schema.ColumnSchema;
-import dev.understudy.schema.DatabaseSchema;
-import dev.understudy.schema.TableSchema;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonText;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.TableSchema;
 import java.util.List;
 
 /** Commands that print schemas, or parts of them. Tables and columns come in the order of their names. */

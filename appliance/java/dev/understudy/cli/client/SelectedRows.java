@@ -1,16 +1,16 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonStream;
-import dev.understudy.json.JsonToken;
-import dev.understudy.json.JsonWriter;
-import dev.understudy.json.NameTable;
-import dev.understudy.schema.ColumnSchema;
-import dev.understudy.schema.DatumReader;
-import dev.understudy.schema.TableSchema;
-import dev.understudy.value.Datum;
-import dev.understudy.value.Interner;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonStream;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.json.NameTable;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.DatumReader;
+import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.Interner;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

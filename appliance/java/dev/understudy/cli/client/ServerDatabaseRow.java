@@ -1,10 +1,10 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.json.JsonException;
-import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonToken;
-import dev.understudy.json.JsonWriter;
+import dev.understudy.data.json.JsonException;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.json.JsonWriter;
 
 /**
  * What a server says about one of its databases in {@code _Server} (ovsdb-server(5)).

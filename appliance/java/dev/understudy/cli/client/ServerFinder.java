@@ -2,11 +2,11 @@ package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Teardown;
-import dev.understudy.client.Dialer;
-import dev.understudy.client.RpcConnection;
-import dev.understudy.client.SystemError;
-import dev.understudy.socket.MalformedRemoteException;
-import dev.understudy.socket.Remote;
+import dev.understudy.net.client.Dialer;
+import dev.understudy.net.client.RpcConnection;
+import dev.understudy.net.client.SystemError;
+import dev.understudy.net.socket.MalformedRemoteException;
+import dev.understudy.net.socket.Remote;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;

@@ -1,16 +1,16 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.client.RpcConnection;
-import dev.understudy.client.SystemError;
-import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonStream;
-import dev.understudy.json.JsonText;
-import dev.understudy.json.JsonToken;
-import dev.understudy.json.JsonWriter;
-import dev.understudy.schema.DatabaseSchema;
-import dev.understudy.schema.SchemaReader;
-import dev.understudy.wire.JsonRpcMessage;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonStream;
+import dev.understudy.data.json.JsonText;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.SchemaReader;
+import dev.understudy.net.client.RpcConnection;
+import dev.understudy.net.client.SystemError;
+import dev.understudy.net.wire.JsonRpcMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonText;
-import dev.understudy.json.JsonToken;
-import dev.understudy.json.JsonWriter;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonText;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.json.JsonWriter;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonToken;
-import dev.understudy.schema.ColumnSchema;
-import dev.understudy.schema.DatumReader;
-import dev.understudy.schema.OvsdbException;
-import dev.understudy.value.Interner;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.DatumReader;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.data.value.Interner;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;

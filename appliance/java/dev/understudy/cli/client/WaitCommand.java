@@ -1,10 +1,10 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.client.RpcConnection;
-import dev.understudy.client.SystemError;
-import dev.understudy.json.JsonWriter;
-import dev.understudy.wire.JsonRpcMessage;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.net.client.RpcConnection;
+import dev.understudy.net.client.SystemError;
+import dev.understudy.net.wire.JsonRpcMessage;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,10 +1,10 @@
 package dev.understudy.cli.server;
 
-import dev.understudy.archive.ArchiveLimits;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
-import dev.understudy.configuration.ArchiveSettings;
-import dev.understudy.timeline.TimeText;
+import dev.understudy.serve.configuration.ArchiveSettings;
+import dev.understudy.serve.timeline.TimeText;
+import dev.understudy.store.archive.ArchiveLimits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

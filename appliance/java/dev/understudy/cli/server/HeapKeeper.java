@@ -1,7 +1,7 @@
 package dev.understudy.cli.server;
 
-import dev.understudy.monitor.Monitors;
-import dev.understudy.server.Administration;
+import dev.understudy.data.monitor.Monitors;
+import dev.understudy.server.assembly.Administration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

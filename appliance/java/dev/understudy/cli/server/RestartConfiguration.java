@@ -1,10 +1,10 @@
 package dev.understudy.cli.server;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.configuration.AdministrationException;
-import dev.understudy.configuration.Configuration;
-import dev.understudy.configuration.ConfigurationReader;
-import dev.understudy.configuration.ConfigurationWriter;
+import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.configuration.Configuration;
+import dev.understudy.serve.configuration.ConfigurationReader;
+import dev.understudy.serve.configuration.ConfigurationWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package dev.understudy.cli.server;
 
-import dev.understudy.configuration.ServerOptions;
-import dev.understudy.server.Server;
+import dev.understudy.serve.configuration.ServerOptions;
+import dev.understudy.server.assembly.Server;
 import java.util.List;
 
 /** The program {@code ovsdb-server} (ovsdb-server(1)). */

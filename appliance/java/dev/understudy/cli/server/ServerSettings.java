@@ -1,15 +1,15 @@
 package dev.understudy.cli.server;
 
+import dev.understudy.base.replay.Tape;
 import dev.understudy.cli.DaemonOptions;
-import dev.understudy.configuration.ArchiveSettings;
-import dev.understudy.configuration.Configuration;
-import dev.understudy.configuration.ConfigurationFile;
-import dev.understudy.configuration.Durability;
-import dev.understudy.configuration.FailoverSettings;
-import dev.understudy.configuration.TlsNames;
-import dev.understudy.observe.HttpSettings;
-import dev.understudy.replay.Tape;
-import dev.understudy.rpc.Credentials;
+import dev.understudy.net.rpc.Credentials;
+import dev.understudy.serve.configuration.ArchiveSettings;
+import dev.understudy.serve.configuration.Configuration;
+import dev.understudy.serve.configuration.ConfigurationFile;
+import dev.understudy.serve.configuration.Durability;
+import dev.understudy.serve.configuration.FailoverSettings;
+import dev.understudy.serve.configuration.TlsNames;
+import dev.understudy.server.http.HttpSettings;
 import java.nio.file.Path;
 
 /**

@@ -1,9 +1,9 @@
 package dev.understudy.cli.server;
 
-import dev.understudy.failover.RoleStatus;
-import dev.understudy.group.Health;
-import dev.understudy.peering.DatabaseStatus;
-import dev.understudy.server.Administration;
+import dev.understudy.net.group.Health;
+import dev.understudy.serve.role.DatabaseStatus;
+import dev.understudy.serve.role.RoleStatus;
+import dev.understudy.server.assembly.Administration;
 import java.util.StringJoiner;
 
 /** How a server is doing, in one line: what {@code systemctl status} shows of it. */

@@ -2,11 +2,11 @@ package dev.understudy.cli.tool;
 
 import dev.understudy.cli.Command;
 import dev.understudy.cli.FatalException;
-import dev.understudy.clusterfile.ClusterHeader;
-import dev.understudy.clusterfile.ClusterReader;
-import dev.understudy.record.FileKind;
-import dev.understudy.record.RecordFile;
-import dev.understudy.value.UuidAtom;
+import dev.understudy.cluster.file.ClusterHeader;
+import dev.understudy.cluster.file.ClusterReader;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.record.FileKind;
+import dev.understudy.store.record.RecordFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

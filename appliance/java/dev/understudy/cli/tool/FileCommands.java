@@ -3,13 +3,13 @@ package dev.understudy.cli.tool;
 import dev.understudy.cli.Command;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.SchemaFile;
-import dev.understudy.control.Version;
-import dev.understudy.schema.DatabaseSchema;
-import dev.understudy.schema.ErrorTag;
-import dev.understudy.schema.OvsdbException;
-import dev.understudy.storage.DatabaseCreator;
-import dev.understudy.storage.DatabaseRewriter;
-import dev.understudy.storage.DatabaseRewriter.Remark;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.server.control.Version;
+import dev.understudy.store.storage.DatabaseCreator;
+import dev.understudy.store.storage.DatabaseRewriter;
+import dev.understudy.store.storage.DatabaseRewriter.Remark;
 import java.nio.file.Path;
 
 /** The commands that write standalone files: create, compact, convert. */

@@ -2,10 +2,10 @@ package dev.understudy.cli.tool;
 
 import dev.understudy.cli.Command;
 import dev.understudy.cli.SchemaFile;
-import dev.understudy.clusterfile.ClusterReader;
-import dev.understudy.record.FileKind;
-import dev.understudy.record.RecordFile;
-import dev.understudy.schema.DatabaseSchema;
+import dev.understudy.cluster.file.ClusterReader;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.store.record.FileKind;
+import dev.understudy.store.record.RecordFile;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;

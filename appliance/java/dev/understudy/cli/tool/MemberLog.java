@@ -1,13 +1,13 @@
 package dev.understudy.cli.tool;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.clusterfile.ClusterHeader;
-import dev.understudy.clusterfile.ClusterReader;
-import dev.understudy.clusterfile.ClusterRecord;
-import dev.understudy.json.JsonWriter;
-import dev.understudy.record.FileKind;
-import dev.understudy.record.RecordFile;
-import dev.understudy.value.UuidAtom;
+import dev.understudy.cluster.file.ClusterHeader;
+import dev.understudy.cluster.file.ClusterReader;
+import dev.understudy.cluster.file.ClusterRecord;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.record.FileKind;
+import dev.understudy.store.record.RecordFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;

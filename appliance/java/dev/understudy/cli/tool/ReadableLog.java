@@ -1,15 +1,15 @@
 package dev.understudy.cli.tool;
 
-import dev.understudy.clusterfile.ClusterHeader;
-import dev.understudy.clusterfile.ClusterReader;
-import dev.understudy.clusterfile.MemberLogFile;
-import dev.understudy.clusterfile.MemberSummary;
-import dev.understudy.disk.DamagedFileException;
-import dev.understudy.disk.IoErrors;
-import dev.understudy.raft.DirectoryExport;
-import dev.understudy.record.FileKind;
-import dev.understudy.record.RecordFile;
-import dev.understudy.schema.OvsdbException;
+import dev.understudy.cluster.file.ClusterHeader;
+import dev.understudy.cluster.file.ClusterReader;
+import dev.understudy.cluster.file.MemberLogFile;
+import dev.understudy.cluster.file.MemberSummary;
+import dev.understudy.cluster.raft.DirectoryExport;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.store.disk.DamagedFileException;
+import dev.understudy.store.disk.IoErrors;
+import dev.understudy.store.record.FileKind;
+import dev.understudy.store.record.RecordFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

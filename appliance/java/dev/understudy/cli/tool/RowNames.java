@@ -1,6 +1,6 @@
 package dev.understudy.cli.tool;
 
-import dev.understudy.value.UuidAtom;
+import dev.understudy.data.value.UuidAtom;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.understudy.cli.tool;
 
-import dev.understudy.value.UuidAtom;
+import dev.understudy.data.value.UuidAtom;
 
 /** The ids of clusters and servers as people see them: the first four digits. */
 final class ShortIds {

@@ -1,10 +1,10 @@
 package dev.understudy.cli.tool;
 
 import dev.understudy.cli.DefaultDirectories;
-import dev.understudy.disk.Disk;
-import dev.understudy.disk.FileLocks;
-import dev.understudy.disk.LocalDisk;
-import dev.understudy.engine.UuidSource;
+import dev.understudy.data.engine.UuidSource;
+import dev.understudy.store.disk.Disk;
+import dev.understudy.store.disk.FileLocks;
+import dev.understudy.store.disk.LocalDisk;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.InstantSource;

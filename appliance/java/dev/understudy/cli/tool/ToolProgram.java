@@ -1,5 +1,6 @@
 package dev.understudy.cli.tool;
 
+import dev.understudy.base.vlog.Vlog;
 import dev.understudy.cli.Command;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
@@ -8,9 +9,8 @@ import dev.understudy.cli.LogOptions;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.OptionParser;
 import dev.understudy.cli.ProgramExit;
-import dev.understudy.control.Version;
-import dev.understudy.transact.RandomUuids;
-import dev.understudy.vlog.Vlog;
+import dev.understudy.serve.transact.RandomUuids;
+import dev.understudy.server.control.Version;
 import java.util.List;
 import java.util.Map;
 

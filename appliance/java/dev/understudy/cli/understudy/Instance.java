@@ -1,10 +1,10 @@
 package dev.understudy.cli.understudy;
 
-import dev.understudy.clusterfile.ClusterHeader;
-import dev.understudy.clusterfile.MemberSummary;
-import dev.understudy.group.GroupException;
-import dev.understudy.group.MemberAddress;
-import dev.understudy.schema.OvsdbException;
+import dev.understudy.cluster.file.ClusterHeader;
+import dev.understudy.cluster.file.MemberSummary;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.net.group.GroupException;
+import dev.understudy.net.group.MemberAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.understudy.cli.understudy;
 
 import dev.understudy.cli.DefaultDirectories;
-import dev.understudy.clusterfile.ClusterHeader;
+import dev.understudy.cluster.file.ClusterHeader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

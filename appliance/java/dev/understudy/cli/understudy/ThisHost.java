@@ -1,6 +1,6 @@
 package dev.understudy.cli.understudy;
 
-import dev.understudy.client.SystemError;
+import dev.understudy.net.client.SystemError;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,15 +1,15 @@
 package dev.understudy.cli.understudy;
 
-import dev.understudy.archive.ArchiveException;
 import dev.understudy.cli.Command;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.ProgressBar;
 import dev.understudy.cli.Terminal;
-import dev.understudy.schema.OvsdbException;
-import dev.understudy.timeline.Request;
-import dev.understudy.timeline.Timeline;
-import dev.understudy.wire.JsonRpcMessage;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.serve.timeline.Request;
+import dev.understudy.serve.timeline.Timeline;
+import dev.understudy.store.archive.ArchiveException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,7 +1,7 @@
 package dev.understudy.cli.understudy;
 
-import dev.understudy.json.JsonReader;
-import dev.understudy.vlog.Durations;
+import dev.understudy.base.vlog.Durations;
+import dev.understudy.data.json.JsonReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.understudy.cli.understudy;
 
-import dev.understudy.observe.NumberText;
-import dev.understudy.vlog.Durations;
+import dev.understudy.base.vlog.Durations;
+import dev.understudy.server.http.NumberText;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.understudy.cli.understudy;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.json.JsonReader;
-import dev.understudy.json.JsonText;
-import dev.understudy.json.JsonToken;
-import dev.understudy.wire.JsonRpcMessage;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonText;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.net.wire.JsonRpcMessage;
 import java.nio.charset.StandardCharsets;
 
 /** What a server has answered to a transaction. */

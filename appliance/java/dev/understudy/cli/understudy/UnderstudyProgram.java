@@ -1,5 +1,7 @@
 package dev.understudy.cli.understudy;
 
+import dev.understudy.base.replay.Tape;
+import dev.understudy.base.vlog.Vlog;
 import dev.understudy.cli.Command;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
@@ -11,13 +13,11 @@ import dev.understudy.cli.ProgramExit;
 import dev.understudy.cli.Terminal;
 import dev.understudy.cli.Timeout;
 import dev.understudy.cli.TlsOptions;
-import dev.understudy.client.Dialer;
-import dev.understudy.client.RpcConnection;
-import dev.understudy.control.Version;
-import dev.understudy.replay.Tape;
-import dev.understudy.socket.MalformedRemoteException;
-import dev.understudy.socket.Remote;
-import dev.understudy.vlog.Vlog;
+import dev.understudy.net.client.Dialer;
+import dev.understudy.net.client.RpcConnection;
+import dev.understudy.net.socket.MalformedRemoteException;
+import dev.understudy.net.socket.Remote;
+import dev.understudy.server.control.Version;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

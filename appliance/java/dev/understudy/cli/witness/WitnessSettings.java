@@ -1,8 +1,8 @@
 package dev.understudy.cli.witness;
 
 import dev.understudy.cli.DaemonOptions;
-import dev.understudy.group.GroupSettings;
-import dev.understudy.vote.Electorate;
+import dev.understudy.net.group.GroupSettings;
+import dev.understudy.pair.vote.Electorate;
 import java.nio.file.Path;
 
 /**

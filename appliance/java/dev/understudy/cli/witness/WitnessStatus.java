@@ -1,16 +1,16 @@
 package dev.understudy.cli.witness;
 
-import dev.understudy.control.CommandException;
-import dev.understudy.control.CommandReply;
-import dev.understudy.control.ReplyOptions;
-import dev.understudy.failover.Register;
-import dev.understudy.failover.ServerId;
-import dev.understudy.group.GroupView;
-import dev.understudy.group.Health;
-import dev.understudy.group.Member;
-import dev.understudy.group.Presence;
-import dev.understudy.json.JsonWriter;
-import dev.understudy.vote.VoteStatus;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.net.group.GroupView;
+import dev.understudy.net.group.Health;
+import dev.understudy.net.group.Member;
+import dev.understudy.net.group.Presence;
+import dev.understudy.pair.vote.VoteStatus;
+import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.ServerId;
+import dev.understudy.server.control.CommandException;
+import dev.understudy.server.control.CommandReply;
+import dev.understudy.server.control.ReplyOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;

@@ -10,7 +10,7 @@ final class BenchSchema {
     static final String DATABASE = "Bench";
 
     /** The same for pairs: a port with the number in its name is their mark. */
-    static final dev.understudy.harness.pair.Database PAIR = new dev.understudy.harness.pair.Database(DATABASE,
+    static final dev.understudy.support.pair.Database PAIR = new dev.understudy.support.pair.Database(DATABASE,
             "{'op':'insert','table':'Port','row':{'name':'mark-NUMBER'}}", "{'op':'select','table':'Port','where':[['name','==','mark-NUMBER']]}");
 
     static final String TEXT = """

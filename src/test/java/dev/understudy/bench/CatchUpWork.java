@@ -1,6 +1,6 @@
 package dev.understudy.bench;
 
-import dev.understudy.harness.pair.Pair;
+import dev.understudy.support.pair.Pair;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

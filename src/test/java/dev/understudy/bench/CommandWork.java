@@ -1,6 +1,6 @@
 package dev.understudy.bench;
 
-import dev.understudy.harness.pair.Shell;
+import dev.understudy.support.pair.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

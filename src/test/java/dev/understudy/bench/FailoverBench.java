@@ -1,6 +1,6 @@
 package dev.understudy.bench;
 
-import dev.understudy.harness.pair.Fault;
+import dev.understudy.support.pair.Fault;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

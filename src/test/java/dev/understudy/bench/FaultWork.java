@@ -1,10 +1,10 @@
 package dev.understudy.bench;
 
-import dev.understudy.harness.pair.Contents;
-import dev.understudy.harness.pair.Fault;
-import dev.understudy.harness.pair.Pair;
-import dev.understudy.harness.pair.Round;
-import dev.understudy.harness.pair.Trouble;
+import dev.understudy.support.pair.Contents;
+import dev.understudy.support.pair.Fault;
+import dev.understudy.support.pair.Pair;
+import dev.understudy.support.pair.Round;
+import dev.understudy.support.pair.Trouble;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

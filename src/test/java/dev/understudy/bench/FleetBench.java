@@ -1,6 +1,6 @@
 package dev.understudy.bench;
 
-import dev.understudy.harness.pair.Product;
+import dev.understudy.support.pair.Product;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

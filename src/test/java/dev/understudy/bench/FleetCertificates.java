@@ -1,7 +1,7 @@
 package dev.understudy.bench;
 
-import dev.understudy.real.Certificates;
-import dev.understudy.tls.OpenSslProvider;
+import dev.understudy.net.tls.OpenSslProvider;
+import dev.understudy.support.Certificates;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;

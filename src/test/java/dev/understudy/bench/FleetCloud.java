@@ -1,8 +1,8 @@
 package dev.understudy.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.understudy.real.Json;
-import dev.understudy.real.Program;
+import dev.understudy.support.Json;
+import dev.understudy.support.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.understudy.bench;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.understudy.real.Json;
+import dev.understudy.support.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package dev.understudy.bench;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.understudy.real.Json;
+import dev.understudy.support.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;

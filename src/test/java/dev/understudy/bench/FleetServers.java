@@ -1,10 +1,10 @@
 package dev.understudy.bench;
 
-import dev.understudy.harness.pair.LoopbackHost;
-import dev.understudy.harness.pair.Ports;
-import dev.understudy.harness.pair.Waiting;
-import dev.understudy.harness.pair.Witness;
-import dev.understudy.real.Program;
+import dev.understudy.support.Program;
+import dev.understudy.support.pair.LoopbackHost;
+import dev.understudy.support.pair.Ports;
+import dev.understudy.support.pair.Waiting;
+import dev.understudy.support.pair.Witness;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package dev.understudy.bench;
 
-import dev.understudy.harness.pair.Ports;
-import dev.understudy.real.Certificates;
-import dev.understudy.real.Endpoint;
+import dev.understudy.support.Certificates;
+import dev.understudy.support.Endpoint;
+import dev.understudy.support.pair.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

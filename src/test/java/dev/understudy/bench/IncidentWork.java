@@ -1,9 +1,9 @@
 package dev.understudy.bench;
 
-import dev.understudy.pacemaker.Agent;
-import dev.understudy.pacemaker.Cluster;
-import dev.understudy.pacemaker.Incident;
-import dev.understudy.pacemaker.Trial;
+import dev.understudy.endtoend.pacemaker.Agent;
+import dev.understudy.endtoend.pacemaker.Cluster;
+import dev.understudy.endtoend.pacemaker.Incident;
+import dev.understudy.endtoend.pacemaker.Trial;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.understudy.bench;
 
-import dev.understudy.harness.pair.Client;
-import dev.understudy.harness.pair.Pair;
-import dev.understudy.real.Json;
+import dev.understudy.support.Json;
+import dev.understudy.support.pair.Client;
+import dev.understudy.support.pair.Pair;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.understudy.bench;
 
-import dev.understudy.harness.pair.Waiting;
+import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

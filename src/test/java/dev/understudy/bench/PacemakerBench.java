@@ -1,6 +1,6 @@
 package dev.understudy.bench;
 
-import dev.understudy.pacemaker.Incident;
+import dev.understudy.endtoend.pacemaker.Incident;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.understudy.bench;
 
-import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Pair;
+import dev.understudy.support.pair.Member;
+import dev.understudy.support.pair.Pair;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

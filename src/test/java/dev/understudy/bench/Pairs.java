@@ -1,14 +1,14 @@
 package dev.understudy.bench;
 
-import dev.understudy.harness.pair.Database;
-import dev.understudy.harness.pair.Host;
-import dev.understudy.harness.pair.LoopbackHost;
-import dev.understudy.harness.pair.ManualPair;
-import dev.understudy.harness.pair.Member;
-import dev.understudy.harness.pair.Pair;
-import dev.understudy.harness.pair.Product;
-import dev.understudy.harness.pair.VotingPair;
-import dev.understudy.harness.pair.Wiring;
+import dev.understudy.support.pair.Database;
+import dev.understudy.support.pair.Host;
+import dev.understudy.support.pair.LoopbackHost;
+import dev.understudy.support.pair.ManualPair;
+import dev.understudy.support.pair.Member;
+import dev.understudy.support.pair.Pair;
+import dev.understudy.support.pair.Product;
+import dev.understudy.support.pair.VotingPair;
+import dev.understudy.support.pair.Wiring;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

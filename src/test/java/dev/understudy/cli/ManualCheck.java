@@ -2,9 +2,9 @@ package dev.understudy.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.understudy.manual.Block;
-import dev.understudy.manual.Manual;
-import dev.understudy.manual.Section;
+import dev.understudy.cli.manual.Block;
+import dev.understudy.cli.manual.Manual;
+import dev.understudy.cli.manual.Section;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.client.ByteStream;
-import dev.understudy.client.RpcConnection;
+import dev.understudy.net.client.ByteStream;
+import dev.understudy.net.client.RpcConnection;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

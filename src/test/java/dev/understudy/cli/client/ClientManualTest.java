@@ -1,7 +1,7 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.ManualCheck;
-import dev.understudy.manual.Section;
+import dev.understudy.cli.manual.Section;
 import java.io.OutputStream;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

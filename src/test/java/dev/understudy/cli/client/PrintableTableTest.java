@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.OptionParser;
-import dev.understudy.json.JsonReader;
-import dev.understudy.schema.BaseType;
-import dev.understudy.schema.ColumnType;
-import dev.understudy.schema.DatumReader;
-import dev.understudy.value.AtomType;
-import dev.understudy.value.Interner;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.schema.BaseType;
+import dev.understudy.data.schema.ColumnType;
+import dev.understudy.data.schema.DatumReader;
+import dev.understudy.data.value.AtomType;
+import dev.understudy.data.value.Interner;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.understudy.cli.server;
 
-import dev.understudy.control.FakeAdministration;
+import dev.understudy.server.control.FakeAdministration;
 import java.util.List;
 
 /** A server process that has everything but databases: options, log, pidfile, control socket, signals. */

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import dev.understudy.harness.pair.Waiting;
-import dev.understudy.real.DatabaseFile;
-import dev.understudy.real.JsonRpcClient;
-import dev.understudy.real.ServerKind;
+import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.ServerKind;
+import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -1,15 +1,15 @@
 package dev.understudy.cli.server;
 
+import dev.understudy.base.vlog.CoverageRates;
+import dev.understudy.base.vlog.Vlog;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.LogOptions;
 import dev.understudy.cli.ManualCheck;
-import dev.understudy.configuration.FailoverSettings;
-import dev.understudy.control.Command;
-import dev.understudy.control.FakeAdministration;
-import dev.understudy.manual.Section;
-import dev.understudy.server.Configurator;
-import dev.understudy.vlog.CoverageRates;
-import dev.understudy.vlog.Vlog;
+import dev.understudy.cli.manual.Section;
+import dev.understudy.serve.configuration.FailoverSettings;
+import dev.understudy.server.assembly.Configurator;
+import dev.understudy.server.control.Command;
+import dev.understudy.server.control.FakeAdministration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

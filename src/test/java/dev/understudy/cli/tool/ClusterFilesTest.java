@@ -3,9 +3,9 @@ package dev.understudy.cli.tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.understudy.harness.pair.Waiting;
-import dev.understudy.real.Detached;
-import dev.understudy.real.Program;
+import dev.understudy.support.Detached;
+import dev.understudy.support.Program;
+import dev.understudy.support.pair.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

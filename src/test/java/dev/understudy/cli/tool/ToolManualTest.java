@@ -2,7 +2,7 @@ package dev.understudy.cli.tool;
 
 import dev.understudy.cli.Command;
 import dev.understudy.cli.ManualCheck;
-import dev.understudy.manual.Section;
+import dev.understudy.cli.manual.Section;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.understudy.real.Program;
-import dev.understudy.real.ServerKind;
+import dev.understudy.support.Program;
+import dev.understudy.support.ServerKind;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package dev.understudy.cli.understudy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.understudy.real.Program;
-import dev.understudy.real.ServerKind;
+import dev.understudy.support.Program;
+import dev.understudy.support.ServerKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

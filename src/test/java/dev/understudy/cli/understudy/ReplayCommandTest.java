@@ -5,16 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.client.Dialer;
-import dev.understudy.disk.FileLocks;
-import dev.understudy.real.DatabaseFile;
-import dev.understudy.real.JsonRpcClient;
-import dev.understudy.real.Program;
-import dev.understudy.real.ServerKind;
-import dev.understudy.real.ServerProcess;
-import dev.understudy.record.HistoryLimits;
-import dev.understudy.record.Position;
-import dev.understudy.storage.FileOptions;
+import dev.understudy.net.client.Dialer;
+import dev.understudy.store.disk.FileLocks;
+import dev.understudy.store.record.HistoryLimits;
+import dev.understudy.store.record.Position;
+import dev.understudy.store.storage.FileOptions;
+import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.Program;
+import dev.understudy.support.ServerKind;
+import dev.understudy.support.ServerProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -53,12 +53,12 @@ class ReplayCommandTest {
     private Path discarded(Path file) {
         transact(file, "{'op':'insert','table':'Item','row':{'name':'kept','words':['set',['a','b']]}}");
         Position end;
-        try (var kept = dev.understudy.storage.DatabaseFile.open(file, options())) {
+        try (var kept = dev.understudy.store.storage.DatabaseFile.open(file, options())) {
             end = kept.position();
         }
         transact(file, "{'op':'insert','table':'Item','row':{'name':'lost'}},{'op':'comment','comment':'a new one'}");
         transact(file, "{'op':'mutate','table':'Item','where':[['name','==','kept']],'mutations':[['words','insert','c'],['words','delete','a']]}");
-        try (var cut = dev.understudy.storage.DatabaseFile.open(file, options().upTo(end.index()))) {
+        try (var cut = dev.understudy.store.storage.DatabaseFile.open(file, options().upTo(end.index()))) {
             return cut.beginCut(end, "", 1).run().file();
         }
     }

@@ -1,10 +1,10 @@
 package dev.understudy.cli.witness;
 
+import dev.understudy.base.vlog.Vlog;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.LogOptions;
 import dev.understudy.cli.ManualCheck;
-import dev.understudy.manual.Section;
-import dev.understudy.vlog.Vlog;
+import dev.understudy.cli.manual.Section;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,0 +1,426 @@
+package dev.understudy.cluster.file;
+
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.disk.DamagedFileException;
+import dev.understudy.store.disk.Disk;
+import dev.understudy.store.disk.FileLocks;
+import dev.understudy.store.disk.FilePaths;
+import dev.understudy.store.disk.IoErrors;
+import dev.understudy.store.disk.LocalDisk;
+import dev.understudy.store.disk.LogFile;
+import dev.understudy.store.disk.Quarantine;
+import dev.understudy.store.record.AppendBuffer;
+import dev.understudy.store.record.FileKind;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.SortedMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file of a running member, which holds all of its state. It is locked while this is open. This class knows who the member is, serializes all changes of
+ * the {@link MemberLogFile}, and replaces that by a new one. Thread-safe; only the methods that change something wait for the disk.
+ */
+public final class ClusterFile implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
+
+    private final String name;
+    private final Path path;
+    private final Disk disk = new LocalDisk();
+    private final FileLocks.Held lock;
+    private final MemberHint hint;
+    private volatile MemberIdentity identity;
+    private volatile MemberSummary.Form form;
+    private volatile Vote vote = Vote.NONE;
+    /** Null until it has been opened, and while the member has no snapshot. */
+    private volatile MemberLogFile log;
+    private volatile boolean isRenaming;
+    private boolean hasLeft;
+    private boolean isClosed;
+
+    /** A change of the log. */
+    public interface Change {
+        void apply(MemberLogFile log) throws IOException;
+    }
+
+    private ClusterFile(Path given, FileLocks locks) {
+        this.name = given.toString();
+        this.path = FilePaths.followLinks(given);
+        this.lock = locks.lock(path, name);
+        this.hint = new MemberHint(path);
+        try {
+            identify();
+        } catch (RuntimeException e) {
+            lock.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Locks the file of a member and finds out who that is.
+     *
+     * @throws OvsdbException when it is locked, when neither it nor its {@link MemberHint} names a member, or when the server has left its cluster
+     */
+    public static ClusterFile open(Path given, FileLocks locks) {
+        return new ClusterFile(given, locks);
+    }
+
+    private void identify() {
+        MemberSummary summary;
+        try {
+            summary = MemberSummary.read(path);
+        } catch (OvsdbException e) {
+            if (hint.identity() == null || !mayBeDamaged(path)) {
+                throw e;
+            }
+            summary = new MemberSummary(MemberSummary.Form.OWN, hint.identity(), false);
+        }
+        if (summary.hasLeft()) {
+            throw left(name);
+        }
+        identity = summary.identity();
+        form = summary.form();
+    }
+
+    /** Whether a file that cannot be used is missing or damaged. A wrong permission is neither. */
+    static boolean mayBeDamaged(Path file) {
+        return Files.notExists(file) || Files.isReadable(file) && Files.isWritable(file);
+    }
+
+    /** The error for the file of a server that has left. */
+    public static OvsdbException left(String name) {
+        return new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": server has left the cluster; it cannot be added back (use \"ovsdb-tool join-cluster\" to "
+                + "add a new server)");
+    }
+
+    /** Who the member is. The origin is {@link ClusterHeader.Joining} or {@link ClusterHeader.Member}. */
+    public ClusterHeader header() {
+        return identity.header();
+    }
+
+    public MemberIdentity identity() {
+        return identity;
+    }
+
+    public MemberSummary.Form form() {
+        return form;
+    }
+
+    /** The election timer that the cluster began with, or that this member was told of last, in ms. */
+    public long electionTimerMs() {
+        return identity.electionTimerMs();
+    }
+
+    public Vote vote() {
+        return vote;
+    }
+
+    /** Null while the member has no snapshot. */
+    public MemberLogFile log() {
+        return log;
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** A hidden file beside this one, in which TLS settings from the database are remembered. */
+    public Path keys() {
+        return path.resolveSibling("." + path.getFileName() + ".keys");
+    }
+
+    /** Whether the file that is open still has its name. Waits for the disk, but not for a change. */
+    public boolean isInPlace() {
+        MemberLogFile open = log;
+        return open == null || open.isInPlace() || isRenaming || open != log;
+    }
+
+    /** Whether a path leads to the file. */
+    public boolean isOf(Path other) {
+        try {
+            return path.equals(other) || Files.isSameFile(path, other);
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    /**
+     * Reads a file in Understudy's form again, and drops what a power cut has torn.
+     *
+     * @return false when Open vSwitch's server has added entries; nothing has been changed then
+     * @throws DamagedFileException when the member may lack something that it has promised
+     */
+    public synchronized boolean reopen() throws IOException {
+        closeLog();
+        try {
+            return resume();
+        } catch (DamagedFileException e) {
+            // The notes that name the newest members may be among what is lost.
+            identity = hint.identityOr(identity);
+            throw e;
+        }
+    }
+
+    private boolean resume() throws IOException {
+        if (Files.notExists(path)) {
+            throw new DamagedFileException(path, "is missing");
+        } else if (!mayBeDamaged(path)) {
+            throw new AccessDeniedException(path.toString());
+        }
+        MemberScan scan = new MemberScan(path);
+        if (scan.isContinued) {
+            return false;
+        }
+        long droppedBytes = Files.size(path) - scan.end;
+        requireSynced(scan, droppedBytes > 0);
+        log = MemberLogFile.resume(path, scan);
+        vote = scan.vote;
+        if (droppedBytes > 0) {
+            LOG.warn("{}: torn at offset {}, as by a power cut: dropped {} bytes, which this server had not acknowledged", path, scan.end, droppedBytes);
+        }
+        saveHint();
+        return true;
+    }
+
+    private void requireSynced(MemberScan scan, boolean isTorn) throws DamagedFileException {
+        long synced = hint.index(header().serverId());
+        boolean lacksSynced = scan.lastIndex() < synced || scan.vote.term() < hint.term(header().serverId());
+        // A disk may write the unsynced end in any order, so a few intact records may follow a tear.
+        if (scan.tear != null && (lacksSynced || scan.followers > (synced < 0 ? 0 : MemberLogFile.UNSYNCED_LIMIT_ENTRIES))) {
+            throw new DamagedFileException(path, scan.tear);
+        } else if (!lacksSynced) {
+            return;
+        }
+        String loss = "ends with entry " + scan.lastIndex() + " in term " + scan.vote.term() + ", but there was more, up to entry " + synced + " at least";
+        if (isTorn || !(hint.identity().header().origin() instanceof ClusterHeader.Member member && member.servers().size() == 1)) {
+            throw new DamagedFileException(path, loss + " (if the files of all servers were replaced by older copies on purpose, remove " + hint.path() + ")");
+        }
+        LOG.warn("{}: {}: it is an older copy", path, loss);
+    }
+
+    /** Changes the log, durably. */
+    public synchronized void change(Change change) throws IOException {
+        if (log == null) {
+            throw new IOException(path + ": has no snapshot, or is closed");
+        }
+        change.apply(log);
+        log.sync();
+        saveHint();
+    }
+
+    private void saveHint() {
+        if (!hasLeft) {
+            hint.save(identity, log.lastIndex(), vote.term());
+        }
+    }
+
+    /** Notes that an entry is committed, so that a start can apply the log without a leader. It need not be durable, and a failure is only logged. */
+    public synchronized void saveCommitted(long index) {
+        try {
+            if (log != null && !hasLeft) {
+                log.appendCommitted(index);
+            }
+        } catch (IOException e) {
+            LOG.debug("{}: the commit index is not saved: {}", path, IoErrors.reason(e));
+            log.cleanQuietly();
+        }
+    }
+
+    /** Drops the entries from an index on. That is durable with the next entry. */
+    public synchronized void cut(long index) {
+        hint.lower(index - 1);
+        log.cut(index);
+    }
+
+    /** A server without a snapshot is in no majority yet, so its term is not saved before that arrives. */
+    public synchronized void saveVote(Vote next) throws IOException {
+        if (log != null) {
+            log.append(next);
+            log.sync();
+        }
+        vote = next;
+        if (log != null) {
+            saveHint();
+        }
+    }
+
+    /** Makes an empty file with the permissions of this one, in which its replacement is prepared. */
+    public Path prepare(String ending) throws IOException {
+        Path next = unfinished(ending);
+        disk.delete(next);
+        Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        if (Files.exists(path)) {
+            Files.setPosixFilePermissions(next, Files.getPosixFilePermissions(path));
+        }
+        return next;
+    }
+
+    /** The name that {@link #prepare} uses. */
+    public Path unfinished(String ending) {
+        return path.resolveSibling(path.getFileName() + ending);
+    }
+
+    /**
+     * Replaces the file by one that was converted from it.
+     *
+     * @param member who the member is by the new file
+     */
+    public synchronized void convert(MemberLogFile next, MemberIdentity member, Vote nextVote) throws IOException {
+        identity = member;
+        vote = nextVote;
+        replace(null, next, false);
+    }
+
+    /**
+     * Replaces the file, durably. There is always the old one or the new one. After a failure the old one is still in use, or every change fails.
+     *
+     * @param old the file that is open, or null. The caller closes it afterwards, since freeing its space may take long
+     * @param keepsEntries whether the entries behind the new snapshot are copied
+     */
+    public synchronized void replace(MemberLogFile old, MemberLogFile next, boolean keepsEntries) throws IOException {
+        if (isClosed || old != log) {
+            throw new ClosedChannelException();
+        }
+        if (keepsEntries) {
+            next.catchUpWith(old);
+        }
+        next.append(identity);
+        next.append(vote);
+        if (hasLeft) {
+            next.appendLeft();
+        }
+        next.sync();
+        hint.lower(next.lastIndex());
+        isRenaming = true;
+        try {
+            disk.rename(next.path(), path);
+            log = next.renamed(path);
+        } finally {
+            isRenaming = false;
+        }
+        form = MemberSummary.Form.OWN;
+        try {
+            disk.syncDirectory(FilePaths.directory(path));
+        } catch (IOException e) {
+            // A power cut may bring the old file back, so nothing may be written to the new one before the directory is synced.
+            try (old) {
+                log.close();
+            }
+            throw e;
+        }
+        saveHint();
+    }
+
+    /**
+     * The member has joined, or its cluster has other servers.
+     *
+     * @throws OvsdbException "I/O error" when that fails, as all methods that save the identity do
+     */
+    public synchronized void saveMembers(UuidAtom clusterId, SortedMap<UuidAtom, String> servers) {
+        ClusterHeader header = header();
+        save(new MemberIdentity(new ClusterHeader(clusterId, header.serverId(), header.name(), header.localAddress(), new ClusterHeader.Member(servers, null)),
+                electionTimerMs()));
+    }
+
+    /** A server that joins has found its cluster. That is saved with the first snapshot. */
+    public synchronized void setClusterId(UuidAtom clusterId) {
+        ClusterHeader header = header();
+        identity = new MemberIdentity(new ClusterHeader(clusterId, header.serverId(), header.name(), header.localAddress(), header.origin()),
+                electionTimerMs());
+    }
+
+    /** Does nothing for a server that has no snapshot yet. */
+    public synchronized void saveElectionTimer(long timerMs) {
+        if (log != null) {
+            save(new MemberIdentity(header(), timerMs));
+        }
+    }
+
+    private void save(MemberIdentity next) {
+        if (!next.equals(identity)) {
+            try {
+                change(open -> open.append(next));
+            } catch (IOException e) {
+                throw IoErrors.of(name + ": write failed", e);
+            }
+            identity = next;
+            saveHint();
+        }
+    }
+
+    /** The server has left the cluster, for good. A file that could not be opened stays as it is. */
+    public synchronized void saveLeft() {
+        try {
+            if (log != null) {
+                change(MemberLogFile::appendLeft);
+            }
+        } catch (IOException e) {
+            throw IoErrors.of(name + ": write failed", e);
+        } finally {
+            hasLeft = true;
+            hint.delete();
+        }
+    }
+
+    /**
+     * Quarantines the damaged state, and names a new server from now on, which has the same address and is to join through the given addresses.
+     *
+     * @param dateMs the time, in ms since 1970
+     * @return where the damaged state is now; null when it was missing
+     */
+    public synchronized Path rejoin(UuidAtom clusterId, UuidAtom serverId, List<String> remoteAddresses, long dateMs) throws IOException {
+        closeLog();
+        ClusterHeader next = new ClusterHeader(clusterId, serverId, header().name(), header().localAddress(), new ClusterHeader.Joining(remoteAddresses));
+        AppendBuffer record = new AppendBuffer(FileKind.CLUSTERED);
+        record.add(MemberIdentity.writeHeader(new JsonWriter(), next).toByteArray());
+        // A crash after this step leaves a member whose state is missing, which is repaired in the same way.
+        Path kept = Quarantine.keep(form == MemberSummary.Form.DIRECTORY || form == MemberSummary.Form.JOINING ? MemberDirectory.of(path, header().serverId())
+                : path, dateMs);
+        replace(path, Arrays.copyOf(record.bytes(), record.length()), disk);
+        identity = new MemberIdentity(next, electionTimerMs());
+        form = MemberSummary.Form.JOINING;
+        vote = Vote.NONE;
+        return kept;
+    }
+
+    /** Replaces a file, durably; there is always the old one or the new one. */
+    static void replace(Path file, byte[] contents, Disk disk) throws IOException {
+        Path temporary = FilePaths.temporary(file);
+        disk.delete(temporary);
+        try (FileChannel channel = disk.open(temporary, EnumSet.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw----")))) {
+            new LogFile(disk, temporary, channel, 0, null).write(contents, contents.length);
+            channel.force(true);
+        }
+        disk.rename(temporary, file);
+        disk.syncDirectory(FilePaths.directory(file));
+    }
+
+    private void closeLog() throws IOException {
+        try (MemberLogFile _ = log) {
+            log = null;
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        try (lock; hint) {
+            closeLog();
+        } catch (IOException e) {
+            LOG.debug("{}: cannot be closed: {}", path, IoErrors.reason(e));
+        }
+    }
+}

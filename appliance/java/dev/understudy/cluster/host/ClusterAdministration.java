@@ -1,0 +1,110 @@
+package dev.understudy.cluster.host;
+
+import dev.understudy.cluster.raft.BacklogThreshold;
+import dev.understudy.cluster.raft.FailureTest;
+import dev.understudy.serve.configuration.AdministrationException;
+import java.util.List;
+
+/**
+ * What an operator may ask about clustered databases. Each call may wait for other members. A refusal is an {@link AdministrationException} in the peer's words
+ * (ovsdb-server(1), "Cluster Commands").
+ */
+public interface ClusterAdministration {
+    /** Of a server that has no clustered databases and never had. */
+    ClusterAdministration NONE = new ClusterAdministration() {
+        @Override
+        public ClusterState state(String database) {
+            throw unknown();
+        }
+
+        @Override
+        public void leave(String database, boolean isForced) {
+            throw unknown();
+        }
+
+        @Override
+        public String remove(String database, String server) {
+            throw unknown();
+        }
+
+        @Override
+        public String setElectionTimer(String database, long timerMs) {
+            throw unknown();
+        }
+
+        @Override
+        public void setBacklogThreshold(String database, BacklogThreshold threshold) {
+            throw unknown();
+        }
+
+        @Override
+        public void addListener(String database, String server) {
+            throw unknown();
+        }
+
+        @Override
+        public void transferLeadership(String database, String server) {
+            throw unknown();
+        }
+
+        @Override
+        public void testFailure(FailureTest test) {
+            // It is nobody's member.
+        }
+    };
+
+    /** The refusal for a name that no clustered database has. */
+    static AdministrationException unknown() {
+        return new AdministrationException("unknown cluster");
+    }
+
+    /** How this server stands in the clusters of all databases, in the order of their names. */
+    default List<ClusterState> states() {
+        return List.of();
+    }
+
+    /** How this server stands in the cluster of a database. */
+    ClusterState state(String database);
+
+    /**
+     * Has this server leave the cluster for good; returns before it has.
+     *
+     * @param isForced whether it does so at once, without the others, who go on counting it as a member
+     */
+    void leave(String database, boolean isForced);
+
+    /**
+     * Has another server removed from the cluster; returns before it is.
+     *
+     * @param server its address, or the beginning of its id
+     * @return what to tell the operator
+     */
+    String remove(String database, String server);
+
+    /**
+     * Changes the election timer of a cluster.
+     *
+     * @return what to tell the operator
+     */
+    String setElectionTimer(String database, long timerMs);
+
+    /** Changes how much may wait for another member, until this server ends. */
+    void setBacklogThreshold(String database, BacklogThreshold threshold);
+
+    /**
+     * Has a member get the database and not vote any more; returns before it is so.
+     *
+     * @param server its address, or the beginning of its id
+     */
+    void addListener(String database, String server);
+
+    /**
+     * Has another member lead, and returns when it does.
+     *
+     * @param server its address, or the beginning of its id; null for the one that has most of the log
+     */
+    void transferLeadership(String database, String server);
+
+    /** Has something fail in the clusters of this process. */
+    void testFailure(FailureTest test);
+}

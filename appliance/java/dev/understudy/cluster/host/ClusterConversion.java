@@ -1,0 +1,202 @@
+package dev.understudy.cluster.host;
+
+import dev.understudy.cluster.raft.Entry;
+import dev.understudy.cluster.raft.Member;
+import dev.understudy.cluster.raft.MemberSupervisor;
+import dev.understudy.data.engine.Conversion;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.UuidSource;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.data.schema.SchemaReader;
+import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.serve.transact.ServedDatabase;
+import dev.understudy.serve.transact.Transactor;
+import dev.understudy.store.record.Position;
+import dev.understudy.store.storage.LoggedDatabase;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Brings a clustered database under another schema: whoever is asked tries it, and if the contents fit, the leader has the log say so and every member does it.
+ * Used on the database's writer, but for {@link #convert}.
+ */
+final class ClusterConversion {
+    /** How long a conversion waits for transactions that came before it to be committed, while those that come after it wait. */
+    private static final int WAIT_LIMIT_MS = 5_000;
+
+    private final ClusterIdentity self;
+    private final ClusterWriter writer;
+    private final CommitProgress progress;
+    private final ClusterStateMachine copy;
+    private final MemberSupervisor supervisor;
+    private final UuidSource uuids;
+    /** What this server has tried last, and where; or null. */
+    private Database tried;
+    private UuidAtom triedAt;
+    /** Who waits for that; or null. */
+    private Wish asked;
+    /** Whether this server has proposed it, as the leader. */
+    private boolean isProposed;
+    private volatile boolean isClosed;
+
+    /**
+     * What somebody wants.
+     *
+     * @param before what was served when he asked
+     * @param isPassedOn whether another member asked for a client of its own
+     * @param deadlineMs when it is given up if it has not begun
+     */
+    private record Wish(ServedDatabase before, DatabaseSchema schema, boolean isPassedOn, long deadlineMs, CompletableFuture<ServedDatabase> done) {}
+
+    ClusterConversion(ClusterIdentity self, ClusterWriter writer, CommitProgress progress, ClusterStateMachine copy, MemberSupervisor supervisor,
+            UuidSource uuids) {
+        this.self = self;
+        this.writer = writer;
+        this.progress = progress;
+        this.copy = copy;
+        this.supervisor = supervisor;
+        this.uuids = uuids;
+    }
+
+    /**
+     * Has the database converted. Any thread.
+     *
+     * @param expected what serves it now
+     * @return done, on the writer, with what serves it then; or fails with an {@link OvsdbException}
+     */
+    CompletableFuture<ServedDatabase> convert(ServedDatabase expected, DatabaseSchema schema) {
+        return begin(expected, schema, false);
+    }
+
+    /** The same for another member, which has tried it; returns what is to be said to that. */
+    CompletableFuture<byte[]> convert(DatabaseSchema schema) {
+        return begin(writer.served(), schema, true).handle((now, failure) -> failure == null ? ClusterMessage.YES : ClusterMessage.NO);
+    }
+
+    private CompletableFuture<ServedDatabase> begin(ServedDatabase expected, DatabaseSchema schema, boolean isPassedOn) {
+        Wish wish = new Wish(expected, schema, isPassedOn, writer.nowMs() + WAIT_LIMIT_MS, new CompletableFuture<>());
+        writer.execution().executeLong(() -> attempt(wish));
+        return wish.done;
+    }
+
+    private void attempt(Wish wish) {
+        Transactor transactor = writer.transactor();
+        try {
+            if (isClosed || writer.served() != wish.before) {
+                throw new OvsdbException(ErrorTag.ABORTED, "database " + wish.before.name() + " was removed or converted meanwhile");
+            } else if (wish.isPassedOn && progress.leading() == 0) {
+                throw new OvsdbException(ErrorTag.NOT_ALLOWED, "only the leader of the cluster converts database " + wish.before.name());
+            } else if (asked != null || !copy.isSettled()) {
+                if (writer.nowMs() >= wish.deadlineMs) {
+                    throw new OvsdbException(ErrorTag.TIMED_OUT, "transactions that came before are not committed yet");
+                }
+                transactor.setPaused(true);
+                writer.later(() -> writer.execution().executeLong(() -> attempt(wish)));
+            } else {
+                requireLasting(wish.schema);
+                tried = Conversion.convert(copy.database().snapshot(), wish.schema, uuids);
+                triedAt = progress.committed().id();
+                transactor.setPaused(true);
+                asked = wish;
+                isProposed = progress.leading() != 0;
+                if (!isProposed) {
+                    passOn(wish);
+                } else if (!propose(new Entry.Conversion(progress.leading(), triedAt, wish.schema.text()))) {
+                    fail(new OvsdbException(ErrorTag.ABORTED, "the cluster has another leader now"));
+                }
+            }
+        } catch (RuntimeException | Error e) {
+            transactor.setPaused(false);
+            wish.done.completeExceptionally(e);
+        }
+    }
+
+    private boolean propose(Entry entry) {
+        Member member = supervisor.member();
+        return member != null && member.propose(entry.term(), entry.encode()) != Member.NOT_TAKEN;
+    }
+
+    /** Asks the leader, until the log says that it is done. One that says nothing may be busy with it. */
+    private void passOn(Wish wish) {
+        if (asked != wish) {
+            return;
+        } else if (progress.leading() != 0) {
+            asked = null;
+            writer.execution().executeLong(() -> attempt(wish));
+            return;
+        }
+        String leader = supervisor.leader();
+        byte[] request = new JsonWriter().beginObject().name(ClusterMessage.CONVERT.word()).raw(wish.schema.text()).endObject().toByteArray();
+        Member member = supervisor.member();
+        CompletableFuture<byte[]> answer = member == null || leader == null || leader.equals(self.id()) ? CompletableFuture.completedFuture(ClusterMessage.NO)
+                : member.ask(leader, request);
+        answer.whenComplete((said, failure) -> writer.run(() -> {
+            if (failure == null && Arrays.equals(said, ClusterMessage.NO) && asked == wish && writer.nowMs() >= wish.deadlineMs) {
+                fail(new OvsdbException(ErrorTag.TIMED_OUT, "the leader of the cluster does not convert the database"));
+            } else if (failure != null || !Arrays.equals(said, ClusterMessage.YES)) {
+                writer.later(() -> passOn(wish));
+            }
+        }));
+    }
+
+    /** As Open vSwitch does: what is ephemeral on one server is not so on the others. */
+    private static void requireLasting(DatabaseSchema schema) {
+        for (TableSchema table : schema.tables()) {
+            for (ColumnSchema column : table.columns()) {
+                if (column.isEphemeral()) {
+                    throw new OvsdbException(ErrorTag.SYNTAX_ERROR, "Table " + table.name() + " column " + column.name()
+                            + " is ephemeral but clustered databases do not support ephemeral columns.");
+                }
+            }
+        }
+    }
+
+    private void fail(OvsdbException reason) {
+        Wish wish = asked;
+        asked = null;
+        tried = null;
+        if (wish != null) {
+            writer.transactor().setPaused(false);
+            wish.done.completeExceptionally(reason);
+        }
+    }
+
+    /** A conversion that this server has proposed and that is not in the log now will never be. */
+    void termBegan() {
+        if (isProposed) {
+            fail(new OvsdbException(ErrorTag.ABORTED, "the cluster has got another leader before the conversion was committed"));
+        }
+    }
+
+    /** The log says that a database is converted; returns what it is then. */
+    LoggedDatabase apply(LoggedDatabase log, byte[] schemaText) {
+        boolean isTried = tried != null && log.position().id().equals(triedAt) && Arrays.equals(tried.schema().text(), schemaText);
+        Database converted = isTried ? tried
+                : Conversion.convert(log.database().snapshot(), SchemaReader.read(new JsonReader(schemaText)), uuids);
+        Position position = log.positionAfterConversion(converted.schema());
+        tried = null;
+        return new LoggedDatabase(converted, log.ephemeral().in(converted.schema()), position);
+    }
+
+    /** Another database is served now; returns whether who waits for that tells everybody. */
+    boolean isAnswered(ServedDatabase last, ServedDatabase now) {
+        Wish wish = asked;
+        if (wish == null || wish.before != last) {
+            return false;
+        }
+        asked = null;
+        wish.done.complete(now);
+        return !wish.isPassedOn;
+    }
+
+    /** Begins no further conversion. Thread-safe. */
+    void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,91 @@
+package dev.understudy.cluster.host;
+
+import dev.understudy.cluster.raft.MemberClient;
+import dev.understudy.cluster.raft.Obstacles;
+import dev.understudy.data.value.UuidAtom;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes a new server into a cluster: finds the cluster, and asks its members until the log names this server. Reports why that makes no progress. */
+final class ClusterJoin {
+    private static final int RETRY_MS = 500;
+    private static final String SUBJECT = "join";
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
+
+    private final ClusterIdentity self;
+    private final Obstacles obstacles = new Obstacles();
+
+    ClusterJoin(ClusterIdentity self) {
+        this.self = self;
+    }
+
+    /** Why the join makes no progress; or null. Thread-safe. */
+    String obstacle() {
+        return obstacles.all();
+    }
+
+    /**
+     * Returns the id of the cluster, as soon as one of its members answers.
+     *
+     * @param wanted the id of the cluster, or null when any will do
+     */
+    UuidAtom find(MemberClient members, List<String> addresses, UuidAtom wanted) throws InterruptedException {
+        while (true) {
+            List<String> reasons = new ArrayList<>();
+            for (String address : addresses) {
+                try {
+                    UuidAtom found = members.cluster(address);
+                    if (found != null && (wanted == null || wanted.equals(found))) {
+                        obstacles.clear(SUBJECT);
+                        return found;
+                    }
+                    reasons.add(address + " is in another cluster");
+                } catch (IOException e) {
+                    LOG.debug("{} does not say which cluster is there: {}", address, e.getMessage());
+                    reasons.add(address + ": " + e.getMessage());
+                }
+            }
+            obstacles.failed(SUBJECT, self.database() + ": cannot find the cluster to join: " + String.join(", ", reasons));
+            Thread.sleep(RETRY_MS);
+        }
+    }
+
+    /** Asks to be added, until this server is a member. */
+    void request(MemberClient members, List<String> addresses, BooleanSupplier hasJoined) throws InterruptedException {
+        while (!hasJoined.getAsBoolean()) {
+            String obstacle = request(members, addresses);
+            if (obstacle == null) {
+                obstacles.clear(SUBJECT);
+            } else {
+                obstacles.failed(SUBJECT, self.database() + ": " + obstacle);
+            }
+            Thread.sleep(RETRY_MS);
+        }
+        obstacles.clear(SUBJECT);
+    }
+
+    /** Returns null when the leader has accepted. */
+    private String request(MemberClient members, List<String> addresses) {
+        List<String> reasons = new ArrayList<>();
+        for (String address : addresses) {
+            try {
+                byte[] answer = members.ask(address, ClusterMessage.JOIN.with(self.id(), self.address(), self.database()));
+                String refusal = ClusterMessage.refusal(answer);
+                if (Arrays.equals(answer, ClusterMessage.YES)) {
+                    return null;
+                } else if (refusal != null) {
+                    return address + " does not take this server into the cluster: " + refusal;
+                }
+                reasons.add(address + " knows of no leader");
+            } catch (IOException e) {
+                reasons.add(address + ": " + e.getMessage());
+            }
+        }
+        return "cannot join the cluster: " + String.join(", ", reasons);
+    }
+}

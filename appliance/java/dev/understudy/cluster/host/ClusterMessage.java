@@ -1,0 +1,94 @@
+package dev.understudy.cluster.host;
+
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.stream.Stream;
+
+/** What members of a cluster say to each other beside the log: an object with one member, whose name is one of these words. */
+enum ClusterMessage {
+    /** Transactions that the leader is to decide on; answered by {@link #YES} if it will. */
+    TRANSACTIONS("transactions"),
+    /** What became of transactions that changed nothing. */
+    ANSWERS("answers"),
+    /** A client has withdrawn a transaction. */
+    CANCEL("cancel"),
+    /** Whether the other member is there; answered by {@link #YES}, by the leader with the election timer in ms, or by {@link #NO} to who was removed. */
+    GREETING("greeting"),
+    /** How far the database has come where it is decided; answered by that index, or {@link #NO}. */
+    POSITION("position"),
+    /** The database is to be brought under a schema; answered by {@link #YES} when it is, or {@link #NO}. */
+    CONVERT("convert"),
+    /** Who is in line for locks at another member; the leader answers who holds them, others {@link #NO}. */
+    LOCKS("locks"),
+    /** Who holds a lock has changed: the other member is to ask by {@link #LOCKS}. */
+    HOLDERS("holders"),
+    /** Another member compares its contents with those here. Earlier releases answer {@link #NO}. */
+    VERIFY("verify"),
+    /** A server wants to be a member; answered by {@link #YES} when that is under way, or by why it cannot be. */
+    JOIN("join"),
+    /** A member is to be removed; answered as {@link #JOIN}. */
+    REMOVE("remove"),
+    /** A member is to have the database without a vote; answered as {@link #JOIN}. */
+    LISTEN("listen");
+
+    static final byte[] YES = {'y'};
+    static final byte[] NO = {'n'};
+    /** The answer to {@link #inquiry} if the server is a member. Earlier releases answer as to any greeting. */
+    static final byte[] LISTED = {'l'};
+
+    private final String word;
+
+    ClusterMessage(String word) {
+        this.word = word;
+    }
+
+    String word() {
+        return word;
+    }
+
+    static ClusterMessage of(String word) {
+        for (ClusterMessage message : values()) {
+            if (message.word.equals(word)) {
+                return message;
+            }
+        }
+        return null;
+    }
+
+    /** The message whose value is an array of words. */
+    byte[] with(String... words) {
+        JsonWriter text = new JsonWriter().beginObject().name(word).beginArray();
+        Stream.of(words).forEach(text::value);
+        return text.endArray().endObject().toByteArray();
+    }
+
+    /** The message without a value. */
+    byte[] alone() {
+        return new JsonWriter().beginObject().name(word).nullValue().endObject().toByteArray();
+    }
+
+    /** @param newestMembers the number of the newest set of members that the server knows of */
+    static byte[] greeting(String server, long newestMembers) {
+        return new JsonWriter().beginObject().name(GREETING.word).beginArray().value(server).value(newestMembers).endArray().endObject().toByteArray();
+    }
+
+    /** A greeting that asks whether a server is a member. */
+    static byte[] inquiry(String server) {
+        return new JsonWriter().beginObject().name(GREETING.word).beginArray().value(server).value(0).value(true).endArray().endObject().toByteArray();
+    }
+
+    /** Why the leader refuses a change of members, if its answer says so; else null. */
+    static String refusal(byte[] answer) {
+        return answer.length > 1 ? new String(answer, StandardCharsets.UTF_8) : null;
+    }
+
+    /** The next value as it stands. */
+    static byte[] raw(JsonReader reader) {
+        reader.peek();
+        int from = reader.position();
+        reader.skipValue();
+        return Arrays.copyOfRange(reader.text(), from, reader.position());
+    }
+}

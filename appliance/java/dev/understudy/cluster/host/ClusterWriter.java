@@ -1,0 +1,66 @@
+package dev.understudy.cluster.host;
+
+import dev.understudy.serve.transact.Execution;
+import dev.understudy.serve.transact.ServedDatabase;
+import dev.understudy.serve.transact.Transactor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The clustered database as it is served now, and the way onto its writer. A conversion replaces the first and keeps the second. Thread-safe. */
+final class ClusterWriter {
+    /** How long to wait before something is tried again that needs a leader. */
+    private static final int RETRY_MS = 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
+
+    private final Execution.Means means;
+    private volatile ServedDatabase served;
+
+    ClusterWriter(Execution.Means means) {
+        this.means = means;
+    }
+
+    /** @param next has its model already */
+    void serve(ServedDatabase next) {
+        served = next;
+    }
+
+    ServedDatabase served() {
+        return served;
+    }
+
+    Execution execution() {
+        return served.model().execution();
+    }
+
+    /** Call only on the writer. */
+    Transactor transactor() {
+        return execution().transactor();
+    }
+
+    /** Runs an action on the writer, with nothing half done, after all that was submitted before. */
+    void run(Runnable action) {
+        execution().executeInOrder(action);
+    }
+
+    /** The same a little later. */
+    void later(Runnable action) {
+        try {
+            means.timer().schedule(() -> run(action), RETRY_MS, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("{}: not trying again any more", served.name());
+        }
+    }
+
+    /** Milliseconds that never go back. */
+    long nowMs() {
+        return means.nowMs();
+    }
+
+    /** The time that records carry, in ms since 1970. */
+    long dateMs() {
+        return System.currentTimeMillis();
+    }
+}

@@ -1,0 +1,45 @@
+package dev.understudy.cluster.host;
+
+import dev.understudy.data.json.JsonReader;
+
+/**
+ * The envelope of the transactions that a member passes on to the leader.
+ *
+ * @param from the id of that member
+ * @param origin which start of it
+ * @param term the term whose leader is to take them
+ * @param transactions a reader at their array
+ */
+record ForwardedBatch(String from, String origin, long term, JsonReader transactions) {
+    /**
+     * The origin of a transaction travels among its client's locks, behind this mark, because earlier releases accept no further member. No lock can have such
+     * a name.
+     */
+    static final String ORIGIN_MARK = "=";
+
+    /** Returns null when a member of the object is missing. Members that a later release has added are skipped. */
+    static ForwardedBatch read(JsonReader message) {
+        String from = null;
+        String origin = null;
+        long term = CommitProgress.NO_TERM;
+        int transactions = -1;
+        message.beginObject();
+        while (message.nextMember()) {
+            switch (message.name()) {
+                case "from" -> from = message.readString();
+                case "origin" -> origin = message.readString();
+                case "term" -> term = message.readLong();
+                case "all" -> {
+                    message.peek();
+                    transactions = message.position();
+                    message.skipValue();
+                }
+                default -> message.skipValue();
+            }
+        }
+        if (from == null || origin == null || term == CommitProgress.NO_TERM || transactions < 0) {
+            return null;
+        }
+        return new ForwardedBatch(from, origin, term, new JsonReader(message.text(), transactions, message.position()));
+    }
+}

@@ -1,0 +1,208 @@
+package dev.understudy.cluster.host;
+
+import dev.understudy.cluster.raft.Entry;
+import dev.understudy.cluster.raft.Member;
+import dev.understudy.cluster.raft.MemberSupervisor;
+import dev.understudy.data.engine.AccessControl;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.RoleBasedAccess;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.serve.transact.MessageId;
+import dev.understudy.serve.transact.PendingTransaction;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The transactions that other members of the cluster pass on to this one while it leads. Each is taken once, however often it is sent. Used on the database's
+ * writer.
+ */
+final class IncomingTransactions {
+    private final ClusterWriter writer;
+    private final CommitProgress progress;
+    private final MemberSupervisor supervisor;
+    private final ClusterLocks locks;
+    private final Map<String, Origin> origins = new HashMap<>();
+
+    /** One start of one member. */
+    private static final class Origin {
+        private final String member;
+        private final Map<Long, PendingTransaction> open = new HashMap<>();
+        private long last;
+
+        Origin(String member) {
+            this.member = member;
+        }
+    }
+
+    IncomingTransactions(ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor, ClusterLocks locks) {
+        this.writer = writer;
+        this.progress = progress;
+        this.supervisor = supervisor;
+        this.locks = locks;
+    }
+
+    /** Another member's client. */
+    final class Client implements PendingTransaction.Client {
+        private final Origin origin;
+        private final String name;
+        private final long serial;
+        private final PendingTransaction.Identity identity;
+
+        private Client(Origin origin, String name, long serial, PendingTransaction.Identity identity) {
+            this.origin = origin;
+            this.name = name;
+            this.serial = serial;
+            this.identity = identity;
+        }
+
+        /** What the log says to the client. */
+        Entry.Reply reply(byte[] message) {
+            return new Entry.Reply(name, serial, message);
+        }
+
+        @Override
+        public boolean holdsLock(String lock) {
+            Long number = identity.locks().get(lock);
+            return number != null && locks.isHeldBy(name, number, lock);
+        }
+
+        @Override
+        public String description() {
+            return "a client of server " + Member.shortName(origin.member);
+        }
+
+        @Override
+        public boolean isReadOnly() {
+            return false;
+        }
+
+        @Override
+        public AccessControl accessTo(Database database) {
+            return identity.role().isEmpty() ? AccessControl.NONE : RoleBasedAccess.of(database, identity.role(), identity.name());
+        }
+
+        /** The answer to what changed something is in the log. */
+        @Override
+        public void answer(PendingTransaction transaction, byte[] text, int from, int to) {
+            byte[] message = Arrays.copyOfRange(text, from, to);
+            boolean isInLog = transaction.fate() == PendingTransaction.Fate.CHANGED;
+            writer.run(() -> {
+                origin.open.remove(serial);
+                if (!isInLog) {
+                    send(origin, serial, message, progress.leading());
+                }
+            });
+        }
+
+        @Override
+        public void canceled(PendingTransaction transaction) {}
+
+        @Override
+        public void outcomeUnknown(PendingTransaction transaction) {}
+
+        @Override
+        public void stopReading() {}
+
+        @Override
+        public void goOnReading() {}
+    }
+
+    /** Tells a member what became of a transaction, until it has heard that or another term has begun, in which it asks again. */
+    private void send(Origin origin, long serial, byte[] message, long term) {
+        Member member = supervisor.member();
+        if (member == null || term == 0 || term != progress.leading()) {
+            return;
+        }
+        JsonWriter text = new JsonWriter(message.length + 64).beginObject().name(ClusterMessage.ANSWERS.word()).beginArray();
+        text.beginArray().value(serial).value(progress.committed().index()).raw(message).endArray().endArray().endObject();
+        member.ask(origin.member, text.toByteArray()).whenComplete((answer, failure) -> {
+            if (failure != null) {
+                writer.later(() -> send(origin, serial, message, term));
+            }
+        });
+    }
+
+    /** Takes what another member sends; returns whether it was taken. The reader is at the object. */
+    boolean take(JsonReader message) {
+        ForwardedBatch batch = ForwardedBatch.read(message);
+        if (batch == null || !progress.leads() || batch.term() != progress.leading()) {
+            return false;
+        }
+        Optional.ofNullable(supervisor.member()).ifPresent(member -> member.hurry(batch.from()));
+        takeAll(origins.computeIfAbsent(batch.origin(), key -> new Origin(batch.from())), batch.origin(), batch.transactions());
+        return true;
+    }
+
+    private void takeAll(Origin origin, String name, JsonReader all) {
+        all.beginArray();
+        while (all.nextElement()) {
+            all.beginArray();
+            all.nextElement();
+            long serial = all.readLong();
+            all.nextElement();
+            long startNs = TimeUnit.MILLISECONDS.toNanos(writer.nowMs() - all.readLong());
+            all.nextElement();
+            String role = all.readString();
+            all.nextElement();
+            String commonName = readOptional(all);
+            all.nextElement();
+            PendingTransaction.Identity identity = new PendingTransaction.Identity(role, commonName, readLocks(all));
+            all.nextElement();
+            JsonRpcMessage request = JsonRpcMessage.parse(ClusterMessage.raw(all));
+            all.nextElement();
+            if (serial > origin.last) {
+                origin.last = serial;
+                MessageId id = new MessageId(request.text(), request.idFrom(), request.idTo());
+                Client client = new Client(origin, name, serial, identity);
+                PendingTransaction transaction = new PendingTransaction(client, writer.served(), request, id, startNs);
+                identity.locks().keySet().stream().filter(lock -> lock.startsWith(ForwardedBatch.ORIGIN_MARK))
+                        .forEach(lock -> transaction.setOrigin(lock.substring(ForwardedBatch.ORIGIN_MARK.length())));
+                origin.open.put(serial, transaction);
+                writer.served().model().transact(transaction, null);
+            }
+        }
+    }
+
+    private static String readOptional(JsonReader reader) {
+        if (reader.peek() == JsonToken.NULL) {
+            reader.readNull();
+            return null;
+        }
+        return reader.readString();
+    }
+
+    private static Map<String, Long> readLocks(JsonReader reader) {
+        Map<String, Long> held = new HashMap<>();
+        reader.beginObject();
+        while (reader.nextMember()) {
+            held.put(reader.name(), reader.readLong());
+        }
+        return held;
+    }
+
+    /** A client of another member has withdrawn a transaction. The reader is at the array. */
+    void cancel(JsonReader which) {
+        which.beginArray();
+        which.nextElement();
+        Origin origin = origins.get(which.readString());
+        which.nextElement();
+        PendingTransaction transaction = origin == null ? null : origin.open.remove(which.readLong());
+        if (transaction != null) {
+            writer.served().model().cancel(transaction, null);
+        }
+    }
+
+    /** This server does not lead any more: the others will pass on anew what it has not answered. */
+    void forget() {
+        List<PendingTransaction> open = origins.values().stream().flatMap(origin -> origin.open.values().stream()).toList();
+        origins.clear();
+        open.forEach(transaction -> writer.served().model().cancel(transaction, null));
+    }
+}

@@ -1,0 +1,55 @@
+package dev.understudy.cluster.host;
+
+import dev.understudy.cluster.raft.MemberSet;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A change of members that a server has requested, and the rules for it. A pure function of the members and of who can commit.
+ *
+ * @param message {@link ClusterMessage#JOIN}, {@link ClusterMessage#REMOVE} or {@link ClusterMessage#LISTEN}
+ */
+record MemberChange(ClusterMessage message, String server, String address) {
+    /** The members afterwards. A server that joins at the address of a listener takes its place as a listener. */
+    MemberSet applyTo(MemberSet present) {
+        if (message == ClusterMessage.REMOVE) {
+            return present.without(server);
+        } else if (message == ClusterMessage.LISTEN) {
+            return present.address(server) == null ? present : present.with(server, address, false);
+        }
+        MemberSet voting = present.with(server, address, true);
+        return voting.listeners().size() == present.listeners().size() ? voting : present.with(server, address, false);
+    }
+
+    /**
+     * Whether the change can be committed. It is in force as soon as it is in the log, so if it cannot, nothing is committed any more and it cannot be taken
+     * back either.
+     *
+     * @param confirmed the members that have just shown that they can commit
+     */
+    boolean canCommit(MemberSet present, Set<String> confirmed) {
+        Set<String> able = new HashSet<>(confirmed);
+        if (message == ClusterMessage.JOIN) {
+            // Ratis puts the change into the log only once the new server has caught up.
+            able.add(server);
+        }
+        return present.isMajority(confirmed) && applyTo(present).isMajority(able);
+    }
+
+    /** Why the change is refused; null when it is safe. */
+    String refusal(MemberSet present, Set<String> confirmed) {
+        if (canCommit(present, confirmed)) {
+            return null;
+        }
+        MemberSet next = applyTo(present);
+        if (next.voters().isEmpty()) {
+            return address + " is the only server of the cluster that votes";
+        }
+        String missing = (present.isMajority(confirmed) ? next : present).voters().entrySet().stream().filter(voter -> !confirmed.contains(voter.getKey()))
+                .map(Map.Entry::getValue).filter(other -> message != ClusterMessage.JOIN || !other.equals(address)).collect(Collectors.joining(", "));
+        return (message == ClusterMessage.JOIN ? "with " : "without ") + address + " the cluster would have no majority"
+                + (missing.isEmpty() ? "" : ": first start or kick " + missing);
+    }
+}

@@ -1,0 +1,113 @@
+package dev.understudy.cluster.host;
+
+import dev.understudy.cluster.raft.FailureTest;
+import dev.understudy.cluster.raft.MemberSet;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Carries out changes of members while this server leads, one at a time, by the rules of {@link MemberChange}. Thread-safe. */
+final class MemberChanges {
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
+
+    /** What the leader can do. A method throws an {@link IOException} when this server does not lead any more. */
+    interface Leader {
+        String self();
+
+        MemberSet members() throws IOException;
+
+        /** Appends an entry, and returns who has it on disk once they are enough, or the time is up. */
+        Set<String> confirm(Predicate<Set<String>> isEnough) throws IOException;
+
+        /** Returns when the change is committed. */
+        void change(MemberSet next) throws IOException;
+
+        /** Hands the lead over in the background, and then asks the next leader for this server's removal. */
+        void leave();
+
+        /** Why a server that joins makes no progress; or null. */
+        String obstacle(String server);
+    }
+
+    private final String database;
+    private final Leader leader;
+    private final Executor threads;
+    /** Those that are not finished. A server that joins asks again and again, through every member. */
+    private final Set<MemberChange> open = ConcurrentHashMap.newKeySet();
+    /** Ratis refuses a change of members while another is under way, and nobody repeats a kick: so they take turns. */
+    private final Lock turn = new ReentrantLock(true);
+
+    /** @param threads runs tasks that block */
+    MemberChanges(String database, Leader leader, Executor threads) {
+        this.database = database;
+        this.leader = leader;
+        this.threads = threads;
+    }
+
+    /** Begins a change, and answers as {@link ClusterMessage#JOIN} says. */
+    CompletableFuture<byte[]> take(MemberChange change) {
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        threads.execute(() -> {
+            try {
+                String refusal = open.contains(change) ? leader.obstacle(change.server()) : refusal(change);
+                boolean isNew = refusal == null && open.add(change);
+                answer.complete(refusal == null ? ClusterMessage.YES : refusal.getBytes(StandardCharsets.UTF_8));
+                if (isNew) {
+                    carryOutInTurn(change);
+                }
+            } catch (IOException | IllegalStateException e) {
+                // Once the request has been accepted, only the log can report that it came to nothing.
+                LOG.atLevel(answer.complete(ClusterMessage.NO) ? Level.DEBUG : Level.INFO)
+                        .log("{}: the request to {} {} was not carried out: {}", database, change.message().word(), change.address(), e.getMessage());
+            }
+        });
+        return answer;
+    }
+
+    /** Whether a change has been accepted and is not finished. */
+    boolean isBusy() {
+        return !open.isEmpty();
+    }
+
+    private void carryOutInTurn(MemberChange change) throws IOException {
+        turn.lock();
+        try {
+            // The changes before it may have left fewer members.
+            String refusal = refusal(change);
+            MemberSet next = change.applyTo(leader.members());
+            if (refusal != null) {
+                LOG.warn("{}: the members stay as they are: {}", database, refusal);
+            } else if (!next.voters().containsKey(leader.self())) {
+                leader.leave();
+            } else {
+                if (change.message() == ClusterMessage.JOIN) {
+                    FailureTest.TRANSFER_LEADERSHIP_AFTER_STARTING_TO_ADD.strike();
+                }
+                leader.change(next);
+            }
+        } finally {
+            open.remove(change);
+            turn.unlock();
+        }
+    }
+
+    private String refusal(MemberChange change) throws IOException {
+        MemberSet present = leader.members();
+        MemberSet next = change.applyTo(present);
+        if (next.equals(present)) {
+            return null;
+        } else if (change.message() != ClusterMessage.REMOVE && !next.voters().containsKey(leader.self())) {
+            return change.address() + " is the leader: have another one lead first (cluster/transfer-leadership)";
+        }
+        return change.refusal(present, leader.confirm(confirmed -> next.voters().isEmpty() || change.canCommit(present, confirmed)));
+    }
+}

@@ -1,0 +1,28 @@
+package dev.understudy.cluster.host;
+
+import dev.understudy.cluster.raft.Member;
+import dev.understudy.cluster.raft.MemberStatus;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.serve.transact.Copies;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The other members of a cluster, for the comparison of contents. */
+record MemberCopies(Supplier<ClusterHost> hosts) implements Copies {
+    @Override
+    public Map<String, Channel> others() {
+        ClusterHost host = hosts.get();
+        Member member = host == null ? null : host.supervisor().member();
+        MemberStatus status = member == null ? null : host.status();
+        return status == null ? Map.of() : status.members().stream().filter(peer -> !peer.id().equals(host.self().id())).collect(Collectors.toMap(
+                peer -> Member.shortName(peer.id()) + " at " + peer.address(), peer -> question -> member.ask(peer.id(),
+                        new JsonWriter().beginObject().name(ClusterMessage.VERIFY.word()).raw(question).endObject().toByteArray())));
+    }
+
+    @Override
+    public void discard(String reason) {
+        Optional.ofNullable(hosts.get()).ifPresent(host -> host.discard(reason));
+    }
+}

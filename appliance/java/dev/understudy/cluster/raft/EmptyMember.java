@@ -1,0 +1,47 @@
+package dev.understudy.cluster.raft;
+
+import dev.understudy.net.rpc.Address;
+import dev.understudy.net.rpc.Call;
+import dev.understudy.net.rpc.Port;
+import dev.understudy.net.rpc.Responder;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.GroupInfoReplyProto;
+import org.apache.ratis.proto.RaftProtos.GroupInfoRequestProto;
+import org.apache.ratis.proto.RaftProtos.GroupListReplyProto;
+import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupProto;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.util.ProtoUtils;
+
+/** Stands in for a voter that has no log yet. It tells the other voters so, and refuses everything else: it must not vote or confirm entries. */
+public final class EmptyMember implements AutoCloseable {
+    private final Port port;
+
+    public EmptyMember(MemberSettings settings) {
+        RaftGroupProto group = ProtoUtils.toRaftGroupProtoBuilder(RaftGroup.valueOf(settings.group())).build();
+        port = new Port(new Address(settings.address()), settings.runDirectory(), settings.credentials(), new Responder() {
+            @Override
+            public CompletableFuture<byte[]> answer(Call call, byte[] request) throws IOException {
+                return MemberResponder.now(switch (call) {
+                    case CLUSTER -> GroupListReplyProto.newBuilder()
+                            .setRpcReply(MemberResponder.success(GroupListRequestProto.parseFrom(request).getRpcRequest())).build();
+                    case INFO -> GroupInfoReplyProto.newBuilder().setGroup(group)
+                            .setRpcReply(MemberResponder.success(GroupInfoRequestProto.parseFrom(request).getRpcRequest())).build();
+                    default -> throw new IOException("this voter has no log, and has not joined yet");
+                });
+            }
+
+            @Override
+            public void disconnected() {
+                // It follows no leader.
+            }
+        });
+        port.open();
+    }
+
+    @Override
+    public void close() {
+        port.close();
+    }
+}

@@ -1,0 +1,77 @@
+package dev.understudy.cluster.raft;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Begins an election without waiting for the election timer when the leader's process has ended: its connections close, and its host refuses new ones. A member
+ * that is wrong about this disturbs nobody, since the others say no in the first phase of the election.
+ */
+final class LeaderWatch {
+    /** A process that ends closes its sockets one after the other, so its port is tried more than once. */
+    private static final int PROBES = 3;
+    private static final int PROBE_PAUSE_MS = 10;
+    /** Members stand one after the other, so that they do not split the votes. One whose log is too short is not elected. */
+    private static final int TURN_MS = 40;
+    /** The others may not have noticed yet in the first round. After the last one the election timer has its say. */
+    private static final int ROUNDS = 3;
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
+
+    private final Member member;
+    private final AtomicBoolean isLooking = new AtomicBoolean();
+
+    LeaderWatch(Member member) {
+        this.member = member;
+    }
+
+    /** Any thread may call, and waits. */
+    void look() {
+        if (!isLooking.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            RaftServer.Division division = member.division();
+            long term = division.getInfo().getCurrentTerm();
+            RaftPeerId leader = division.getInfo().getLeaderId();
+            if (leader != null && division.getInfo().isFollower() && isGone(leader)) {
+                replace(division, leader, term);
+            }
+        } catch (IOException closing) {
+            LOG.debug("not looking for the leader: {}", closing.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            isLooking.set(false);
+        }
+    }
+
+    private boolean isGone(RaftPeerId leader) throws IOException, InterruptedException {
+        for (int probe = 0; probe < PROBES; probe++) {
+            if (member.transport().caller(leader).isRefused()) {
+                return true;
+            }
+            Thread.sleep(PROBE_PAUSE_MS);
+        }
+        return false;
+    }
+
+    private void replace(RaftServer.Division division, RaftPeerId leader, long term) throws InterruptedException {
+        List<RaftPeerId> candidates = division.getRaftConf().getCurrentPeers().stream().map(RaftPeer::getId).filter(id -> !id.equals(leader))
+                .sorted(Comparator.comparing(RaftPeerId::toString)).toList();
+        member.internals().forgetLeader(term);
+        Thread.sleep(PROBE_PAUSE_MS);
+        for (int turn = 0; turn < ROUNDS * candidates.size() && division.getInfo().getCurrentTerm() == term; turn++) {
+            if (candidates.get(turn % candidates.size()).equals(division.getId())) {
+                member.internals().stand(term, member.elections()::countTimeout);
+            }
+            Thread.sleep(TURN_MS);
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package dev.understudy.cluster.raft;
+
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.net.rpc.Address;
+import dev.understudy.net.rpc.Call;
+import dev.understudy.net.rpc.Caller;
+import dev.understudy.net.rpc.QuietGrpc;
+import dev.understudy.store.disk.DiskWatch;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.GroupInfoReplyProto;
+import org.apache.ratis.proto.RaftProtos.GroupInfoRequestProto;
+import org.apache.ratis.proto.RaftProtos.GroupListReplyProto;
+import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogInfoProto;
+import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
+import org.apache.ratis.proto.RaftProtos.WriteRequestTypeProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.util.ProtoUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Queries and commands to members, for a server that need not be one. Thread-safe; every call blocks until it is answered or has timed out. */
+public final class MemberClient implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
+
+    private final MemberSettings settings;
+    private final ClientId client = ClientId.randomId();
+    private final AtomicLong calls = new AtomicLong();
+    private final Map<String, Caller> callers = new ConcurrentHashMap<>();
+
+    /**
+     * The answer to a command.
+     *
+     * @param result null when the member does not lead
+     * @param leader whom it takes for the leader then; or null
+     */
+    public record Answer(byte[] result, String leader) {}
+
+    /**
+     * What a member reports of itself.
+     *
+     * @param hasLog whether it has ever stored an entry
+     * @param leader null when it knows of none
+     */
+    public record Info(boolean hasLog, String leader, MemberSet members) {}
+
+    /** @param settings of the server that asks */
+    public MemberClient(MemberSettings settings) {
+        QuietGrpc.settle();
+        this.settings = settings;
+    }
+
+    private byte[] call(String address, Call call, MessageLite request) throws IOException {
+        return callers.computeIfAbsent(address, settings::caller).call(call, request.toByteArray());
+    }
+
+    private RaftRpcRequestProto.Builder header(String target) {
+        return MemberMessages.header(client, settings.group(), target).setCallId(calls.incrementAndGet());
+    }
+
+    /** The id of the cluster at an address; null when the server there is in none. */
+    public UuidAtom cluster(String address) throws IOException {
+        return cluster(address, header(address));
+    }
+
+    private UuidAtom cluster(String address, RaftRpcRequestProto.Builder header) throws IOException {
+        GroupListReplyProto reply = GroupListReplyProto.parseFrom(call(address, Call.CLUSTER, GroupListRequestProto.newBuilder().setRpcRequest(header)
+                .build()));
+        UUID id = reply.getGroupIdCount() == 0 ? null : ProtoUtils.toRaftGroupId(reply.getGroupId(0)).getUuid();
+        return id == null ? null : UuidAtom.of(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    }
+
+    /** Whether a member of this cluster answers at an address, and passes a probe of its disk. */
+    boolean isHealthy(String address) {
+        try {
+            return settings.cluster().equals(cluster(address, header(address).setTimeoutMs(DiskWatch.SLOW_MS)));
+        } catch (IOException e) {
+            LOG.debug("{} cannot take over: {}", address, e.getMessage());
+            return false;
+        }
+    }
+
+    /** Sends a message to the member of a database's cluster, and returns its answer. */
+    public byte[] ask(String address, byte[] message) throws IOException {
+        return MemberMessages.answer(call(address, Call.MESSAGE, MemberMessages.request(header(address), message)));
+    }
+
+    /** Has a voter put a command into the log, if it leads. */
+    public Answer command(String id, String address, byte[] command) throws IOException {
+        RaftClientReplyProto reply = RaftClientReplyProto.parseFrom(call(address, Call.MESSAGE,
+                MemberMessages.request(header(id), command).toBuilder().setWrite(WriteRequestTypeProto.getDefaultInstance()).build()));
+        if (reply.getRpcReply().getSuccess()) {
+            return new Answer(reply.getMessage().getContent().toByteArray(), id);
+        }
+        String leader = reply.hasLeaderNotReadyException() ? id : reply.getNotLeaderException().getSuggestedLeader().getId().toStringUtf8();
+        return new Answer(null, leader.isEmpty() ? null : leader);
+    }
+
+    /** Asks a voter about itself. */
+    public Info info(String id, String address) throws IOException {
+        GroupInfoReplyProto reply = GroupInfoReplyProto.parseFrom(call(address, Call.INFO, GroupInfoRequestProto.newBuilder().setRpcRequest(header(id))
+                .build()));
+        LogInfoProto log = reply.getLogInfo();
+        String leader = reply.getRole().hasLeaderInfo() ? id : reply.getRole().getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
+        return new Info(log.hasLastEntry() || log.hasLastSnapshot() || log.hasCommitted(), leader.isEmpty() ? null : leader,
+                MemberSet.of(ProtoUtils.toRaftPeers(reply.getConf().getPeersList()), List.of(), new Address(settings.address())));
+    }
+
+    /** Has the leader of the voters change who votes. Returns whether that is committed. */
+    public boolean change(String id, String address, MemberSet next) throws IOException {
+        SetConfigurationRequestProto request = SetConfigurationRequestProto.newBuilder().setRpcRequest(header(id))
+                .addAllPeers(ProtoUtils.toRaftPeerProtos(MemberSet.peers(next.voters()))).build();
+        return RaftClientReplyProto.parseFrom(call(address, Call.CONFIGURATION, request)).getRpcReply().getSuccess();
+    }
+
+    @Override
+    public void close() {
+        callers.values().forEach(Caller::close);
+    }
+}

@@ -1,0 +1,230 @@
+package dev.understudy.cluster.raft;
+
+import dev.understudy.net.rpc.Call;
+import dev.understudy.net.rpc.Responder;
+import dev.understudy.store.disk.DiskWatch;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.ClientMessageEntryProto;
+import org.apache.ratis.proto.RaftProtos.GroupInfoRequestProto;
+import org.apache.ratis.proto.RaftProtos.GroupListReplyProto;
+import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.NotLeaderExceptionProto;
+import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.protocol.RaftServerProtocol;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.ProtoUtils;
+
+/** What a member answers the others. Nothing is promised that is not on the disk. */
+final class MemberResponder implements Responder {
+    private final Member member;
+    private final LogListener listener;
+    private final LeaderWatch watch;
+
+    MemberResponder(Member member, LogListener listener) {
+        this.member = member;
+        this.listener = listener;
+        this.watch = new LeaderWatch(member);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> answer(Call call, byte[] request) throws IOException {
+        FailureTest.hears(call);
+        RaftServer.Division division = member.division();
+        RaftServerProtocol ratis = (RaftServerProtocol) division;
+        return switch (call) {
+            case APPEND -> append(division, AppendEntriesRequestProto.parseFrom(request)).thenApply(AppendEntriesReplyProto::toByteArray);
+            case SNAPSHOT -> now(install(ratis, InstallSnapshotRequestProto.parseFrom(request)));
+            case VOTE -> now(vote(division, RequestVoteRequestProto.parseFrom(request)));
+            case ELECTION -> now(takeOver(division, StartLeaderElectionRequestProto.parseFrom(request)));
+            case MESSAGE -> message(division, RaftClientRequestProto.parseFrom(request));
+            case CLUSTER -> cluster(GroupListRequestProto.parseFrom(request).getRpcRequest());
+            case INFO -> now(ClientProtoUtils.toGroupInfoReplyProto(
+                    voter(division).getGroupInfo(ClientProtoUtils.toGroupInfoRequest(GroupInfoRequestProto.parseFrom(request)))));
+            case CONFIGURATION -> configure(division, ClientProtoUtils.toSetConfigurationRequest(SetConfigurationRequestProto.parseFrom(request)));
+        };
+    }
+
+    static CompletableFuture<byte[]> now(MessageLite answer) {
+        return CompletableFuture.completedFuture(answer.toByteArray());
+    }
+
+    /** A server that has taken the address of a lost member must not be counted for that one. */
+    private void requireSelf(RaftRpcRequestProto header) throws IOException {
+        if (!header.getReplyId().equals(member.division().getId().toByteString())) {
+            throw new IOException("this is server " + member.settings().self() + ", and not " + header.getReplyId().toStringUtf8());
+        }
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> append(RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
+        requireSelf(request.getServerRequest());
+        RaftServerAsynchronousProtocol ratis = (RaftServerAsynchronousProtocol) division;
+        if (request.getEntriesCount() == 0) {
+            return ratis.appendEntriesAsync(request);
+        }
+        synchronized (this) {
+            CompletableFuture<AppendEntriesReplyProto> reply;
+            try {
+                reply = ratis.appendEntriesAsync(request);
+            } finally {
+                member.log().syncReceived();
+            }
+            return reply.thenApply(appended -> confirmed(division, request, appended));
+        }
+    }
+
+    /**
+     * Ratis checks the term before it appends. A vote in between was decided without these entries, so the old leader must not count them. A vote reads the log
+     * and raises the term with the division's lock held; the check takes that lock so that it cannot fall between the two.
+     */
+    static AppendEntriesReplyProto confirmed(RaftServer.Division division, AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+        synchronized (division) {
+            if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
+                    && (division.getInfo().getCurrentTerm() != request.getLeaderTerm() || division.getRaftLog().getFlushIndex() < reply.getMatchIndex())) {
+                throw new IllegalStateException("entry " + reply.getMatchIndex() + " did not reach the disk in term " + request.getLeaderTerm());
+            }
+        }
+        return reply;
+    }
+
+    private synchronized InstallSnapshotReplyProto install(RaftServerProtocol ratis, InstallSnapshotRequestProto request) throws IOException {
+        requireSelf(request.getServerRequest());
+        member.log().offered(TermIndex.valueOf(request.getSnapshotChunk().getTermIndex()));
+        try {
+            InstallSnapshotReplyProto reply = member.snapshots().receive(request, member.log().getLastCommittedIndex(), ratis);
+            if (request.getSnapshotChunk().getDone()) {
+                member.obstacles().clear(member.settings().self());
+            }
+            return reply;
+        } catch (IOException | RuntimeException e) {
+            String reason = Member.rootMessage(e);
+            member.obstacles().failed(member.settings().self(), "this server cannot install the leader's snapshot: " + reason);
+            if (!member.division().getStateMachine().getLifeCycleState().isRunning()) {
+                // Ratis has begun to replace the old snapshot and never resumes. A restart checks what is left.
+                listener.failed("this server cannot install the leader's snapshot: " + reason);
+            }
+            throw new IOException(reason, e);
+        }
+    }
+
+    private StartLeaderElectionReplyProto takeOver(RaftServer.Division division, StartLeaderElectionRequestProto request) throws IOException {
+        member.elections().transferReceived(request.getServerRequest().getRequestorId().toStringUtf8(), division.getInfo().getCurrentTerm());
+        return ((RaftServerProtocol) division).startLeaderElection(request);
+    }
+
+    private RequestVoteReplyProto vote(RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
+        RaftRpcRequestProto header = request.getServerRequest();
+        requireSelf(header);
+        if (member.settings().file() != null && member.snapshots().latest() == null) {
+            throw new IOException("this server has not got the database yet, so it does not vote");
+        } else if (isLastOtherVoter(division, RaftPeerId.valueOf(header.getRequestorId()))) {
+            return RequestVoteReplyProto.newBuilder().setServerReply(success(header)).setTerm(request.getCandidateTerm()).build();
+        }
+        return ((RaftServerProtocol) division).requestVote(request);
+    }
+
+    /**
+     * Whether this member is giving up its vote in a cluster of two, and the candidate is the one that stays. Ratis lets such a member neither stand nor,
+     * after a restart, vote, so the change could never finish. The vote is safe without a look at the logs: the candidate is in every majority of both sets
+     * of members.
+     */
+    private static boolean isLastOtherVoter(RaftServer.Division division, RaftPeerId candidate) {
+        RaftConfiguration members = division.getRaftConf();
+        return ids(members.getCurrentPeers()).equals(Set.of(candidate))
+                && ids(members.getPreviousPeers()).equals(new HashSet<>(List.of(candidate, division.getId())));
+    }
+
+    private static Set<RaftPeerId> ids(Collection<RaftPeer> peers) {
+        return peers.stream().map(RaftPeer::getId).collect(Collectors.toSet());
+    }
+
+    private CompletableFuture<byte[]> cluster(RaftRpcRequestProto header) {
+        CompletableFuture<String> fault = header.getTimeoutMs() == 0 ? CompletableFuture.completedFuture(null) : DiskWatch.probe(member.settings().directory());
+        return fault.thenCompose(reason -> reason != null ? CompletableFuture.failedFuture(new IOException(reason))
+                : now(GroupListReplyProto.newBuilder().setRpcReply(success(header))
+                        .addGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(member.settings().group())).build()));
+    }
+
+    /** The members of a database's cluster change only by the rules of its leader. */
+    private RaftServer voter(RaftServer.Division division) throws IOException {
+        if (member.settings().kind() != LogKind.REGISTERS) {
+            throw new IOException("this server is no voter");
+        }
+        return division.getRaftServer();
+    }
+
+    private CompletableFuture<byte[]> configure(RaftServer.Division division, SetConfigurationRequest request) throws IOException {
+        if (!ids(request.getArguments().getServersInNewConf()).contains(division.getId())) {
+            throw new IOException("a leader does not remove itself");
+        }
+        return voter(division).setConfigurationAsync(request).thenApply(reply -> ClientProtoUtils.toRaftClientReplyProto(reply).toByteArray());
+    }
+
+    private CompletableFuture<byte[]> message(RaftServer.Division division, RaftClientRequestProto request) throws IOException {
+        RaftRpcRequestProto header = request.getRpcRequest();
+        if (!header.getRaftGroupId().getId().equals(division.getMemberId().getGroupId().toByteString())
+                || !division.getInfo().getLifeCycleState().isRunning()) {
+            throw new IOException("this server is no member of that cluster");
+        } else if (request.hasWrite() && !division.getInfo().isLeader()) {
+            NotLeaderExceptionProto.Builder hint = NotLeaderExceptionProto.newBuilder();
+            Optional.ofNullable(division.getRaftConf().getPeer(division.getInfo().getLeaderId()))
+                    .ifPresent(leader -> hint.setSuggestedLeader(leader.getRaftPeerProto()));
+            return now(RaftClientReplyProto.newBuilder().setRpcReply(success(header).setSuccess(false)).setNotLeaderException(hint).build());
+        }
+        return listener.asked(request.getMessage().getContent().toByteArray()).thenApply(answer -> RaftClientReplyProto.newBuilder()
+                .setRpcReply(success(header)).setMessage(ClientMessageEntryProto.newBuilder().setContent(UnsafeByteOperations.unsafeWrap(answer))).build()
+                .toByteArray());
+    }
+
+    static RaftRpcReplyProto.Builder success(RaftRpcRequestProto request) {
+        return RaftRpcReplyProto.newBuilder().setRequestorId(request.getRequestorId()).setReplyId(request.getReplyId())
+                .setRaftGroupId(request.getRaftGroupId()).setCallId(request.getCallId()).setSuccess(true);
+    }
+
+    /** The leader gets its answer before this member applies what it has heard to be committed. */
+    @Override
+    public void around(Call call, Runnable answering) {
+        if (call != Call.APPEND) {
+            answering.run();
+            return;
+        }
+        member.delivery().promise();
+        try {
+            answering.run();
+        } finally {
+            member.delivery().deliver();
+        }
+    }
+
+    @Override
+    public void disconnected() {
+        watch.look();
+    }
+}

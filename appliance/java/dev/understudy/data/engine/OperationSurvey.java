@@ -1,0 +1,44 @@
+package dev.understudy.data.engine;
+
+import dev.understudy.data.engine.Operation.Kind;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.schema.DatabaseSchema;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** What can be told of a "transact" request without executing it. Any thread may ask; the readers stand at the parameters. */
+public final class OperationSurvey {
+    private OperationSurvey() {}
+
+    /** Whether all operations only read, and do so at once. */
+    public static boolean onlyReads(JsonReader reader) {
+        return Operation.allAre(kind -> kind == Kind.SELECT || kind == Kind.COMMENT || kind == Kind.ASSERT, reader);
+    }
+
+    /** How many operations name each table of the schema. */
+    public static SortedMap<String, Integer> countByTable(JsonReader reader, DatabaseSchema schema) {
+        SortedMap<String, Integer> counts = new TreeMap<>();
+        reader.beginArray();
+        while (reader.nextElement()) {
+            if (reader.peek() != JsonToken.OBJECT) {
+                reader.skipValue();
+                continue;
+            }
+            reader.beginObject();
+            while (reader.nextMember()) {
+                if (!reader.name().equals("table") || reader.peek() != JsonToken.STRING) {
+                    reader.skipValue();
+                } else if (reader.readStringIn(schema.tablesByName()) != null) {
+                    counts.merge(reader.spanText(), 1, Integer::sum);
+                }
+            }
+        }
+        return counts;
+    }
+
+    /** Whether there is no operation that may change something. */
+    public static boolean changesNothing(JsonReader reader) {
+        return Operation.allAre(kind -> !kind.modifies, reader);
+    }
+}

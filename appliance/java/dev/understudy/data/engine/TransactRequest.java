@@ -1,0 +1,477 @@
+package dev.understudy.data.engine;
+
+import dev.understudy.data.engine.Operation.Member;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.DatumReader;
+import dev.understudy.data.schema.DatumWriter;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.UuidAtom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Executes the operations of one "transact" request (RFC 7047 sections 4.1.3 and 5.2), straight from the text of its parameters, and writes
+ * the results. A request that waits is executed again from the start by another object.
+ */
+public final class TransactRequest {
+    /** Ends an execution whose "wait" is not satisfied. */
+    private static final class Unsatisfied extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+        private final long timeoutMillis;
+
+        Unsatisfied(long timeoutMillis) {
+            super("wait", null, false, false);
+            this.timeoutMillis = timeoutMillis;
+        }
+    }
+
+    /** What a name in "uuid-name" or ["named-uuid", NAME] stands for. */
+    private static final class Symbol {
+        private UuidAtom uuid;
+        private boolean created;
+
+        Symbol(UuidAtom uuid) {
+            this.uuid = uuid;
+        }
+    }
+
+    private final Database database;
+    private final TransactionContext context;
+    private final JsonReader reader;
+    private final DatumReader datums;
+    private final RowReader rows;
+    private final Operation operation;
+    private final Transaction transaction;
+    private final RowFinder finder;
+    private final JsonWriter results;
+    private Map<String, Symbol> symbols;
+    /** How long the text of a part of the results may be; 0 when they are written in one piece. */
+    private int partBytes;
+    /** What is written in parts and not yet completely, or null. */
+    private SelectResult selection;
+    /** How much more the results of "select" may take when they are written in one piece. */
+    private int selectableBytes;
+    /** The place of the current operation in the request, from 1. */
+    private int number;
+    private String comment = "";
+    private boolean durable;
+
+    private TransactRequest(Database database, TransactionContext context, JsonReader reader, JsonWriter results) {
+        this.database = database;
+        this.context = context;
+        this.reader = reader;
+        this.results = results;
+        this.datums = new DatumReader(reader, name -> symbol(name).uuid, database.interner());
+        this.rows = new RowReader(reader, datums);
+        this.operation = new Operation(reader);
+        this.transaction = new Transaction(database);
+        this.selectableBytes = context.effort().selectedBytes();
+        this.finder = new RowFinder(context.effort().scannedRows());
+    }
+
+    /**
+     * Executes a request; called by the writer of the database.
+     *
+     * @param reader stands at the parameters: an array of the database's name and the operations
+     * @param results where the array of results is written; untouched when the outcome is to try again
+     */
+    public static TransactOutcome execute(Database database, TransactionContext context, JsonReader reader, JsonWriter results) {
+        int resultsStart = results.length();
+        TransactRequest request = new TransactRequest(database, context, reader, results);
+        try {
+            return request.execute();
+        } catch (Unsatisfied wait) {
+            request.transaction.abort();
+            results.truncate(resultsStart);
+            return new TransactOutcome.Waiting(wait.timeoutMillis);
+        } catch (EffortExceeded e) {
+            request.transaction.abort();
+            results.truncate(resultsStart);
+            return new TransactOutcome.TooLong();
+        } catch (RuntimeException | Error fault) {
+            request.transaction.abort();
+            results.truncate(resultsStart);
+            throw fault;
+        }
+    }
+
+    /**
+     * Begins to execute a request that only reads; nothing is written until {@link #writePart}.
+     *
+     * @param database not changed by anybody until all is written
+     * @param reader stands at the parameters
+     * @param results where the array of results is written
+     */
+    public static TransactRequest read(Database database, TransactionContext context, JsonReader reader, JsonWriter results) {
+        return new TransactRequest(database, context, reader, results);
+    }
+
+    /** Executes on until the results are written completely, which is returned, or the text has a length, which must be more than it has. */
+    public boolean writePart(int bytes) {
+        partBytes = bytes;
+        return (number == 0 ? execute() : goOn()) != null;
+    }
+
+    private TransactOutcome execute() {
+        results.beginArray();
+        reader.beginArray();
+        reader.nextElement();
+        reader.skipValue();
+        return goOn();
+    }
+
+    /** Returns null when a part is full before the end. */
+    private TransactOutcome goOn() {
+        if (selection != null && !selection.write(results, partBytes)) {
+            return null;
+        }
+        selection = null;
+        while (reader.nextElement()) {
+            number++;
+            int resultStart = results.length();
+            try {
+                operation.read(number);
+                execute(operation.kind());
+                checkAllowed(operation.kind());
+                operation.leave();
+            } catch (OvsdbException e) {
+                transaction.abort();
+                results.truncate(resultStart);
+                e.write(results);
+                for (int rest = operation.count() - number; rest > 0; rest--) {
+                    results.nullValue();
+                }
+                results.endArray();
+                return new TransactOutcome.Failed();
+            }
+            if (selection != null || partBytes > 0 && results.length() >= partBytes) {
+                return null;
+            }
+        }
+        return commit();
+    }
+
+    private TransactOutcome commit() {
+        try {
+            Changes changes = transaction.commit();
+            results.endArray();
+            return new TransactOutcome.Committed(changes, comment, durable);
+        } catch (OvsdbException e) {
+            e.write(results);
+            results.endArray();
+            return new TransactOutcome.Failed();
+        }
+    }
+
+    private void execute(Operation.Kind kind) {
+        switch (kind) {
+            case INSERT -> insert();
+            case SELECT -> select();
+            case UPDATE -> update();
+            case MUTATE -> mutate();
+            case DELETE -> delete();
+            case WAIT -> await();
+            case COMMIT -> {
+                operation.require(Member.DURABLE, JsonToken.BOOLEAN);
+                operation.checkMembers();
+                operation.seek(Member.DURABLE);
+                durable |= reader.readBoolean();
+                writeEmpty();
+            }
+            case ABORT -> {
+                operation.checkMembers();
+                throw new OvsdbException(ErrorTag.ABORTED, "aborted by request");
+            }
+            case COMMENT -> {
+                operation.require(Member.COMMENT, JsonToken.STRING);
+                operation.checkMembers();
+                operation.seek(Member.COMMENT);
+                String text = reader.readString();
+                comment = comment.isEmpty() ? text : comment + "\n" + text;
+                writeEmpty();
+            }
+            case ASSERT -> {
+                String lock = operation.findId(Member.LOCK);
+                if (lock == null) {
+                    operation.require(Member.LOCK, JsonToken.STRING);
+                }
+                operation.checkMembers();
+                if (!context.lockHeld().test(lock)) {
+                    throw new OvsdbException(ErrorTag.NOT_OWNER, "Asserted lock " + lock + " not held.");
+                }
+                writeEmpty();
+            }
+        }
+    }
+
+    /** Comes after the execution, as the peer reports what else is wrong first. */
+    private void checkAllowed(Operation.Kind kind) {
+        if (kind.modifies && (context.readOnly() || context.reserved())) {
+            throw new OvsdbException(ErrorTag.NOT_ALLOWED, context.reserved()
+                    ? kind.word + " operation not allowed on table in reserved database " + database.schema().name()
+                    : kind.word + " operation not allowed when database server is in read only mode");
+        }
+    }
+
+    private void writeEmpty() {
+        results.beginObject().endObject();
+    }
+
+    private void writeCount(int count) {
+        results.beginObject().name("count").value(count).endObject();
+    }
+
+    private Symbol symbol(String name) {
+        if (symbols == null) {
+            symbols = new HashMap<>();
+        }
+        return symbols.computeIfAbsent(name, n -> new Symbol(newUuid()));
+    }
+
+    private UuidAtom newUuid() {
+        return UuidAtom.of(database.uuids().nextHigh(), database.uuids().nextLow());
+    }
+
+    private void insert() {
+        Table table = operation.table(database);
+        boolean explicit = operation.find(Member.UUID, JsonToken.STRING);
+        String name = operation.findId(Member.UUID_NAME);
+        operation.require(Member.ROW, JsonToken.OBJECT);
+        operation.checkMembers();
+        UuidAtom uuid = explicit ? explicitUuid(table) : null;
+        if (name != null) {
+            Symbol symbol = symbol(name);
+            if (symbol.created) {
+                operation.seek(Member.UUID_NAME);
+                throw OvsdbException.about(ErrorTag.DUPLICATE_UUID_NAME, reader, reader.position(),
+                        "This \"uuid-name\" appeared on an earlier \"insert\" operation.");
+            }
+            symbol.created = true;
+            if (uuid != null) {
+                symbol.uuid = uuid;
+            }
+            uuid = symbol.uuid;
+        } else if (uuid == null) {
+            uuid = newUuid();
+        }
+        operation.seek(Member.ROW);
+        Datum[] columns = table.defaults();
+        rows.readRow(table.schema(), columns, null);
+        checkDefaults(table, columns);
+        transaction.insert(table, uuid, columns);
+        if (context.access() != AccessControl.NONE) {
+            context.access().checkInsert(table.schema(), database.row(table.schema(), uuid));
+        }
+        results.beginObject().name("uuid");
+        DatumWriter.writeUuid(results, uuid.high(), uuid.low());
+        results.endObject();
+    }
+
+    private UuidAtom explicitUuid(Table table) {
+        operation.seek(Member.UUID);
+        int start = reader.position();
+        UuidAtom uuid = UuidAtom.parse(reader.readString());
+        if (uuid == null) {
+            throw OvsdbException.syntax(reader, start, "bad uuid");
+        }
+        if (!transaction.isUnused(table, uuid)) {
+            throw OvsdbException.about(ErrorTag.DUPLICATE_UUID, reader, start,
+                    "This UUID would duplicate a UUID already present within the \"" + table.schema().name()
+                            + "\" table or deleted from this table within the same transaction.");
+        }
+        return uuid;
+    }
+
+    /** Checks what nobody gave; a value that was given was checked when it was read, and may be the default only when that is allowed. */
+    private static void checkDefaults(Table table, Datum[] columns) {
+        for (ColumnSchema column : table.constrainedDefaults()) {
+            if (columns[column.index()] == column.defaultDatum()) {
+                column.type().checkAtoms(column.defaultDatum());
+            }
+        }
+    }
+
+    private void select() {
+        Table table = operation.table(database);
+        operation.require(Member.WHERE, JsonToken.ARRAY);
+        boolean hasColumns = operation.find(Member.COLUMNS, JsonToken.ARRAY);
+        boolean hasSort = operation.find(Member.SORT, JsonToken.ARRAY);
+        operation.checkMembers();
+        Condition condition = readCondition(table);
+        List<ColumnSchema> columns = hasColumns ? readColumns(table, Member.COLUMNS) : table.schema().allColumns();
+        List<ColumnSchema> sort = hasSort ? readColumns(table, Member.SORT) : List.of();
+        finder.find(table, condition);
+        List<Row> found = finder.rows(table);
+        if (!sort.isEmpty()) {
+            found.sort((a, b) -> compare(a, b, sort));
+        }
+        write(new SelectResult(found, columns));
+    }
+
+    private void write(SelectResult selected) {
+        if (partBytes > 0) {
+            selection = selected.write(results, partBytes) ? null : selected;
+            return;
+        }
+        int from = results.length();
+        if (!selected.write(results, (int) Math.min((long) from + selectableBytes, Integer.MAX_VALUE))) {
+            throw new EffortExceeded();
+        }
+        selectableBytes -= Math.min(results.length() - from, selectableBytes);
+    }
+
+    private static int compare(Row a, Row b, List<ColumnSchema> columns) {
+        for (ColumnSchema column : columns) {
+            int order = a.get(column).compareTo(b.get(column));
+            if (order != 0) {
+                return order;
+            }
+        }
+        return 0;
+    }
+
+    private Condition readCondition(Table table) {
+        operation.seek(Member.WHERE);
+        return Condition.read(reader, table.schema(), datums);
+    }
+
+    private List<ColumnSchema> readColumns(Table table, Member member) {
+        operation.seek(member);
+        return rows.readColumns(table.schema());
+    }
+
+    private void update() {
+        Table table = operation.table(database);
+        operation.require(Member.WHERE, JsonToken.ARRAY);
+        operation.require(Member.ROW, JsonToken.OBJECT);
+        operation.checkMembers();
+        operation.seek(Member.ROW);
+        Datum[] values = new Datum[table.schema().columns().size()];
+        List<ColumnSchema> columns = new ArrayList<>();
+        rows.readRow(table.schema(), values, columns);
+        for (ColumnSchema column : columns) {
+            if (!column.isMutable()) {
+                throw operation.error(ErrorTag.CONSTRAINT_VIOLATION,
+                        "Cannot update immutable column " + column.name() + " in table " + table.schema().name() + ".");
+            }
+        }
+        finder.find(table, readCondition(table));
+        checkUpdate(table, columns, false);
+        for (int i = 0; i < finder.count(); i++) {
+            int slot = finder.slot(i);
+            Datum[] contents = table.row(slot).copyColumns();
+            for (ColumnSchema column : columns) {
+                contents[column.index()] = values[column.index()];
+            }
+            transaction.modify(table, slot, contents);
+        }
+        writeCount(finder.count());
+    }
+
+    private void checkUpdate(Table table, List<ColumnSchema> columns, boolean mutate) {
+        if (context.access() != AccessControl.NONE) {
+            context.access().checkUpdate(table.schema(), finder.rows(table), columns, mutate);
+        }
+    }
+
+    private void mutate() {
+        Table table = operation.table(database);
+        operation.require(Member.WHERE, JsonToken.ARRAY);
+        operation.require(Member.MUTATIONS, JsonToken.ARRAY);
+        operation.checkMembers();
+        operation.seek(Member.MUTATIONS);
+        List<Mutation> mutations = Mutation.readAll(reader, table.schema(), datums);
+        finder.find(table, readCondition(table));
+        if (mutations.isEmpty()) { // It counts, which everybody may.
+            writeCount(finder.count());
+            return;
+        }
+        checkUpdate(table, mutations.stream().map(Mutation::column).toList(), true);
+        for (int i = 0; i < finder.count(); i++) {
+            int slot = finder.slot(i);
+            Datum[] contents = table.row(slot).copyColumns();
+            for (Mutation mutation : mutations) {
+                int column = mutation.column().index();
+                contents[column] = mutation.apply(contents[column]);
+            }
+            transaction.modify(table, slot, contents);
+        }
+        writeCount(finder.count());
+    }
+
+    private void delete() {
+        operation.require(Member.WHERE, JsonToken.ARRAY);
+        Table table = operation.table(database);
+        operation.checkMembers();
+        finder.find(table, readCondition(table));
+        if (context.access() != AccessControl.NONE) {
+            context.access().checkDelete(table.schema(), finder.rows(table));
+        }
+        for (int i = 0; i < finder.count(); i++) {
+            transaction.delete(table, finder.slot(i));
+        }
+        writeCount(finder.count());
+    }
+
+    private void await() {
+        long timeoutMillis = operation.find(Member.TIMEOUT, JsonToken.NUMBER) ? readTimeout() : Long.MAX_VALUE;
+        operation.require(Member.WHERE, JsonToken.ARRAY);
+        boolean hasColumns = operation.find(Member.COLUMNS, JsonToken.ARRAY);
+        operation.require(Member.UNTIL, JsonToken.STRING);
+        operation.require(Member.ROWS, JsonToken.ARRAY);
+        Table table = operation.table(database);
+        operation.checkMembers();
+        Condition condition = readCondition(table);
+        List<ColumnSchema> columns = hasColumns
+                ? readColumns(table, Member.COLUMNS)
+                : table.schema().allColumns().stream().filter(column -> column != ColumnSchema.VERSION).toList();
+        if (timeoutMillis < 0) {
+            operation.seek(Member.TIMEOUT);
+            throw OvsdbException.syntax(reader, reader.position(), "timeout must be nonnegative");
+        }
+        boolean untilEqual = readUntil();
+        operation.seek(Member.ROWS);
+        Set<List<Datum>> expected = rows.readRows(table, columns);
+        finder.find(table, condition);
+        Set<List<Datum>> actual = new HashSet<>();
+        for (int i = 0; i < finder.count(); i++) {
+            actual.add(RowReader.valuesOf(table.row(finder.slot(i)), columns));
+        }
+        if (actual.equals(expected) != untilEqual) {
+            if (context.mayWait(timeoutMillis)) {
+                throw new Unsatisfied(timeoutMillis);
+            }
+            throw new OvsdbException(ErrorTag.TIMED_OUT, timeoutMillis == 0
+                    ? "\"where\" clause test failed"
+                    : "\"wait\" timed out after " + context.elapsedMillis() + " ms");
+        }
+        writeEmpty();
+    }
+
+    private boolean readUntil() {
+        operation.seek(Member.UNTIL);
+        int start = reader.position();
+        String until = reader.readString();
+        if (!until.equals("==") && !until.equals("!=")) {
+            throw OvsdbException.syntax(reader, start, "\"until\" must be \"==\" or \"!=\"");
+        }
+        return until.equals("==");
+    }
+
+    private long readTimeout() {
+        operation.seek(Member.TIMEOUT);
+        if (!reader.readNumber()) {
+            throw operation.typeMismatch(Member.TIMEOUT);
+        }
+        return reader.longValue();
+    }
+}

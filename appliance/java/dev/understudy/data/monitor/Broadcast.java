@@ -1,0 +1,147 @@
+package dev.understudy.data.monitor;
+
+import dev.understudy.data.engine.RowChange;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.monitor.Subscriptions.Group;
+import dev.understudy.data.monitor.Subscriptions.Subscriber;
+import dev.understudy.data.schema.TableSchema;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/**
+ * Makes the updates of all subscribers for one range of commits. Rows that match the same clauses have the same recipients, so they are encoded together, once
+ * for each set of columns. An update is a list of such shared texts. Used once.
+ */
+final class Broadcast {
+    private static final byte[] OPEN = {'{'};
+    private static final byte[] COMMA = {','};
+    private static final byte[] NEXT_TABLE = {'}', ','};
+    private static final byte[] END = {'}', '}'};
+    private static final int FIRST_BUFFER_BYTES = 512;
+    // Which versions of a row a subscriber sees, as bits.
+    private static final int BEFORE = 1;
+    private static final int AFTER = 2;
+
+    private final Subscriptions subscriptions;
+    private final List<Subscriber> concerned = new ArrayList<>();
+    private JsonWriter scratch;
+
+    /** The clauses that hold for a row before and after its change. */
+    private record Match(List<Group> before, List<Group> after) {}
+
+    private record Text(RowWriter writer, int seen) {}
+
+    /** The update of one subscriber so far. */
+    static final class Draft {
+        private final List<byte[]> pieces = new ArrayList<>();
+        private TableSchema openTable;
+        /** Which versions of the rows at hand the subscriber sees. */
+        private int seen;
+
+        private void add(TableSchema table, byte[] rows) {
+            if (table == openTable) {
+                pieces.add(COMMA);
+            } else {
+                pieces.add(openTable == null ? OPEN : NEXT_TABLE);
+                pieces.add(table.encodedName());
+                pieces.add(OPEN);
+                openTable = table;
+            }
+            pieces.add(rows);
+        }
+    }
+
+    Broadcast(Subscriptions subscriptions) {
+        this.subscriptions = subscriptions;
+    }
+
+    /** Passes each subscriber that has an update to the consumer, for the commits after {@code from} up to {@code to}. */
+    void run(Commit from, Commit to, BiConsumer<Subscriber, Update> consumer) {
+        try {
+            changes(from, to).forEach(this::addTable);
+            for (Subscriber subscriber : concerned) {
+                if (subscriber.draft.openTable != null) {
+                    subscriber.draft.pieces.add(END);
+                    consumer.accept(subscriber, new Update(subscriber.draft.pieces, subscriber.view.lastId(to)));
+                }
+            }
+        } finally {
+            concerned.forEach(subscriber -> subscriber.draft = null);
+        }
+    }
+
+    /** The changes of the watched tables, in the order in which clients get them. */
+    private Map<TableSchema, List<List<RowChange>>> changes(Commit from, Commit to) {
+        Map<TableSchema, List<List<RowChange>>> tables = new TreeMap<>(Comparator.comparingInt(TableSchema::referenceRank));
+        for (Commit commit = from; commit != to; ) {
+            commit = commit.next();
+            for (Commit.Touched touched : commit.touched()) {
+                if (subscriptions.isWatched(touched.changes().table())) {
+                    tables.computeIfAbsent(touched.changes().table(), any -> new ArrayList<>()).add(touched.changes().rows());
+                }
+            }
+        }
+        return tables;
+    }
+
+    private void addTable(TableSchema table, List<List<RowChange>> byCommit) {
+        Collection<RowChange> rows = byCommit.getFirst();
+        if (byCommit.size() > 1) {
+            NetChanges net = new NetChanges();
+            byCommit.forEach(changes -> changes.forEach(net::add));
+            rows = net.rows();
+        }
+        Map<Match, List<RowChange>> matches = new LinkedHashMap<>();
+        for (RowChange row : rows) {
+            Match match = new Match(subscriptions.groups(table, row.before()), subscriptions.groups(table, row.after()));
+            matches.computeIfAbsent(match, any -> new ArrayList<>()).add(row);
+        }
+        matches.forEach((match, matching) -> addRows(table, match, matching));
+    }
+
+    private void addRows(TableSchema table, Match match, List<RowChange> rows) {
+        List<Subscriber> recipients = new ArrayList<>();
+        mark(match.before(), BEFORE, recipients);
+        mark(match.after(), AFTER, recipients);
+        Map<Text, byte[]> texts = new HashMap<>();
+        for (Subscriber subscriber : recipients) {
+            RowWriter writer = subscriber.view.writer(subscriber.view.spec().position(table));
+            byte[] text = texts.computeIfAbsent(new Text(writer, subscriber.draft.seen), wanted -> encode(wanted, rows));
+            subscriber.draft.seen = 0;
+            if (text.length > 0) {
+                subscriber.draft.add(table, text);
+            }
+        }
+    }
+
+    private void mark(List<Group> groups, int version, List<Subscriber> recipients) {
+        for (Group group : groups) {
+            for (Subscriber subscriber : group.subscribers) {
+                if (subscriber.draft == null) {
+                    subscriber.draft = new Draft();
+                    concerned.add(subscriber);
+                }
+                if (subscriber.draft.seen == 0) {
+                    recipients.add(subscriber);
+                }
+                subscriber.draft.seen |= version;
+            }
+        }
+    }
+
+    private byte[] encode(Text text, List<RowChange> rows) {
+        scratch = scratch == null ? new JsonWriter(FIRST_BUFFER_BYTES) : scratch;
+        scratch.truncate(0);
+        for (RowChange row : rows) {
+            text.writer().writeChange(scratch, (text.seen() & BEFORE) != 0 ? row.before() : null, (text.seen() & AFTER) != 0 ? row.after() : null);
+        }
+        return scratch.toByteArray();
+    }
+}

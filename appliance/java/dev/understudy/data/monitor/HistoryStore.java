@@ -1,0 +1,29 @@
+package dev.understudy.data.monitor;
+
+import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.value.UuidAtom;
+import java.util.List;
+
+/** Keeps the transactions of the last minutes outside the heap, in a form that undoes them. It is a cache: it may lose any of them. Calls may block. */
+public interface HistoryStore {
+    /** A transaction, with the id before it and its own. */
+    record Step(UuidAtom parent, UuidAtom id, Changes changes) {}
+
+    /** Whether it holds anything. */
+    boolean isInUse();
+
+    /** Adds transactions, oldest first. One caller at a time. */
+    void append(List<Step> steps);
+
+    /** The high words of the ids before a transaction, newest first, as far as it has them without a gap. */
+    long[] ancestors(UuidAtom id);
+
+    /**
+     * Rebuilds the transactions up to one, newest first. Ephemeral columns and row versions are not restored. It returns fewer than were asked for when it
+     * lacks some, or when they would take too much of the heap.
+     *
+     * @param since the transactions from there to {@code present}, oldest first
+     */
+    List<Step> read(UuidAtom id, int count, List<Changes> since, DatabaseSnapshot present);
+}

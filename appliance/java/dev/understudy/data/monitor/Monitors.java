@@ -1,0 +1,120 @@
+package dev.understudy.data.monitor;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** All monitors of one database. Any thread may use it. */
+public final class Monitors {
+    /** How long encoded pages are kept after the last dump that used them, in milliseconds. */
+    public static final long DUMP_CACHE_IDLE_MS = 10_000;
+
+    private final History history;
+    private final MonitorLimits limits;
+    private final MonitorStatistics statistics = new MonitorStatistics();
+    private final DumpCache dumps;
+    private final RowIndexes indexes;
+    private final Map<SharedViewKey, Shared<SharedView>> views = new ConcurrentHashMap<>();
+    /** Thousands of views have the same tables and columns, and share one object for them. */
+    private final Map<MonitorSpec, Shared<MonitorSpec>> specs = new ConcurrentHashMap<>();
+    private volatile OlderHistory older;
+
+    /** A value and the number of its users. */
+    private record Shared<T>(T value, int users) {
+        Shared<T> plus(int more) {
+            return users + more == 0 ? null : new Shared<>(value, users + more);
+        }
+    }
+
+    public Monitors(History history) {
+        this(history,  MonitorLimits.DEFAULT);
+    }
+
+    public Monitors(History history, MonitorLimits limits) {
+        this.history = history;
+        this.limits = limits;
+        this.dumps = new DumpCache(limits.dumpCacheBytes(), statistics);
+        this.indexes = new RowIndexes(limits.scannedRows());
+    }
+
+    public History history() {
+        return history;
+    }
+
+    /** Lets clients resume from the transactions in a store too. The caller has the result written as the history grows. */
+    public OlderHistory extendHistory(HistoryStore store) {
+        older = new OlderHistory(history, store);
+        return older;
+    }
+
+    public MonitorStatistics statistics() {
+        return statistics;
+    }
+
+    /** How much memory encoded pages take now, in bytes. */
+    public long dumpCacheBytes() {
+        return dumps.usedBytes();
+    }
+
+    /** How many different things the monitors see. */
+    public int viewCount() {
+        return views.size();
+    }
+
+    /** How many different tables and columns are watched, whatever the conditions and the protocol: what the peer calls its monitors. */
+    public long watchedSpecCount() {
+        return specs.size();
+    }
+
+    /** For how many different tables and columns encoded pages may be kept. */
+    public int cachedSpecCount() {
+        return dumps.specCount();
+    }
+
+    /** A monitor of its session alone, to be begun by {@link Monitor#begin} and ended by {@link Monitor#close}. */
+    public Monitor open(MonitorRequest request) {
+        return new Monitor(this, request);
+    }
+
+    MonitorLimits limits() {
+        return limits;
+    }
+
+    DumpCache dumps() {
+        return dumps;
+    }
+
+    RowIndexes indexes() {
+        return indexes;
+    }
+
+    /** Null if the history is only in memory. */
+    OlderHistory older() {
+        return older;
+    }
+
+    SharedView acquire(SharedViewKey wanted) {
+        MonitorSpec spec = specs.compute(wanted.spec(), (same, shared) -> shared == null ? new Shared<>(same, 1) : shared.plus(1)).value();
+        SharedViewKey key = new SharedViewKey(spec, wanted.filters(), wanted.format());
+        return views.compute(key, (same, shared) -> shared == null ? new Shared<>(new SharedView(key, statistics), 1) : shared.plus(1)).value();
+    }
+
+    void release(SharedView view) {
+        views.computeIfPresent(view.key(), (key, shared) -> shared.plus(-1));
+        specs.computeIfPresent(view.spec(), (spec, shared) -> shared.plus(-1));
+    }
+
+    /** How much memory outside the heap all databases of this process have let go since its start. Only a collection of the heap frees it. */
+    public static long droppedDirectBytes() {
+        return DumpCache.DROPPED_BYTES.sum();
+    }
+
+    /** Releases the texts, indexes and rebuilt history that have not been used for some time. To be called every few seconds. */
+    public void releaseIdle(long nowMs) {
+        dumps.releaseIdle(nowMs, DUMP_CACHE_IDLE_MS);
+        indexes.releaseIdle(nowMs);
+        views.values().forEach(shared -> shared.value().forgetUpdates());
+        if (older != null) {
+            older.releaseIdle(nowMs);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package dev.understudy.data.monitor;
+
+import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.Provenance;
+import dev.understudy.data.monitor.HistoryStore.Step;
+import dev.understudy.data.value.UuidAtom;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Extends a {@link History} into the past through a {@link HistoryStore}. When a client resumes from there, the transactions are rebuilt in memory as a chain
+ * of commits. Clients share that chain, and it is released soon after the last of them. Thread-safe.
+ */
+public final class OlderHistory {
+    /** The store stays unused until the history has grown this much: a quiet database needs none. */
+    private static final int START_TRANSACTIONS = 1_000;
+    private static final long START_BYTES = 16L << 20;
+    /** How many commits may stay in memory for a store that is slow, or for a rebuilt chain. Then they are given up. */
+    private static final long PINNED_LIMIT_BYTES = 2 * History.SIZE_LIMIT_BYTES;
+    /** The least that is rebuilt at a time. */
+    private static final int REBUILT_MIN_TRANSACTIONS = 20_000;
+    private static final long IDLE_MS = 10_000;
+
+    private final History history;
+    private final HistoryStore store;
+    private final IdleClock idle = new IdleClock();
+    /** Up to where the store has been given the history, and up to where it has written that. Null at first, and after it has fallen too far behind. */
+    private volatile Commit taken;
+    private volatile Commit written;
+    private volatile Rebuilt rebuilt;
+
+    /**
+     * The way from a client's transaction to the history in memory.
+     *
+     * @param known the client's transaction
+     * @param end the last commit of the chain that {@code known} is in
+     * @param anchor the commit of the history that stands for the same state as {@code end}
+     */
+    record Past(Commit known, Commit end, Commit anchor) {}
+
+    /** @param commits oldest first; the last stands for the anchor's state */
+    private record Rebuilt(Commit anchor, long[] ancestors, List<Commit> commits, boolean isComplete) {}
+
+    OlderHistory(History history, HistoryStore store) {
+        this.history = history;
+        this.store = store;
+    }
+
+    /** Call on the writer after each commit. Returns how many commits wait for {@link #write}. */
+    public long committed() {
+        Commit head = history.head();
+        Commit last = written;
+        if (last != null && head.totalBytes() - last.totalBytes() > PINNED_LIMIT_BYTES) {
+            written = null;
+            taken = null;
+        }
+        Rebuilt chain = rebuilt;
+        if (chain != null && head.totalBytes() - chain.anchor().totalBytes() > PINNED_LIMIT_BYTES) {
+            rebuilt = null;
+        }
+        last = taken;
+        return head.sequence() - (last == null ? 0 : last.sequence());
+    }
+
+    /** Gives the store what it lacks. One caller at a time; waits for the disk. */
+    public void write() {
+        if (history.head().sequence() >= START_TRANSACTIONS || history.head().totalBytes() >= START_BYTES || store.isInUse()) {
+            store.append(take());
+            written = taken;
+        }
+    }
+
+    /** The result refers to no commit, so a store that hangs does not keep the chain in memory. */
+    private List<Step> take() {
+        Commit from = taken;
+        from = from == null ? history.oldest() : from;
+        written = from;
+        List<Step> steps = new ArrayList<>();
+        for (Commit head = history.head(); from != head; from = from.next()) {
+            Commit commit = from.next();
+            if (commit.isPersistent() && commit.totalBytes() - from.totalBytes() <= History.SIZE_LIMIT_BYTES) {
+                steps.add(new Step(from.lastPersistentId(), commit.id(), commit.changes()));
+            }
+        }
+        taken = from;
+        return steps;
+    }
+
+    /** Finds a transaction that the history in memory has forgotten; null if it cannot. May take seconds. */
+    synchronized Past find(UuidAtom id, HistorySnapshot moment) {
+        idle.touch();
+        Rebuilt chain = rebuilt;
+        if (chain == null || chain.anchor().sequence() > moment.commit().sequence()) {
+            Commit anchor = Stream.of(history.oldest(), written, moment.commit()).filter(Objects::nonNull)
+                    .min(Comparator.comparingLong(Commit::sequence)).orElseThrow();
+            chain = new Rebuilt(anchor, store.ancestors(anchor.lastPersistentId()), List.of(), false);
+            rebuilt = chain;
+        }
+        int depth = 1;
+        while (depth <= chain.ancestors().length && chain.ancestors()[depth - 1] != id.high()) {
+            depth++;
+        }
+        if (depth > chain.ancestors().length) {
+            return findAfter(chain.anchor(), id, moment);
+        } else if (depth >= chain.commits().size() && !chain.isComplete()) {
+            chain = rebuild(chain, Math.max(2 * depth, REBUILT_MIN_TRANSACTIONS), moment);
+            rebuilt = chain;
+            idle.touch();
+        }
+        Commit known = depth < chain.commits().size() ? chain.commits().get(chain.commits().size() - 1 - depth) : null;
+        return known != null && isAt(known, id) ? new Past(known, chain.commits().getLast(), chain.anchor()) : null;
+    }
+
+    /** The commits after the anchor are still linked, though the history may have forgotten their ids. */
+    private Past findAfter(Commit anchor, UuidAtom id, HistorySnapshot moment) {
+        long end = Math.min(history.oldest().sequence(), moment.commit().sequence());
+        for (Commit commit = anchor; commit != null && commit.sequence() <= end; commit = commit.next()) {
+            if (isAt(commit, id)) {
+                return new Past(commit, commit, commit);
+            }
+        }
+        return null;
+    }
+
+    private static boolean isAt(Commit commit, UuidAtom id) {
+        return commit.lastPersistentId().high() == id.high() && EphemeralTag.invariant(commit.lastPersistentId()).equals(EphemeralTag.invariant(id));
+    }
+
+    private Rebuilt rebuild(Rebuilt chain, int count, HistorySnapshot moment) {
+        List<Changes> since = new ArrayList<>();
+        for (Commit commit = chain.anchor(); commit != moment.commit(); commit = commit.next()) {
+            since.add(commit.next().changes());
+        }
+        List<Step> steps = store.read(chain.anchor().lastPersistentId(), count, since, moment.snapshot());
+        List<Commit> commits = new ArrayList<>();
+        commits.add(Commit.base(steps.isEmpty() ? chain.anchor().lastPersistentId() : steps.getLast().parent()));
+        for (Step step : steps.reversed()) {
+            Commit commit = commits.getLast().following(step.id(), ChangeDigest.of(step.changes()), true, false, false, Provenance.NONE);
+            commits.getLast().link(commit);
+            commits.add(commit);
+        }
+        return new Rebuilt(chain.anchor(), chain.ancestors(), commits, steps.size() < count);
+    }
+
+    void releaseIdle(long nowMs) {
+        if (idle.isIdle(nowMs, IDLE_MS)) {
+            rebuilt = null;
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package dev.understudy.data.monitor;
+
+import dev.understudy.data.engine.Row;
+import dev.understudy.data.engine.TableSnapshot;
+import dev.understudy.data.value.Datum;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The rows of one table by their keys. The writer does not maintain it. A lookup first brings it to the caller's snapshot, earlier or later, by comparing the
+ * pages that differ. Thread-safe; a lookup may take as long as a scan of the table.
+ */
+final class RowIndex {
+    /** A key takes about 100 bytes. A column with more distinct values is scanned instead. */
+    static final int KEYS_LIMIT = 500_000;
+    private static final int CHUNK_ROWS = 256;
+    private static final Chunk[] NO_CHUNKS = {};
+    private static final Chunk EMPTY = new Chunk(new int[0], new Row[0]);
+
+    private final KeyExtractor extractor;
+    private final IdleClock idle = new IdleClock();
+    /** Null once there have been too many keys. */
+    private Map<Datum, Chunk[]> chunks = new HashMap<>();
+    private TableSnapshot indexed;
+
+    /** Rows with one key, in the order of their slots in the table. A chunk never changes, so its array identifies its text in the {@link DumpCache}. */
+    record Chunk(int[] slots, Row[] rows) {}
+
+    /** Slots in ascending order, each with its row. Null removes the slot. */
+    private static final class Edits {
+        private int[] slots = new int[1];
+        private Row[] rows = new Row[1];
+        private int size;
+
+        void set(int slot, Row row) {
+            if (size > 0 && slots[size - 1] == slot) {
+                size--;
+            } else if (size == slots.length) {
+                slots = Arrays.copyOf(slots, 2 * size);
+                rows = Arrays.copyOf(rows, 2 * size);
+            }
+            slots[size] = slot;
+            rows[size++] = row;
+        }
+    }
+
+    RowIndex(KeyExtractor extractor) {
+        this.extractor = extractor;
+    }
+
+    IdleClock idle() {
+        return idle;
+    }
+
+    /** The rows of each key that has any; null if the table has too many keys. */
+    synchronized Map<Datum, Chunk[]> find(TableSnapshot table, Set<Datum> keys) {
+        idle.touch();
+        if (chunks == null || !update(table)) {
+            chunks = null;
+            indexed = null;
+            return null;
+        }
+        Map<Datum, Chunk[]> found = new HashMap<>();
+        for (Datum key : keys) {
+            Chunk[] rows = chunks.get(key);
+            if (rows != null) {
+                found.put(key, rows);
+            }
+        }
+        return found;
+    }
+
+    private boolean update(TableSnapshot table) {
+        Map<Datum, Edits> edits = new HashMap<>();
+        int knownPages = indexed == null ? 0 : indexed.pageCount();
+        for (int page = 0; page < Math.max(knownPages, table.pageCount()) && edits.size() <= KEYS_LIMIT; page++) {
+            Row[] before = page < knownPages ? indexed.page(page) : null;
+            Row[] after = page < table.pageCount() ? table.page(page) : null;
+            if (before != after) {
+                compare(page, before, after, edits);
+            }
+        }
+        if (edits.size() > KEYS_LIMIT) {
+            return false;
+        }
+        edits.forEach((key, ofKey) -> chunks.compute(key, (same, present) -> apply(present == null ? new Chunk[] {EMPTY} : present, ofKey)));
+        indexed = table;
+        return chunks.size() <= KEYS_LIMIT;
+    }
+
+    private void compare(int page, Row[] before, Row[] after, Map<Datum, Edits> edits) {
+        int length = before != null ? before.length : after.length;
+        for (int i = 0; i < length; i++) {
+            int slot = page * length + i;
+            Row was = before == null ? null : before[i];
+            Row is = after == null ? null : after[i];
+            if (was != is && was != null) {
+                extractor.forEachKey(was, key -> edits.computeIfAbsent(key, any -> new Edits()).set(slot, null));
+            }
+            if (was != is && is != null) {
+                extractor.forEachKey(is, key -> edits.computeIfAbsent(key, any -> new Edits()).set(slot, is));
+            }
+        }
+    }
+
+    /** Returns null when no row is left. */
+    private static Chunk[] apply(Chunk[] present, Edits edits) {
+        List<Chunk> result = new ArrayList<>(present.length + 1);
+        int from = 0;
+        for (int i = 0; i < present.length; i++) {
+            int to = from;
+            while (to < edits.size && (i + 1 == present.length || edits.slots[to] < present[i + 1].slots()[0])) {
+                to++;
+            }
+            if (to == from) {
+                result.add(present[i]);
+            } else {
+                merge(present[i], edits, from, to, result);
+            }
+            from = to;
+        }
+        return result.isEmpty() ? null : result.toArray(NO_CHUNKS);
+    }
+
+    private static void merge(Chunk chunk, Edits edits, int from, int to, List<Chunk> result) {
+        Edits merged = new Edits();
+        int kept = 0;
+        for (int edit = from; edit <= to; edit++) {
+            int slot = edit < to ? edits.slots[edit] : Integer.MAX_VALUE;
+            for (; kept < chunk.slots().length && chunk.slots()[kept] <= slot; kept++) {
+                if (chunk.slots()[kept] < slot) {
+                    merged.set(chunk.slots()[kept], chunk.rows()[kept]);
+                }
+            }
+            if (edit < to && edits.rows[edit] != null) {
+                merged.set(slot, edits.rows[edit]);
+            }
+        }
+        int parts = Math.ceilDiv(merged.size, CHUNK_ROWS);
+        for (long part = 0; part < parts; part++) {
+            int start = (int) (part * merged.size / parts);
+            int end = (int) ((part + 1) * merged.size / parts);
+            result.add(new Chunk(Arrays.copyOfRange(merged.slots, start, end), Arrays.copyOfRange(merged.rows, start, end)));
+        }
+    }
+}

@@ -1,4 +1,0 @@
-package dev.understudy.failover;
-
-/** What a server does at the moment, or what is wrong, in words, and what that means for its role. */
-record Activity(RoleStatus.Condition condition, String text) {}

@@ -1,0 +1,72 @@
+package dev.understudy.net.group;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+
+/**
+ * What a member says first on a connection that it made.
+ *
+ * @param purpose what the connection is for
+ * @param name its own name
+ * @param incarnation which run of it this is
+ * @param members its list of members, as text
+ * @param subject for {@link Purpose#QUESTION} the member that it asks about; for {@link Purpose#PROBE} its own name if it is leaving; else empty
+ */
+record Greeting(Purpose purpose, String name, Incarnation incarnation, String members, String subject) {
+    /** No greeting is longer. */
+    static final int LIMIT_BYTES = 8_192;
+    /** The first bytes, with the version of all that is said here. */
+    private static final int MAGIC = 0x55_53_47_31;
+
+    /** What a connection is for. */
+    enum Purpose {
+        /** Messages of JGroups, until it is closed. */
+        CHANNEL,
+        /** To hear whether the other process lives: the answer is all. */
+        PROBE,
+        /** To hear whether the other reaches a third member: the answer is all. */
+        QUESTION
+    }
+
+    /** The same for another purpose. */
+    Greeting with(Purpose other, String otherSubject) {
+        return new Greeting(other, name, incarnation, members, otherSubject);
+    }
+
+    /** Whether the member is leaving. Earlier releases take such a greeting for a plain probe. */
+    boolean isGoodbye() {
+        return purpose == Purpose.PROBE && subject.equals(name);
+    }
+
+    byte[] encode() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeInt(MAGIC);
+            out.writeByte(purpose.ordinal());
+            out.writeUTF(name);
+            out.writeLong(incarnation.high());
+            out.writeLong(incarnation.low());
+            out.writeUTF(members);
+            out.writeUTF(subject);
+        } catch (IOException impossible) {
+            throw new AssertionError(impossible);
+        }
+        return bytes.toByteArray();
+    }
+
+    static Greeting decode(byte[] bytes) throws IOException {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+        if (in.readInt() != MAGIC) {
+            throw new IOException("speaks another version");
+        }
+        int purpose = in.readUnsignedByte();
+        if (purpose >= Purpose.values().length) {
+            throw new IOException("wants something unknown: " + purpose);
+        }
+        return new Greeting(Purpose.values()[purpose], in.readUTF(), new Incarnation(in.readLong(), in.readLong()), in.readUTF(),
+                in.readUTF());
+    }
+}

@@ -1,0 +1,79 @@
+package dev.understudy.net.group;
+
+import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers those who have proved that they know the secret. Any thread may ask; a question about a third member takes as long as asking that one. */
+final class GreetingResponder {
+    private static final Logger LOG = LoggerFactory.getLogger("group");
+
+    private final GroupSettings settings;
+    private final Incarnation self;
+    private final Links links;
+    private final Predicate<String> suspicion;
+    private final RepeatedWarnings complaints;
+
+    /** @param suspicion says whether this member cannot reach another one of the list; may take as long as asking that one */
+    GreetingResponder(GroupSettings settings, Incarnation self, Links links, Predicate<String> suspicion, RepeatedWarnings complaints) {
+        this.settings = settings;
+        this.self = self;
+        this.links = links;
+        this.suspicion = suspicion;
+        this.complaints = complaints;
+    }
+
+    GreetingAnswer answer(Greeting greeting, InetSocketAddress from) {
+        String refusal = refusal(greeting);
+        if (!refusal.isEmpty()) {
+            complaints.about("refused " + greeting.name(), "the server " + greeting.name() + " at " + from.getAddress().getHostAddress()
+                    + " is refused: " + refusal);
+            return new GreetingAnswer(settings.name(), self, false, refusal);
+        }
+        complaints.settle("refused " + greeting.name());
+        compareLists(greeting);
+        boolean isSuspected = greeting.purpose() == Greeting.Purpose.QUESTION && suspicion.test(greeting.subject());
+        return new GreetingAnswer(settings.name(), self, isSuspected, "");
+    }
+
+    private String refusal(Greeting greeting) {
+        String name = greeting.name();
+        if (settings.members().stream().noneMatch(member -> member.name().equals(name))) {
+            return name + " is not in the --group of " + settings.name();
+        }
+        if (!greeting.incarnation().isOf(name)) {
+            return "its run does not belong to the name " + name;
+        }
+        if (greeting.purpose() != Greeting.Purpose.CHANNEL) {
+            return "";
+        }
+        boolean isOwnName = name.equals(settings.name());
+        Incarnation present = isOwnName ? self : links.linked(name);
+        boolean isTaken = !present.equals(Incarnation.NONE) && !present.equals(greeting.incarnation());
+        return isTaken ? "another process is member " + name + " already" : "";
+    }
+
+    private void compareLists(Greeting greeting) {
+        if (greeting.members().equals(settings.list())) {
+            complaints.settle("list of " + greeting.name());
+            return;
+        }
+        Set<String> own = new LinkedHashSet<>(List.of(settings.list().split(",")));
+        Set<String> others = new LinkedHashSet<>(List.of(greeting.members().split(",")));
+        Set<String> lacking = new LinkedHashSet<>(own);
+        lacking.removeAll(others);
+        others.removeAll(own);
+        if (lacking.isEmpty() && others.isEmpty()) {
+            LOG.debug("member {} has the same list in another order", greeting.name());
+            return;
+        }
+        complaints.about("list of " + greeting.name(), "member " + greeting.name() + " has another --group:"
+                + (lacking.isEmpty() ? "" : " it lacks " + String.join(",", lacking))
+                + (lacking.isEmpty() || others.isEmpty() ? "" : " and")
+                + (others.isEmpty() ? "" : " it has " + String.join(",", others)));
+    }
+}

@@ -1,0 +1,424 @@
+package dev.understudy.net.group;
+
+import dev.understudy.net.tls.TlsContext;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This server's membership. {@link #open} binds the port, so that a server whose address is wrong or taken does not start; everything else happens
+ * behind its back. What is known is changed by one thread; what may wait for the network runs on threads of its own.
+ */
+public final class Group implements GroupView, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("group");
+
+    /** How long a member may take to answer when it is asked whether it lives. */
+    static final int PROBE_LIMIT_MS = 700;
+    /** How long taking leave may hold up the server's end. */
+    private static final int LEAVE_LIMIT_MS = 1_500;
+    /** How often this server publishes, at most, when nobody says that something changed. */
+    private static final int PUBLISH_EVERY_MS = 1_000;
+    /** How often it publishes what the others should know already: JGroups may drop a message, as while a member joins. */
+    private static final int REPEAT_EVERY_MS = 3_000;
+    /** How soon after a publication the next may follow. */
+    private static final int PUBLISH_PAUSE_MS = 50;
+    /** How often it is looked who has fallen silent. */
+    private static final int LISTEN_EVERY_MS = 300;
+    /** How often the names of hosts are resolved again. */
+    private static final int RESOLVE_EVERY_S = 30;
+
+    private static final String FOLLOWS = "understudy replication";
+
+    private final GroupSettings settings;
+    private final Secret secret;
+    private final Supplier<Publication> source;
+    private final Incarnation self;
+    private final HostAddresses places = new HostAddresses();
+    private final ScheduledThreadPoolExecutor worker;
+    private final Roster roster;
+    private final Links links;
+    private final GroupPort door;
+    private final LivenessProbe probe;
+    private final InetSocketAddress own;
+    private final Set<Incarnation> asked = ConcurrentHashMap.newKeySet();
+    /** When runs answered last that were asked, by {@link System#nanoTime}. */
+    private final Map<Incarnation, Long> answered = new HashMap<>();
+    private final Map<Incarnation, byte[]> inbox = new ConcurrentHashMap<>();
+    private final PublicationSender outbox = new PublicationSender();
+    private final AtomicBoolean isPublishPlanned = new AtomicBoolean();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private volatile JGroupsChannel channel;
+    private Publication published = Publication.NONE;
+
+    private Group(GroupSettings settings, Supplier<TlsContext> tls, Supplier<Publication> source) throws GroupException {
+        this.settings = settings;
+        this.source = source;
+        this.self = Incarnation.of(settings.name(), new SecureRandom());
+        this.secret = Secret.read(settings.secret());
+        Handshake handshake = new Handshake(secret, tls);
+        RepeatedWarnings complaints = new RepeatedWarnings();
+        this.roster = new Roster(settings, self, System::currentTimeMillis);
+        this.own = ownPlace();
+        this.worker = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name("group").daemon().factory());
+        worker.setRemoveOnCancelPolicy(true);
+        Greeting greeting = new Greeting(Greeting.Purpose.CHANNEL, settings.name(), self, settings.list(), "");
+        this.links = new Links(handshake, greeting, worker, complaints, run -> ask(run, Suspicion.Cause.CLOSED));
+        this.probe = new LivenessProbe(links, places, own.getAddress(), greeting);
+        GreetingResponder reception = new GreetingResponder(settings, self, links, this::suspects, complaints);
+        this.door = door(handshake, reception, complaints);
+    }
+
+    /**
+     * Becomes a member.
+     *
+     * @param tls what connections between members are encrypted with besides proving the secret, asked at each connection; null for a key of our own
+     * @param source tells what to publish, at least each second, on a thread of the group's: must not wait
+     * @throws GroupException when the secret cannot be used, or this server's own address cannot be listened on
+     */
+    public static Group open(GroupSettings settings, Supplier<TlsContext> tls, Supplier<Publication> source) throws GroupException {
+        Group group = new Group(settings, tls == null ? ownKey() : tls, source);
+        Thread.ofPlatform().name("group-start").daemon().start(group::begin);
+        return group;
+    }
+
+    /** Made by the first thread that needs it, since that takes a moment. */
+    private static Supplier<TlsContext> ownKey() {
+        CompletableFuture<TlsContext> made = new CompletableFuture<>();
+        AtomicBoolean isBegun = new AtomicBoolean();
+        return () -> {
+            if (isBegun.compareAndSet(false, true)) {
+                made.complete(TlsContext.unnamed());
+            }
+            return made.join();
+        };
+    }
+
+    private InetSocketAddress ownPlace() throws GroupException {
+        try {
+            return places.of(settings.own());
+        } catch (UnknownHostException unknown) {
+            throw new GroupException("the host of " + settings.own() + " is unknown");
+        }
+    }
+
+    private GroupPort door(Handshake handshake, GreetingResponder reception, RepeatedWarnings complaints) throws GroupException {
+        try {
+            return new GroupPort(own, handshake, (greeting, from) -> answer(reception, greeting, from), worker, complaints);
+        } catch (IOException problem) {
+            worker.shutdownNow();
+            throw new GroupException("cannot listen on " + settings.own() + ": " + problem.getMessage());
+        }
+    }
+
+    private GreetingAnswer answer(GreetingResponder reception, Greeting greeting, InetSocketAddress from) {
+        GreetingAnswer answer = reception.answer(greeting, from);
+        if (greeting.isGoodbye() && !answer.isRefusal()) {
+            later(() -> roster.left(greeting.incarnation()));
+        }
+        return answer;
+    }
+
+    private void begin() {
+        try {
+            door.open(links);
+            List<InetSocketAddress> others = new ArrayList<>();
+            for (MemberAddress member : settings.members()) {
+                if (!member.equals(settings.own())) {
+                    others.add(placeOf(member));
+                }
+            }
+            JGroupsChannel made = new JGroupsChannel(self, settings.name(), own, others, new MemberSockets(door, links), new Ear(),
+                    run -> ask(run, Suspicion.Cause.SILENT), run -> later(() -> roster.heard(run)));
+            channel = made;
+            made.join();
+            worker.scheduleWithFixedDelay(() -> tick(false), 0, PUBLISH_EVERY_MS, TimeUnit.MILLISECONDS);
+            worker.scheduleWithFixedDelay(() -> tick(true), REPEAT_EVERY_MS, REPEAT_EVERY_MS, TimeUnit.MILLISECONDS);
+            worker.scheduleWithFixedDelay(this::listenForSilence, LISTEN_EVERY_MS, LISTEN_EVERY_MS, TimeUnit.MILLISECONDS);
+            worker.scheduleWithFixedDelay(this::resolveAgain, RESOLVE_EVERY_S, RESOLVE_EVERY_S, TimeUnit.SECONDS);
+        } catch (Exception problem) {
+            if (!isClosed.get()) {
+                LOG.error("this server cannot join its group: {}", problem.getMessage());
+                LOG.debug("it failed here", problem);
+            }
+        }
+    }
+
+    private InetSocketAddress placeOf(MemberAddress member) {
+        try {
+            return places.of(member);
+        } catch (UnknownHostException unknown) {
+            LOG.warn("the host of member {} is unknown", member);
+            return InetSocketAddress.createUnresolved(member.host(), member.port());
+        }
+    }
+
+    /** Takes what JGroups tells to the group's own thread; of what a member says only the last counts, unless it says goodbye. */
+    private final class Ear implements JGroupsChannel.Ear {
+        @Override
+        public void viewed(Set<Incarnation> runs) {
+            later(() -> {
+                roster.viewed(runs);
+                askUnwatched();
+                publishNow(true);
+            });
+        }
+
+        @Override
+        public void told(Incarnation from, byte[] bytes, int offset, int length) {
+            byte[] copy = java.util.Arrays.copyOfRange(bytes, offset, offset + length);
+            if (inbox.put(from, copy) == null) {
+                later(() -> read(from));
+            }
+        }
+    }
+
+    private void read(Incarnation from) {
+        byte[] bytes = inbox.remove(from);
+        try {
+            roster.told(from, PublicationCodec.decode(bytes, 0, bytes.length));
+        } catch (IOException malformed) {
+            LOG.warn("a member's message cannot be read: {}", malformed.getMessage());
+        }
+    }
+
+    private void later(Runnable task) {
+        try {
+            worker.execute(task);
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("the group is closed");
+        }
+    }
+
+    private void tick(boolean evenIfKnown) {
+        try {
+            publishNow(evenIfKnown);
+            askUnwatched();
+        } catch (RuntimeException mistake) {
+            LOG.error("the group's turn failed", mistake);
+        }
+    }
+
+    /** JGroups watches only those in its view, which may lack somebody who lives, for as long as it takes to merge views after a cut. */
+    private void askUnwatched() {
+        roster.unwatched().forEach(run -> ask(run, Suspicion.Cause.SILENT));
+    }
+
+    /** JGroups' failure detector watches its view, which changes while links are cut; this watches whoever is present, and what comes on the wire. */
+    private void listenForSilence() {
+        long now = System.nanoTime();
+        Set<Incarnation> present = roster.present();
+        answered.keySet().retainAll(present);
+        for (Incarnation run : present) {
+            Long last = answered.get(run);
+            long silent = Math.min(links.silentNanos(run, now), last == null ? Long.MAX_VALUE : now - last);
+            if (silent > TimeUnit.MILLISECONDS.toNanos(JGroupsChannel.SILENCE_LIMIT_MS)) {
+                ask(run, Suspicion.Cause.SILENT);
+            }
+        }
+    }
+
+    private void resolveAgain() {
+        Thread.ofVirtual().name("group-names").start(() -> settings.members().forEach(places::renew));
+    }
+
+    /** Says that there is something new to publish; it goes out soon. Any thread may call; never waits. */
+    public void publish() {
+        if (isPublishPlanned.compareAndSet(false, true)) {
+            try {
+                worker.schedule(() -> {
+                    isPublishPlanned.set(false);
+                    publishNow(false);
+                }, PUBLISH_PAUSE_MS, TimeUnit.MILLISECONDS);
+            } catch (RejectedExecutionException closed) {
+                LOG.debug("the group is closed");
+            }
+        }
+    }
+
+    private void publishNow(boolean evenIfKnown) {
+        Publication now = source.get();
+        if (evenIfKnown || !now.equals(published)) {
+            published = now;
+            roster.published(now);
+            outbox.put(PublicationCodec.encode(now), channel);
+        }
+    }
+
+    /** Asks a run of a member whether it lives, unless that is being done. */
+    private void ask(Incarnation run, Suspicion.Cause cause) {
+        if (isClosed.get() || !asked.add(run)) {
+            return;
+        }
+        long noticed = System.nanoTime();
+        Thread.ofVirtual().name("group-probe").start(() -> {
+            try {
+                MemberAddress member = memberOf(run);
+                LivenessProbe.Outcome outcome = member == null ? new LivenessProbe.Outcome.NobodyThere() : probe.reach(member, PROBE_LIMIT_MS);
+                conclude(run, member, cause, outcome, noticed);
+            } finally {
+                asked.remove(run);
+            }
+        });
+    }
+
+    private void conclude(Incarnation run, MemberAddress member, Suspicion.Cause noticed, LivenessProbe.Outcome outcome, long noticedNanos) {
+        if (isClosed.get()) {
+            return;
+        }
+        if (outcome instanceof LivenessProbe.Outcome.Reached(GreetingAnswer answer)) {
+            later(() -> {
+                answered.put(answer.incarnation(), System.nanoTime());
+                roster.answered(answer.incarnation());
+            });
+            if (answer.incarnation().equals(run)) {
+                channel.refute(run);
+                return;
+            }
+        } else if (member != null) {
+            Suspicion.Cause cause = outcome instanceof LivenessProbe.Outcome.NobodyThere ? Suspicion.Cause.CLOSED : noticed;
+            long afterMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - noticedNanos);
+            later(() -> roster.suspected(run, new Suspicion(member.name(), cause, afterMs)));
+        }
+        channel.confirm(run);
+    }
+
+    private MemberAddress memberOf(Incarnation run) {
+        for (MemberAddress member : settings.members()) {
+            if (run.isOf(member.name())) {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * What only a member can say, on a connection that is not the group's. Any thread may call.
+     *
+     * @param challenge a random text that was made for this one proof
+     * @param text what the proof vouches for
+     */
+    public String proof(String challenge, String text) {
+        return HexFormat.of().formatHex(secret.proof(FOLLOWS, challenge.getBytes(StandardCharsets.UTF_8), text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @Override
+    public String self() {
+        return settings.name();
+    }
+
+    @Override
+    public List<Member> members() {
+        return roster.members();
+    }
+
+    @Override
+    public Member member(String name) {
+        return roster.member(name);
+    }
+
+    @Override
+    public ActiveServer active(String database) {
+        return roster.active(database);
+    }
+
+    @Override
+    public void listen(GroupListener listener) {
+        later(() -> roster.listen(listener));
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Boolean>> askSuspicion(String subject, Duration limit) {
+        int limitMs = Math.clamp(limit.toMillis(), 1, Integer.MAX_VALUE);
+        Map<String, Boolean> answers = new ConcurrentHashMap<>();
+        List<CompletableFuture<Void>> open = new ArrayList<>();
+        for (MemberAddress member : settings.members()) {
+            if (!member.name().equals(subject)) {
+                CompletableFuture<Void> done = new CompletableFuture<>();
+                open.add(done);
+                Thread.ofVirtual().name("group-question").start(() -> {
+                    try {
+                        askOne(member, subject, limitMs, answers);
+                    } finally {
+                        done.complete(null);
+                    }
+                });
+            }
+        }
+        return CompletableFuture.allOf(open.toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, limitMs, TimeUnit.MILLISECONDS)
+                .handle((done, failed) -> Map.copyOf(answers));
+    }
+
+    private void askOne(MemberAddress member, String subject, int limitMs, Map<String, Boolean> answers) {
+        if (member.equals(settings.own())) {
+            answers.put(member.name(), suspects(subject));
+        } else if (probe.ask(member, subject, limitMs) instanceof LivenessProbe.Outcome.Reached(GreetingAnswer answer)) {
+            answers.put(member.name(), answer.isSuspected());
+        }
+    }
+
+    /** Whether this member cannot reach another one: it knows that already, having asked within the last second, or asks now. */
+    private boolean suspects(String subject) {
+        Member member = roster.member(subject);
+        if (member == null || member.isSelf()) {
+            return false;
+        }
+        return member.presence() == Presence.SUSPECTED || !(probe.reach(member.address(), PROBE_LIMIT_MS) instanceof LivenessProbe.Outcome.Reached);
+    }
+
+    /** Takes leave, for at most {@link #LEAVE_LIMIT_MS}. */
+    @Override
+    public void close() {
+        if (!isClosed.compareAndSet(false, true)) {
+            return;
+        }
+        Thread leaving = Thread.ofVirtual().name("group-leave").start(this::leave);
+        try {
+            leaving.join(Duration.ofMillis(LEAVE_LIMIT_MS));
+        } catch (InterruptedException hurried) {
+            Thread.currentThread().interrupt();
+        }
+        worker.shutdownNow();
+        links.close();
+        try {
+            door.close();
+        } catch (IOException gone) {
+            LOG.debug("{}", gone.toString());
+        }
+    }
+
+    private void leave() {
+        JGroupsChannel joined = channel;
+        if (joined == null) {
+            return;
+        }
+        try {
+            joined.tell(PublicationCodec.goodbye());
+        } catch (Exception alone) {
+            LOG.debug("nobody to take leave of: {}", alone.toString());
+        }
+        // JGroups may drop that message, which earlier releases need: its view can lack a member, and closing discards what is not sent yet.
+        members().stream().filter(member -> !member.isSelf() && member.presence() == Presence.PRESENT)
+                .map(member -> CompletableFuture.runAsync(() -> probe.sayGoodbye(member.address(), PROBE_LIMIT_MS), Thread::startVirtualThread))
+                .toList().forEach(CompletableFuture::join);
+        joined.leave();
+    }
+}

@@ -1,0 +1,18 @@
+package dev.understudy.net.group;
+
+/**
+ * A member, as this server sees it.
+ *
+ * @param address its entry in the list
+ * @param isSelf whether it is this server
+ * @param presence whether it is there
+ * @param sinceMs since when that is so, in milliseconds of the UNIX epoch
+ * @param publication the last that it told; {@link Publication#NONE} before the first. It stays when the member goes, and loses its databases when the
+ *        member is back as another process.
+ * @param publishedMs when that arrived, in milliseconds of the UNIX epoch; 0 before the first
+ */
+public record Member(MemberAddress address, boolean isSelf, Presence presence, long sinceMs, Publication publication, long publishedMs) {
+    public String name() {
+        return address.name();
+    }
+}

@@ -1,0 +1,71 @@
+package dev.understudy.net.rpc;
+
+import dev.understudy.net.socket.Remote;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+
+/**
+ * Where a member listens for the others: {@code tcp:HOST:PORT}, {@code ssl:HOST:PORT} or {@code unix:FILE}, as {@link
+ * dev.understudy.cluster.file} has accepted it. A host may be a name, which is looked up again whenever a connection has to be made.
+ */
+public record Address(String text) {
+    private static final String UNIX = "unix";
+    /** Where OVSDB is when no port is said. */
+    private static final int PORT_DEFAULT = 6640;
+
+    boolean isUnix() {
+        return text.startsWith(UNIX + ":");
+    }
+
+    /** The host, without brackets. */
+    private String host() {
+        String host = text.substring("tcp:".length(), text.lastIndexOf(':'));
+        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+    }
+
+    private int port() {
+        String port = text.substring(text.lastIndexOf(':') + 1);
+        return port.isEmpty() ? PORT_DEFAULT : Integer.parseInt(port);
+    }
+
+    /** Whether members at such addresses show the certificates that they show clients. */
+    public boolean isSsl() {
+        return text.startsWith("ssl:");
+    }
+
+    /** Of one that is no UNIX socket. Waits for the name to be looked up. */
+    InetSocketAddress socket() throws UnknownHostException {
+        return new InetSocketAddress(InetAddress.getByName(host()), port());
+    }
+
+    /** Of a UNIX socket, whose name may be relative to a directory. */
+    Path file(Path runDirectory) {
+        return ((Remote.FilePlace) Remote.parse(text, runDirectory).place()).path();
+    }
+
+    /** As it stands in the log, which is how gRPC writes it. */
+    public String target() {
+        if (isUnix()) {
+            try {
+                return new URI(UNIX, text.substring(UNIX.length() + 1), null).toString();
+            } catch (URISyntaxException e) {
+                throw new IllegalArgumentException(text, e);
+            }
+        }
+        return (host().indexOf(':') >= 0 ? "[" + host() + "]" : host()) + ":" + port();
+    }
+
+    /** The text of an address in the log, in the form of this one: with the same method, and an IPv4 address in brackets if this has one so. */
+    public String sibling(String target) {
+        if (target.startsWith(UNIX + ":")) {
+            return UNIX + ":" + URI.create(target).getSchemeSpecificPart();
+        }
+        int colon = target.lastIndexOf(':');
+        boolean needsBrackets = !isUnix() && text.startsWith("[", "tcp:".length()) && host().indexOf(':') < 0 && !target.startsWith("[");
+        return (isSsl() ? "ssl:" : "tcp:") + (needsBrackets ? "[" + target.substring(0, colon) + "]" + target.substring(colon) : target);
+    }
+}

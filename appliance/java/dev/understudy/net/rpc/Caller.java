@@ -1,0 +1,198 @@
+package dev.understudy.net.rpc;
+
+import dev.understudy.net.tls.TlsErrors;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Deque;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLHandshakeException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Calls the member at one address, over as many connections as calls are under way. Any thread may call, and waits. */
+public final class Caller implements Closeable {
+    /** After what time a member of the first version is greeted again, since it may have been upgraded. */
+    private static final int UPGRADE_LOOK_SECONDS = 5;
+    /** Of which the log has said that; they are called several times a second. */
+    private static final Set<Address> REFUSING = ConcurrentHashMap.newKeySet();
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
+
+    private final Address address;
+    private final Path runDirectory;
+    private final Credentials credentials;
+    private final Deque<Link> idle = new ConcurrentLinkedDeque<>();
+    private final Set<Link> busy = ConcurrentHashMap.newKeySet();
+    private volatile long grpcUntilNs = System.nanoTime();
+    private volatile boolean isClosed;
+    private GrpcCaller grpc;
+
+    /** @param credentials null for no TLS */
+    public Caller(Address address, Path runDirectory, Credentials credentials) {
+        this.address = address;
+        this.runDirectory = runDirectory;
+        this.credentials = credentials;
+    }
+
+    /**
+     * The answer to a request. An interrupt ends the wait.
+     *
+     * @throws IOException when there is none; the request may have arrived
+     */
+    public byte[] call(Call call, byte[] request) throws IOException {
+        return call(call, request, () -> { });
+    }
+
+    /** @param meanwhile run before the answer is waited for, perhaps more than once */
+    public byte[] call(Call call, byte[] request, Runnable meanwhile) throws IOException {
+        Link.Frame answer = overIdleLink(call, request, meanwhile);
+        if (answer == null) {
+            Link link = System.nanoTime() - grpcUntilNs < 0 ? null : connect();
+            if (link == null) {
+                meanwhile.run();
+                return overGrpc(call, request);
+            }
+            answer = exchange(link, call, request, meanwhile);
+        }
+        if (answer.kind() != Link.ANSWER) {
+            throw new RefusedCallException(new String(answer.body(), StandardCharsets.UTF_8));
+        }
+        return answer.body();
+    }
+
+    /** Null when there is none, or its other end has gone meanwhile. */
+    private Link.Frame overIdleLink(Call call, byte[] request, Runnable meanwhile) throws IOException {
+        Link link = idle.pollLast();
+        try {
+            return link == null || !link.isOpen() ? null : exchange(link, call, request, meanwhile);
+        } catch (IOException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw e;
+            }
+            closeIdle();
+            if (link.hasTimedOut()) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    private Link.Frame exchange(Link link, Call call, byte[] request, Runnable meanwhile) throws IOException {
+        Link.Frame answer;
+        try {
+            use(link);
+            link.limitSilence(call.silenceLimitMs());
+            link.write(call.code(), request);
+            meanwhile.run();
+            answer = link.read();
+        } catch (IOException e) {
+            throw giveUp(link, e);
+        }
+        link.limitSilence(Link.IDLE_LIMIT_MS);
+        busy.remove(link);
+        idle.addLast(link);
+        return answer;
+    }
+
+    private void use(Link link) throws IOException {
+        busy.add(link);
+        requireOpen();
+    }
+
+    private void requireOpen() throws IOException {
+        if (isClosed) {
+            throw new IOException(address.text() + ": connection closed");
+        }
+    }
+
+    private IOException giveUp(Link link, IOException cause) {
+        busy.remove(link);
+        link.close();
+        return link.hasTimedOut() ? new SocketTimeoutException(address.text() + " does not answer") : cause;
+    }
+
+    /** Null when the member is of the first version: that begins with HTTP/2, or hangs up because it expects TLS. */
+    private Link connect() throws IOException {
+        Link link = Link.toward(address);
+        try {
+            use(link);
+            link.connect(address, runDirectory);
+            link.greet(credentials);
+            if (link.firstByte() == Link.GREETING) {
+                link.begin(credentials, true);
+                REFUSING.remove(address);
+                closeGrpc();
+                return link;
+            }
+        } catch (SSLHandshakeException e) {
+            // A server that stops meanwhile ends the connection without an alert.
+            if (!(e.getCause() instanceof EOFException) && REFUSING.add(address)) {
+                LOG.warn("{} and this server do not accept each other as members: {}", address.text(), TlsErrors.text(e));
+            }
+            throw giveUp(link, e);
+        } catch (IOException e) {
+            throw giveUp(link, e);
+        }
+        busy.remove(link);
+        link.close();
+        grpcUntilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(UPGRADE_LOOK_SECONDS);
+        return null;
+    }
+
+    private byte[] overGrpc(Call call, byte[] request) throws IOException {
+        try {
+            return grpc().call(call, request);
+        } catch (IOException e) {
+            grpcUntilNs = System.nanoTime();
+            throw e;
+        }
+    }
+
+    private synchronized GrpcCaller grpc() throws IOException {
+        requireOpen();
+        if (grpc == null) {
+            grpc = new GrpcCaller(address, runDirectory, credentials);
+        }
+        return grpc;
+    }
+
+    /** Whether the member's host says that nobody listens at the address. Of a host that is silent nothing is known. */
+    public boolean isRefused() {
+        try (Link link = Link.toward(address)) {
+            link.connect(address, runDirectory);
+            return false;
+        } catch (IOException e) {
+            return e instanceof ConnectException || address.isUnix() && e instanceof SocketException;
+        }
+    }
+
+    private void closeIdle() {
+        for (Link link = idle.poll(); link != null; link = idle.poll()) {
+            link.close();
+        }
+    }
+
+    private synchronized void closeGrpc() {
+        if (grpc != null) {
+            grpc.close();
+            grpc = null;
+        }
+    }
+
+    /** Calls that are under way fail. */
+    @Override
+    public void close() {
+        isClosed = true;
+        busy.forEach(Link::close);
+        closeIdle();
+        closeGrpc();
+    }
+}

@@ -1,0 +1,219 @@
+package dev.understudy.net.rpc;
+
+import dev.understudy.net.socket.UnixAddress;
+import dev.understudy.net.tls.JdkTls;
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ProtocolException;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection between two members. Each side begins with {@link #GREETING}, its version and whether TLS follows, the caller first. Then come frames:
+ * a byte for the kind, four for the length, and the body. One thread may read while another writes.
+ */
+final class Link implements Closeable {
+    /** With this byte neither HTTP/2 nor TLS begins. */
+    static final byte GREETING = 'U';
+    static final int ANSWER = '+';
+    /** The body is the reason. */
+    static final int REFUSAL = '-';
+    static final int GREETING_LIMIT_MS = 3_000;
+    /** A connection on which nothing is called is kept for so long. */
+    static final int IDLE_LIMIT_MS = 60_000;
+
+    /** Later versions are to speak as the lower of the two. */
+    private static final byte VERSION = 1;
+    /** So much a server of gRPC reads before it says that this is no TLS. */
+    private static final int GREETING_BYTES = 8;
+    private static final int HEADER_BYTES = 1 + Integer.BYTES;
+    private static final int PART_BYTES = 64 << 10;
+    private static final int WATCH_PERIOD_MS = 250;
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
+    private static final Set<Link> WATCHED = ConcurrentHashMap.newKeySet();
+
+    static {
+        // A limit on each read would triple the system calls, and writes can have none.
+        Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("raft-silence").factory())
+                .scheduleWithFixedDelay(() -> WATCHED.forEach(Link::watch), WATCH_PERIOD_MS, WATCH_PERIOD_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private final SocketChannel channel;
+    private final AtomicInteger silentMs = new AtomicInteger();
+    private volatile int limitMs = GREETING_LIMIT_MS;
+    private DataInputStream in;
+    private OutputStream out;
+    /** Closes the connection in place of this object, once it has been {@linkplain #lend lent}; or null. */
+    private volatile Runnable borrower;
+
+    record Frame(int kind, byte[] body) {}
+
+    Link(SocketChannel channel) {
+        this.channel = channel;
+        this.in = new DataInputStream(Channels.newInputStream(channel));
+        this.out = Channels.newOutputStream(channel);
+        WATCHED.add(this);
+    }
+
+    /** One that is not connected yet, and can be closed while it connects. */
+    static Link toward(Address address) throws IOException {
+        return new Link(address.isUnix() ? SocketChannel.open(StandardProtocolFamily.UNIX) : SocketChannel.open());
+    }
+
+    void connect(Address address, Path runDirectory) throws IOException {
+        if (address.isUnix()) {
+            try (UnixAddress file = UnixAddress.of(address.file(runDirectory))) {
+                channel.connect(UnixDomainSocketAddress.of(file.address().path()));
+            }
+        } else {
+            channel.connect(address.socket());
+        }
+    }
+
+    /** @param credentials null for no TLS */
+    void greet(Credentials credentials) throws IOException {
+        if (channel.supportedOptions().contains(StandardSocketOptions.TCP_NODELAY)) {
+            channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        }
+        out.write(Arrays.copyOf(new byte[] {GREETING, VERSION, (byte) (credentials == null ? 0 : 1)}, GREETING_BYTES));
+    }
+
+    /** The first byte that the other side says; -1 when it hangs up instead. */
+    int firstByte() throws IOException {
+        return in.read();
+    }
+
+    /**
+     * Goes on after the first byte of a greeting, until frames can follow.
+     *
+     * @param credentials null for no TLS
+     */
+    void begin(Credentials credentials, boolean isCaller) throws IOException {
+        byte[] rest = new byte[GREETING_BYTES - 1];
+        in.readFully(rest);
+        if ((rest[1] == 0) != (credentials == null)) {
+            throw new SSLHandshakeException(credentials == null ? "it demands a secret or a certificate" : "it has neither a secret nor a certificate");
+        }
+        InputStream source = in;
+        if (credentials != null) {
+            SSLSocket socket = (SSLSocket) context(credentials).getSocketFactory().createSocket(channel.socket(), null, 0, true);
+            socket.setUseClientMode(isCaller);
+            socket.setNeedClientAuth(true);
+            socket.startHandshake();
+            source = socket.getInputStream();
+            out = socket.getOutputStream();
+        }
+        in = new DataInputStream(new BufferedInputStream(source));
+    }
+
+    /** One for each connection: a session that is resumed would not be held to the certificates of today. */
+    private static SSLContext context(Credentials credentials) throws IOException {
+        JdkTls.configure();
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(new KeyManager[] {credentials.key()}, new TrustManager[] {credentials.trust()}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Has the connection closed when no byte moves for so long. */
+    void limitSilence(int ms) {
+        silentMs.set(0);
+        limitMs = ms;
+    }
+
+    /** Counts, and reads no clock: the time for which this process stood still is not the other side's. */
+    private void watch() {
+        if (silentMs.addAndGet(WATCH_PERIOD_MS) > limitMs) {
+            close();
+        }
+    }
+
+    void write(int kind, byte[] body) throws IOException {
+        int first = Math.min(body.length, PART_BYTES);
+        out.write(ByteBuffer.allocate(HEADER_BYTES + first).put((byte) kind).putInt(body.length).put(body, 0, first).array());
+        for (int done = first; done < body.length; done += PART_BYTES) {
+            silentMs.set(0);
+            out.write(body, done, Math.min(PART_BYTES, body.length - done));
+        }
+    }
+
+    /** Takes memory as the bytes come, whatever length the other side names. */
+    Frame read() throws IOException {
+        int kind = in.readUnsignedByte();
+        int length = in.readInt();
+        if (length < 0 || length > Call.LIMIT_BYTES) {
+            throw new ProtocolException("a message of " + Integer.toUnsignedString(length) + " bytes is too long");
+        }
+        byte[] body = new byte[Math.min(length, PART_BYTES)];
+        for (int done = 0; done < length; done += PART_BYTES) {
+            if (done == body.length) {
+                body = Arrays.copyOf(body, Math.min(length, 2 * done));
+            }
+            in.readFully(body, done, Math.min(PART_BYTES, length - done));
+            silentMs.set(0);
+        }
+        return new Frame(kind, body);
+    }
+
+    boolean isOpen() {
+        return channel.isOpen();
+    }
+
+    /** Whether it was closed because nothing came. */
+    boolean hasTimedOut() {
+        return silentMs.get() > limitMs;
+    }
+
+    /**
+     * Lets another protocol use the connection. The silence limit still applies, so the borrower must call {@link #limitSilence} when bytes arrive.
+     *
+     * @param close called in place of closing the channel
+     */
+    void lend(Runnable close) {
+        borrower = close;
+    }
+
+    SocketChannel channel() {
+        return channel;
+    }
+
+    @Override
+    public void close() {
+        WATCHED.remove(this);
+        if (borrower != null) {
+            borrower.run();
+            return;
+        }
+        try {
+            channel.close();
+        } catch (IOException e) {
+            LOG.debug("while closing a connection to a member: {}", e.getMessage());
+        }
+    }
+}

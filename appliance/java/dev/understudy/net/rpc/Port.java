@@ -1,0 +1,260 @@
+package dev.understudy.net.rpc;
+
+import dev.understudy.net.socket.SocketFile;
+import dev.understudy.net.socket.UnixAddress;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where a member listens for the others, as soon as it can: when a host boots, the address may not be there yet, or its name not be known. Each connection has
+ * a thread.
+ */
+public final class Port implements Closeable {
+    private static final int RETRY_MS = 1_000;
+    /** How many may be connected without having shown who they are. One more takes the place of the oldest, so that strangers keep no member out. */
+    static final int GREETING_LIMIT_CONNECTIONS = 64;
+    private static final int LIMIT_CONNECTIONS = 512;
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
+
+    private final Address address;
+    private final Path runDirectory;
+    private final Credentials credentials;
+    private final Responder responder;
+    private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("raft-port").factory());
+    private final Set<Link> links = ConcurrentHashMap.newKeySet();
+    private final Queue<Link> greeting = new ConcurrentLinkedQueue<>();
+    private volatile boolean isClosed;
+    private volatile Thread acceptor;
+    private ServerSocketChannel listener;
+    private GrpcPort grpc;
+
+    private interface Attempt {
+        void run() throws IOException;
+    }
+
+    /** @param credentials null for no TLS */
+    public Port(Address address, Path runDirectory, Credentials credentials, Responder responder) {
+        this.address = address;
+        this.runDirectory = runDirectory;
+        this.credentials = credentials;
+        this.responder = responder;
+    }
+
+    /** Whether a member could listen at an address now. */
+    public static boolean isPossible(String address) {
+        return failure(() -> probe(new Address(address))) == null;
+    }
+
+    /** Throws the reason if a member could not listen at an address now. */
+    public static void requirePossible(String address) throws IOException {
+        probe(new Address(address));
+    }
+
+    /** Returns when a member can listen at an address. */
+    public static void await(String address) throws InterruptedException {
+        persist(address, () -> probe(new Address(address)));
+    }
+
+    /** The files of UNIX sockets are where the server is, so there is nothing to wait for. */
+    private static void probe(Address address) throws IOException {
+        if (!address.isUnix()) {
+            try (ServerSocketChannel socket = ServerSocketChannel.open()) {
+                socket.bind(address.socket());
+            }
+        }
+    }
+
+    private static IOException failure(Attempt attempt) {
+        try {
+            attempt.run();
+            return null;
+        } catch (IOException e) {
+            return e;
+        }
+    }
+
+    /** Tries again and again; says only once why it does not work. */
+    private static void persist(String address, Attempt attempt) throws InterruptedException {
+        IOException failure = failure(attempt);
+        if (failure != null && !Thread.currentThread().isInterrupted()) {
+            LOG.warn("{}: listen failed ({}); trying until it works", address, failure.getMessage());
+        }
+        while (failure != null) {
+            Thread.sleep(RETRY_MS);
+            failure = failure(attempt);
+        }
+    }
+
+    /** Returns after the first attempt to listen, whether that worked or not. */
+    public void open() {
+        boolean isBound = failure(this::bind) == null;
+        acceptor = Thread.ofPlatform().daemon().name("raft-listen").start(() -> {
+            try {
+                if (!isBound) {
+                    persist(address.text(), this::bind);
+                }
+                try (ServerSocketChannel bound = listener) {
+                    while (!isClosed) {
+                        persist(address.text(), () -> admit(new Link(bound.accept())));
+                    }
+                }
+            } catch (InterruptedException | IOException closing) {
+                LOG.debug("{}: not listening any more", address.text());
+            }
+        });
+    }
+
+    private void bind() throws IOException {
+        listener = address.isUnix() ? ServerSocketChannel.open(StandardProtocolFamily.UNIX) : ServerSocketChannel.open();
+        try {
+            if (address.isUnix()) {
+                bind(address.file(runDirectory));
+            } else {
+                listener.bind(address.socket());
+            }
+        } catch (IOException e) {
+            listener.close();
+            throw e;
+        }
+    }
+
+    private void bind(Path file) throws IOException {
+        SocketFile.unlink(file);
+        try (UnixAddress place = UnixAddress.of(file)) {
+            listener.bind(UnixDomainSocketAddress.of(place.address().path()));
+        } catch (IOException e) {
+            throw new IOException(file + ": binding failed: " + e.getMessage(), e);
+        }
+        SocketFile.restrict(file);
+    }
+
+    private void admit(Link link) {
+        if (links.size() >= LIMIT_CONNECTIONS) {
+            link.close();
+            return;
+        }
+        Link oldest = greeting.size() < GREETING_LIMIT_CONNECTIONS ? null : greeting.poll();
+        if (oldest != null) {
+            oldest.close();
+        }
+        greeting.add(link);
+        links.add(link);
+        threads.execute(() -> greet(link));
+    }
+
+    private void greet(Link link) {
+        boolean isLent = false;
+        try {
+            int first = link.firstByte();
+            if (first == Link.GREETING) {
+                link.greet(credentials);
+                link.begin(credentials, false);
+                greeting.remove(link);
+                serve(link);
+            } else if (GrpcPort.accepts(first, credentials != null)) {
+                GrpcPort earlier = grpc();
+                // Loading gRPC is not the caller's silence.
+                link.limitSilence(Link.GREETING_LIMIT_MS);
+                earlier.adopt(link, (byte) first, () -> greeting.remove(link), () -> forget(link));
+                isLent = true;
+            }
+        } catch (IOException e) {
+            LOG.debug("{}: a connection has ended: {}", address.text(), e.toString());
+        } finally {
+            if (!isLent) {
+                forget(link);
+            }
+        }
+    }
+
+    private void forget(Link link) {
+        greeting.remove(link);
+        links.remove(link);
+        link.close();
+    }
+
+    private void serve(Link link) throws IOException {
+        link.limitSilence(Link.IDLE_LIMIT_MS);
+        try (link) {
+            while (!isClosed) {
+                Link.Frame request = link.read();
+                Call call = Call.of(request.kind());
+                responder.around(call, () -> send(link, answer(responder, call, request.body()).handle(Port::frame)));
+            }
+        } finally {
+            responder.disconnected();
+        }
+    }
+
+    /** Whatever goes wrong is part of the answer. */
+    static CompletableFuture<byte[]> answer(Responder responder, Call call, byte[] request) {
+        try {
+            return call == null ? CompletableFuture.failedFuture(new IOException("unknown call")) : responder.answer(call, request);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static Link.Frame frame(byte[] answer, Throwable failure) {
+        return failure == null ? new Link.Frame(Link.ANSWER, answer)
+                : new Link.Frame(Link.REFUSAL, String.valueOf(failure.getMessage()).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static void send(Link link, CompletableFuture<Link.Frame> answer) {
+        try {
+            Link.Frame frame = answer.get(Link.IDLE_LIMIT_MS, TimeUnit.MILLISECONDS);
+            link.write(frame.kind(), frame.body());
+        } catch (IOException | InterruptedException | ExecutionException | TimeoutException gone) {
+            link.close();
+        }
+    }
+
+    private synchronized GrpcPort grpc() throws IOException {
+        if (isClosed) {
+            throw new IOException("the port is closed");
+        }
+        if (grpc == null) {
+            grpc = new GrpcPort(credentials, responder, threads);
+        }
+        return grpc;
+    }
+
+    /** Returns when the address is free. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        if (acceptor != null) {
+            acceptor.interrupt();
+            try {
+                acceptor.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            acceptor = null;
+            if (address.isUnix()) {
+                SocketFile.unlink(address.file(runDirectory));
+            }
+        }
+        links.forEach(Link::close);
+        if (grpc != null) {
+            grpc.close();
+        }
+    }
+}

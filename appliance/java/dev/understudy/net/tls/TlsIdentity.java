@@ -1,0 +1,94 @@
+package dev.understudy.net.tls;
+
+import java.net.Socket;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+
+/** Our one private key and certificate chain, presented whoever asks: the field's CAs are private, so there is nothing to choose. */
+final class TlsIdentity extends X509ExtendedKeyManager {
+    private static final String ALIAS = "identity";
+
+    private final Supplier<Pair> present;
+
+    /** A key and the chain of its certificate. */
+    private record Pair(PrivateKey key, X509Certificate[] chain) {}
+
+    private TlsIdentity(Supplier<Pair> present) {
+        this.present = present;
+    }
+
+    TlsIdentity(PrivateKey key, X509Certificate[] chain) {
+        Pair pair = new Pair(key, chain);
+        this(() -> pair);
+    }
+
+    /** The one that {@code source} gives whenever it is asked for; nobody is presented while that is null. */
+    static TlsIdentity of(Supplier<TlsIdentity> source) {
+        return new TlsIdentity(() -> {
+            TlsIdentity now = source.get();
+            return now == null ? null : now.present.get();
+        });
+    }
+
+    private String aliasFor(String... keyTypes) {
+        Pair pair = present.get();
+        String ours = pair == null ? null : pair.chain[0].getPublicKey().getAlgorithm();
+        for (String keyType : keyTypes) {
+            if (keyType.equals(ours) || keyType.startsWith("EC") && "EC".equals(ours)) {
+                return ALIAS;
+            }
+        }
+        return null;
+    }
+
+    private String[] aliasesFor(String keyType) {
+        String alias = aliasFor(keyType);
+        return alias == null ? null : new String[] {alias};
+    }
+
+    @Override
+    public String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
+        return aliasFor(keyType);
+    }
+
+    @Override
+    public String chooseEngineClientAlias(String[] keyTypes, Principal[] issuers, SSLEngine engine) {
+        return aliasFor(keyTypes);
+    }
+
+    @Override
+    public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
+        return aliasFor(keyType);
+    }
+
+    @Override
+    public String chooseClientAlias(String[] keyTypes, Principal[] issuers, Socket socket) {
+        return aliasFor(keyTypes);
+    }
+
+    @Override
+    public String[] getServerAliases(String keyType, Principal[] issuers) {
+        return aliasesFor(keyType);
+    }
+
+    @Override
+    public String[] getClientAliases(String keyType, Principal[] issuers) {
+        return aliasesFor(keyType);
+    }
+
+    @Override
+    public X509Certificate[] getCertificateChain(String alias) {
+        Pair pair = present.get();
+        return pair == null ? null : pair.chain;
+    }
+
+    @Override
+    public PrivateKey getPrivateKey(String alias) {
+        Pair pair = present.get();
+        return pair == null ? null : pair.key;
+    }
+}

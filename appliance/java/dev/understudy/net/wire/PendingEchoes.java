@@ -1,0 +1,87 @@
+package dev.understudy.net.wire;
+
+import dev.understudy.data.json.JsonWriter;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The echo requests of the other side that are not answered yet. They are answered in their turn; but as they ask whether anybody is there, none waits long for
+ * what came before it. On the loop only.
+ */
+final class PendingEchoes {
+    /** How long an echo request may wait for its turn: half of the shortest probe interval. */
+    static final int PATIENCE_MS = 500;
+
+    private final Connection connection;
+    private final IoLoop loop;
+    private final ArrayDeque<Echo> waiting = new ArrayDeque<>(0);
+    private boolean timed;
+
+    PendingEchoes(Connection connection, IoLoop loop) {
+        this.connection = connection;
+        this.loop = loop;
+    }
+
+    /** One request; run when it is its turn. */
+    final class Echo implements Runnable {
+        private final JsonRpcMessage request;
+        private final long sinceMs = IoLoop.nowMs();
+        private boolean answered;
+
+        private Echo(JsonRpcMessage request) {
+            this.request = request;
+        }
+
+        int length() {
+            return request.text().length;
+        }
+
+        @Override
+        public void run() {
+            if (!answered) {
+                answered = true;
+                JsonWriter reply = new JsonWriter(length() + 16);
+                JsonRpcWriter.beginReply(reply, request);
+                reply.raw(request.text(), request.paramsFrom(), request.paramsTo());
+                JsonRpcWriter.endReply(reply);
+                connection.sendCopy(reply);
+                forgetAnswered();
+            }
+        }
+    }
+
+    Echo of(JsonRpcMessage request) {
+        return new Echo(request);
+    }
+
+    /** Sees to it that a request is answered in time, if it is not yet. */
+    void watch(Echo echo) {
+        if (!echo.answered) {
+            waiting.add(echo);
+            lookInTime();
+        }
+    }
+
+    private void lookInTime() {
+        if (!timed && !waiting.isEmpty() && !connection.isClosed()) {
+            timed = true;
+            long leftMs = waiting.getFirst().sinceMs + PATIENCE_MS - IoLoop.nowMs();
+            loop.eventLoop().schedule(this::answerLate, Math.max(1, leftMs), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void answerLate() {
+        timed = false;
+        long nowMs = IoLoop.nowMs();
+        while (!waiting.isEmpty() && nowMs - waiting.getFirst().sinceMs >= PATIENCE_MS) {
+            waiting.removeFirst().run();
+        }
+        lookInTime();
+    }
+
+    private void forgetAnswered() {
+        while (!waiting.isEmpty() && waiting.getFirst().answered) {
+            waiting.removeFirst();
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package dev.understudy.net.wire;
+
+import dev.understudy.base.vlog.Level;
+import dev.understudy.base.vlog.RateLimit;
+import dev.understudy.net.tls.Tls;
+import dev.understudy.net.tls.TlsBootstrap;
+import dev.understudy.net.tls.TlsContext;
+import dev.understudy.net.tls.TlsErrors;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.security.cert.X509Certificate;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Waits for the end of the TLS handshake of one connection, then opens it and makes way. On the connection's loop only. */
+final class TlsHandshake extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger("stream_ssl");
+    private static final RateLimit LOG_LIMIT = new RateLimit(60, 60);
+
+    private final IoLoops loops;
+    private final Connection connection;
+    private final TlsContext tls;
+    private final SSLEngine engine;
+    private boolean failed;
+
+    private TlsHandshake(IoLoops loops, Connection connection, TlsContext tls, SSLEngine engine) {
+        this.loops = loops;
+        this.connection = connection;
+        this.tls = tls;
+        this.engine = engine;
+    }
+
+    /** Begins the handshake of an accepted connection. */
+    static void accept(IoLoops loops, Connection connection, Tls tls) {
+        begin(loops, connection, tls::current, TlsContext::serverEngine);
+    }
+
+    /** Begins the handshake of a connection that we made to {@code host}. */
+    static void connect(IoLoops loops, Connection connection, Tls tls, String host) {
+        begin(loops, connection, tls::current, now -> now.clientEngine(host));
+    }
+
+    /** Looks at the files on another thread; the connection is not read meanwhile. */
+    static void begin(IoLoops loops, Connection connection, Supplier<TlsContext> tls, Function<TlsContext, SSLEngine> maker) {
+        connection.setReading(false);
+        connection.channel().pipeline().addLast(new EarlyEnd(connection));
+        loops.background().execute(() -> {
+            TlsContext now = tls.get();
+            connection.execute(() -> {
+                if (connection.isClosed()) {
+                    return;
+                }
+                if (now == null) {
+                    connection.close(new CloseReason(CloseReason.Kind.FAILURE, "Protocol not available"));
+                } else {
+                    new TlsHandshake(loops, connection, now, maker.apply(now)).start();
+                    connection.setReading(true);
+                }
+            });
+        });
+    }
+
+    private void start() {
+        SslHandler handler = new SslHandler(engine, loops.handshakes().executor(connection::isClosed));
+        handler.setHandshakeTimeoutMillis(WireLimits.TLS_HANDSHAKE_LIMIT_MS);
+        Channel channel = connection.channel();
+        ChannelHandler early = channel.pipeline().get(EarlyEnd.class);
+        channel.pipeline().addLast(handler, this);
+        channel.pipeline().remove(early);
+    }
+
+    /** Notices that the connection ends before its handshake has begun. */
+    private static final class EarlyEnd extends ChannelInboundHandlerAdapter {
+        private final Connection connection;
+
+        EarlyEnd(Connection connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            connection.close(CloseReason.END_OF_FILE);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            connection.close(CloseReason.failure(cause));
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (!(event instanceof SslHandshakeCompletionEvent completion)) {
+            context.fireUserEventTriggered(event);
+        } else if (!completion.isSuccess()) {
+            failed(completion.cause());
+        } else if (engine.getUseClientMode() && tls.bootstrapTo() != null) {
+            loops.background().execute(() -> {
+                TlsBootstrap.save(engine.getSession(), tls.bootstrapTo());
+                connection.close(CloseReason.PROTOCOL_ERROR);
+            });
+        } else if (!connection.isClosed()) {
+            X509Certificate certificate = peerCertificate();
+            connection.setPeerCommonName(TlsContext.commonName(certificate));
+            connection.setServerProof(tls.serverProof(certificate));
+            connection.open();
+            context.pipeline().remove(this);
+        }
+    }
+
+    private X509Certificate peerCertificate() {
+        try {
+            return (X509Certificate) engine.getSession().getPeerCertificates()[0];
+        } catch (SSLPeerUnverifiedException noneGiven) {
+            return null;
+        }
+    }
+
+    private void failed(Throwable cause) {
+        if (!failed && !connection.isClosed()) {
+            failed = true;
+            if (LOG_LIMIT.allows(LOG, Level.WARN)) {
+                LOG.warn("{}: {} ({})", engine.getUseClientMode() ? "SSL_connect" : "SSL_accept", TlsErrors.text(cause), connection.name());
+            }
+            // Not at once: the transport has more to say about the same failure, which nobody would be there to hear.
+            CloseReason reason = cause instanceof ClosedChannelException ? CloseReason.END_OF_FILE : CloseReason.PROTOCOL_ERROR;
+            connection.execute(() -> connection.close(reason));
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        connection.execute(() -> connection.close(CloseReason.END_OF_FILE));
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (cause instanceof IOException && !(cause instanceof SSLException)) {
+            connection.close(CloseReason.failure(cause));
+        } else {
+            failed(cause);
+        }
+    }
+}

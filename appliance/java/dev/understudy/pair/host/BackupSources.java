@@ -1,0 +1,281 @@
+package dev.understudy.pair.host;
+
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.relay.host.SourceLink;
+import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.configuration.ConnectionSettings;
+import dev.understudy.serve.configuration.FailoverSettings;
+import dev.understudy.serve.configuration.PairSettings;
+import dev.understudy.serve.configuration.SourceSettings;
+import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.role.Epoch;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Which databases in files are backups, and of whom, as far as that is configured. Any thread may call. */
+public final class BackupSources implements PairedDatabases.Connections, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("replication");
+    /** How long it is tried to reach a server that is sought. */
+    private static final int SEEK_SECONDS = 5;
+
+    private final String serverId;
+    private final SourceLink.Network network;
+    private final Executor readers;
+    private final PairedDatabases paired;
+    private final Map<String, Pair> pairs = new ConcurrentSkipListMap<>();
+    /** Where the server of the group is that was last active for a database and is another one. */
+    private final Map<String, String> actives = new HashMap<>();
+    /** The databases whose active server has not said where it can be reached. */
+    private final Set<String> unaddressed = ConcurrentHashMap.newKeySet();
+    /** The connections to where sources were found before that are not where they should be. */
+    private final Map<String, PlainBackup> sought = new ConcurrentHashMap<>();
+
+    /** One database. */
+    private static final class Pair {
+        private final DatabaseHost host;
+        private volatile PairSettings settings;
+        /** What is connected to the source, or null. */
+        private volatile PlainBackup source;
+
+        private Pair(DatabaseHost host, PairSettings settings) {
+            this.host = host;
+            this.settings = settings;
+        }
+
+        private String name() {
+            return host.served().name();
+        }
+
+        private SyncState state() {
+            if (!settings.backup()) {
+                return new SyncState.Active();
+            }
+            PlainBackup connected = source;
+            return connected != null ? connected.state() : new SyncState.NotConnected(settings.source() == null ? null : settings.source().target());
+        }
+    }
+
+    /**
+     * @param serverId what this server answers to "get_server_id"
+     * @param readers where contents are built, and others may be waited for
+     * @param paired who decides on databases that Understudy servers have together
+     */
+    public BackupSources(String serverId, SourceLink.Network network, Executor readers, PairedDatabases paired) {
+        this.serverId = serverId;
+        this.network = network;
+        this.readers = readers;
+        this.paired = paired;
+        paired.connectWith(this);
+    }
+
+    /** Takes a database that nobody can write yet. */
+    public synchronized void add(DatabaseHost host, PairSettings settings) {
+        Pair pair = new Pair(host, settings);
+        pairs.put(pair.name(), pair); // Its participation may seek others as soon as it has begun.
+        set(pair, null, settings);
+    }
+
+    /**
+     * As {@link dev.understudy.server.assembly.Administration#setPair}.
+     *
+     * @throws AdministrationException when there is no such database, or when others must agree and do not
+     */
+    public synchronized void set(String name, PairSettings settings) {
+        Pair pair = pairs.get(name);
+        if (pair == null) {
+            throw new AdministrationException("Failed to find the database.");
+        }
+        set(pair, pair.settings, settings);
+    }
+
+    /** @param before what it was told until now, or null */
+    private void set(Pair pair, PairSettings before, PairSettings settings) {
+        pair.host.copy().setModel(settings.model());
+        boolean takesPart = paired.set(pair.name(), settings);
+        pair.settings = settings;
+        if (pair.source != null && isSameSource(before, settings, takesPart)) {
+            pair.source.setFollowing(settings.backup());
+            if (!settings.followsGroup()) {
+                pair.source.follow(settings.source());
+            }
+            if (!takesPart || pair.source.state() instanceof SyncState.Failed) {
+                pair.source.retry();
+            }
+            return;
+        }
+        stop(pair);
+        if (settings.backup()) {
+            seekNoMore(pair.name());
+        }
+        if (!takesPart && settings.backup()) {
+            pair.host.serve(new ClientService.Backup("backup"));
+        } else if (!takesPart) {
+            own(pair.host);
+            if (before != null && before.backup()) {
+                pair.host.serve(new ClientService.Active(Epoch.NONE));
+            }
+        }
+        start(pair);
+    }
+
+    /** What a database holds is this server's own from now on. */
+    private void own(DatabaseHost host) {
+        if (!host.facts().isMirror()) {
+            return;
+        }
+        host.facts().setMirror(false);
+        try {
+            host.facts().save();
+        } catch (OvsdbException e) {
+            LOG.warn("{}: {}", host.served().name(), e.getMessage());
+        }
+        paired.changed();
+    }
+
+    private void start(Pair pair) {
+        PairSettings settings = pair.settings.followsGroup() ? pair.settings.following(actives.get(pair.name())) : pair.settings;
+        boolean isOfUse = settings.backup() || paired != PairedDatabases.NONE && settings.excludedTables().isEmpty();
+        if (settings.source() != null && isOfUse) {
+            pair.source = new PlainBackup(pair.host, serverId, settings, network, readers, paired,
+                    source -> readers.execute(() -> leave(pair, source)));
+            pair.source.follow(settings.source());
+        }
+    }
+
+    /** Has a database take part no more, because what it follows now is a server of another kind. */
+    private synchronized void leave(Pair pair, PlainBackup source) {
+        if (pair.source != source || !pair.settings.backup()) {
+            return;
+        }
+        try {
+            paired.leave(pair.name());
+            pair.host.serve(new ClientService.Backup("backup"));
+            source.retry();
+        } catch (AdministrationException e) {
+            source.givenUp(e.getMessage());
+        }
+    }
+
+    /**
+     * Has a database that follows the group follow its active server. The connection to the last one is kept until another is known:
+     * at a switchover it carries the last records, and then the first ones of the other direction.
+     *
+     * @param remotes where that can be reached, best first; empty when it is this server or nobody knows
+     */
+    public synchronized void activeIs(String database, List<String> remotes) {
+        if (remotes.isEmpty()) {
+            unaddressed.add(database);
+            return;
+        }
+        unaddressed.remove(database);
+        String remote = remotes.getFirst();
+        Pair pair = pairs.get(database);
+        boolean isNews = !remote.equals(actives.put(database, remote));
+        if (isNews && pair != null && pair.settings.followsGroup()) {
+            stop(pair);
+            start(pair);
+        }
+    }
+
+    private static boolean isSameSource(PairSettings before, PairSettings settings, boolean takesPart) {
+        return settings.source() != null && before.source().target().equals(settings.source().target())
+                && before.excludedTables().equals(settings.excludedTables()) && (takesPart || before.backup() == settings.backup());
+    }
+
+    private static void stop(Pair pair) {
+        if (pair.source != null) {
+            pair.source.close();
+            pair.source = null;
+        }
+    }
+
+    /** The connection stays until the database is told whom to follow. */
+    @Override
+    public void seek(String database, SortedSet<String> remotes) {
+        Pair pair = pairs.get(database);
+        if (pair != null && !remotes.isEmpty()) {
+            sought.computeIfAbsent(database, name -> connect(pair, String.join(",", remotes)));
+        }
+    }
+
+    private PlainBackup connect(Pair pair, String remotes) {
+        SourceSettings told = pair.settings.source();
+        SourceSettings source = new SourceSettings(remotes, told == null ? ConnectionSettings.DEFAULT : told.connection());
+        PairSettings settings = new PairSettings(source, false, pair.settings.excludedTables(), pair.settings.policy(), pair.settings.model(), false);
+        PlainBackup made = new PlainBackup(pair.host, serverId, settings, network, readers, paired, other -> {});
+        made.follow(source);
+        network.timer().schedule(() -> {
+            if (!made.isConnected()) {
+                sought.remove(pair.name(), made);
+                made.close();
+            }
+        }, SEEK_SECONDS, TimeUnit.SECONDS);
+        return made;
+    }
+
+    private void seekNoMore(String database) {
+        PlainBackup connected = sought.remove(database);
+        if (connected != null) {
+            connected.close();
+        }
+    }
+
+    /** Forgets a database, if it is known. */
+    public synchronized void remove(String name) {
+        Pair pair = pairs.remove(name);
+        seekNoMore(name);
+        if (pair != null) {
+            stop(pair);
+        }
+    }
+
+    /** As {@link dev.understudy.server.assembly.Administration#syncStates}. */
+    public SortedMap<String, SyncState> states() {
+        SortedMap<String, SyncState> states = new TreeMap<>();
+        pairs.forEach((name, pair) -> {
+            SyncState together = paired.state(name);
+            boolean isWorse = together instanceof SyncState.Connecting && pair.state() instanceof SyncState.Failed;
+            states.put(name, together == null || isWorse ? pair.state() : together);
+        });
+        return states;
+    }
+
+    /** What a database was told of the server that it shall follow, or that shall follow it; nothing, as long as it is not known here. */
+    public PairSettings settings(String name) {
+        Pair pair = pairs.get(name);
+        return pair == null ? PairSettings.standalone(FailoverSettings.DEFAULT_POLICY) : pair.settings;
+    }
+
+    /** Why the server that a database was told of cannot be reached, or null. */
+    public String obstacle(String name) {
+        Pair pair = pairs.get(name);
+        PlainBackup source = pair == null ? null : pair.source;
+        return source != null ? source.obstacle() : !unaddressed.contains(name) ? null
+                : "the active server has told the group no address: it needs a ptcp: or pssl: remote that is not read-only and has no role";
+    }
+
+    @Override
+    public boolean isDeserted(String database) {
+        Pair pair = pairs.get(database);
+        PlainBackup source = pair == null ? null : pair.source;
+        return source != null && source.isDeserted();
+    }
+
+    @Override
+    public synchronized void close() {
+        sought.keySet().forEach(this::seekNoMore);
+        pairs.values().forEach(BackupSources::stop);
+        pairs.clear();
+    }
+}

@@ -1,0 +1,489 @@
+package dev.understudy.pair.host;
+
+import dev.understudy.data.engine.Conversion;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.UuidSource;
+import dev.understudy.data.monitor.History;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.serve.configuration.Durability;
+import dev.understudy.serve.configuration.ServerOptions;
+import dev.understudy.serve.health.HealthFacts;
+import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.ServerId;
+import dev.understudy.serve.transact.DatabaseOwner;
+import dev.understudy.serve.transact.Execution;
+import dev.understudy.serve.transact.Journal;
+import dev.understudy.serve.transact.RandomUuids;
+import dev.understudy.serve.transact.ReleaseGate;
+import dev.understudy.serve.transact.ServedDatabase;
+import dev.understudy.serve.transact.Transactor;
+import dev.understudy.serve.transact.WorkerThreads;
+import dev.understudy.serve.transact.Writer;
+import dev.understudy.store.disk.CutTail;
+import dev.understudy.store.disk.DiskWatch;
+import dev.understudy.store.disk.FileLocks;
+import dev.understudy.store.disk.FilePaths;
+import dev.understudy.store.disk.LocalDisk;
+import dev.understudy.store.record.Fork;
+import dev.understudy.store.record.HistoryLimits;
+import dev.understudy.store.record.Position;
+import dev.understudy.store.record.RowCounts;
+import dev.understudy.store.record.StoredRecords;
+import dev.understudy.store.storage.CompactionPolicy;
+import dev.understudy.store.storage.Compactor;
+import dev.understudy.store.storage.DatabaseFile;
+import dev.understudy.store.storage.FileOptions;
+import dev.understudy.store.storage.Syncer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Keeps a database that is served from a file: opens the file, compacts it when it is time, and closes it. */
+public final class DatabaseHost implements AutoCloseable {
+    /** How often it is looked whether the file is to be compacted. */
+    private static final int COMPACTION_LOOK_SECONDS = 5;
+    /** How often a file whose sync has failed is checked for whether it can be written again. */
+    private static final int REWRITE_CHECK_MS = 1_000;
+    /** How often it is looked whether files that keep what was put aside are old. */
+    private static final int KEPT_LOOK_MINUTES = 60;
+    /** How long a conversion or compaction waits for the end of another compaction before it looks again. */
+    private static final int RETRY_MS = 20;
+    /** How long a conversion waits for transactions that came before it to be committed, while those that come after it wait. */
+    private static final int CONVERSION_WAIT_LIMIT_MS = 5_000;
+    /** With less room on the disk than this nobody is to become active here. */
+    private static final int ROOM_MIN_BYTES = 16 << 20;
+    /** How long a close waits for the transaction that is being executed. */
+    private static final int CLOSE_LIMIT_SECONDS = 5;
+
+    private final Path path;
+    private final Path directory;
+    private final DatabaseFile file;
+    private volatile ServedDatabase served;
+    private volatile ActiveBackup model;
+    private volatile SourceIntake intake;
+    /** Whether the file is being closed; used on the writer. */
+    private boolean closed;
+    private final Writer writer;
+    private final Syncer syncer;
+    private final Compactor compactor;
+    private final ServedCopy copy;
+    private final CompactionPolicy policy;
+    private final ServerOptions options;
+    private final UuidSource uuids;
+    private final WorkerThreads threads;
+    private final LongSupplier clockMs;
+    private final Runnable onCompacted;
+    private final DatabaseOwner owner;
+    private final FactsFile facts;
+    private final OfflineChange offline;
+    /** The promotions in a file that was opened without facts, oldest first. */
+    private final List<Fork> forks;
+    /** What {@link #look} found. */
+    private volatile boolean isGone;
+    private volatile boolean hasRoom = true;
+    private volatile List<Path> discarded = List.of();
+    private volatile CutTail damage;
+    private final List<ScheduledFuture<?>> looks = new CopyOnWriteArrayList<>();
+
+    private DatabaseHost(Path path, ServerOptions options, FileLocks locks, WorkerThreads threads, LongSupplier clockMs, Runnable onCompacted,
+            DatabaseOwner owner) {
+        this.path = path;
+        this.directory = FilePaths.directory(FilePaths.followLinks(path));
+        this.onCompacted = onCompacted;
+        this.owner = owner;
+        this.options = options;
+        this.uuids = new RandomUuids(options.tape());
+        this.threads = threads;
+        this.clockMs = clockMs;
+        this.facts = FactsFile.open(path, new LocalDisk());
+        FileOptions fileOptions = FileOptions.readWrite(locks, new HistoryLimits(History.TRANSACTIONS_LIMIT, History.SIZE_LIMIT_BYTES), uuids)
+                .upTo(facts.facts() == null ? Long.MAX_VALUE : facts.facts().committedIndex());
+        this.file = DatabaseFile.open(path, options.columnDiff() ? fileOptions : fileOptions.withoutColumnDiffs());
+        try {
+            this.offline = OfflineChange.find(path, file, facts, options.tape()::dateMs);
+        } catch (OvsdbException e) {
+            file.close();
+            throw e;
+        }
+        this.forks = facts.facts() == null ? List.copyOf(file.forks()) : List.of();
+        String name = file.database().schema().name();
+        this.writer = new Writer(threads.database("writer-" + name));
+        this.syncer = options.tape().isLive() ? Syncer.start(file) : Syncer.immediate(file);
+        this.copy = new ServedCopy(this, file);
+        serve(history());
+        this.compactor = new Compactor(file, options.tape().isLive() ? task -> model.execute(task, null) : null, System::nanoTime);
+        this.policy = new CompactionPolicy(clockMs.getAsLong(), DatabaseHost::below);
+        if (facts.facts() != null) {
+            copy.beginAsBackup();
+        }
+        every(COMPACTION_LOOK_SECONDS * 1_000, this::compactIfDue);
+        if (options.tape().isLive()) {
+            looks.add(threads.timer().scheduleWithFixedDelay(this::rewriteIfFailed, REWRITE_CHECK_MS, REWRITE_CHECK_MS, TimeUnit.MILLISECONDS));
+            Runnable tidying = () -> file.tidyKept(options.tape().dateMs());
+            looks.add(threads.timer().scheduleWithFixedDelay(() -> threads.administration().execute(tidying), 1, KEPT_LOOK_MINUTES, TimeUnit.MINUTES));
+        }
+    }
+
+    /** Does something short on the writer now and then, until the file is closed. */
+    void every(int periodMs, Runnable action) {
+        looks.add(threads.timer().scheduleWithFixedDelay(() -> model.execute(action, null), periodMs, periodMs, TimeUnit.MILLISECONDS));
+    }
+
+    /**
+     * Opens a file and makes a database to be served of it.
+     *
+     * @param onCompacted called, on any thread, after each compaction of the file
+     * @throws OvsdbException when the file cannot be used, or what is remembered of its part among copies
+     */
+    public static DatabaseHost open(Path path, ServerOptions options, FileLocks locks, WorkerThreads threads, LongSupplier clockMs,
+            Runnable onCompacted, DatabaseOwner owner) {
+        return new DatabaseHost(path, options, locks, threads, clockMs, onCompacted, owner);
+    }
+
+    /** Makes what serves the database as the file has it now. */
+    private void serve(History history) {
+        facts.setSchema(file.database().schema().text());
+        served = new ServedDatabase(file.database().schema(), history);
+        Journal journal = new FileJournal(file, syncer, uuids, options.tape()::dateMs, served.timings().write(), options.archive() != null);
+        model = new ActiveBackup(file.database(), this, journal, served,
+                options.durability() == Durability.ALWAYS, new Execution.Means(writer, threads.encoders(), threads.timer(), clockMs));
+        served.serve(model);
+        intake = new SourceIntake(file, journal, model.execution().transactor(), served);
+    }
+
+    private History history() {
+        History history = new History(file.historyStart().id());
+        file.history().forEach(entry -> history.replay(entry.position().id(), entry.changes(), entry.provenance()));
+        return history;
+    }
+
+    private static long below(long bound) {
+        return ThreadLocalRandom.current().nextLong(bound);
+    }
+
+    /** Whether the database is that of a file, by whatever name. */
+    public boolean isOf(Path other) {
+        try {
+            return path.equals(other) || Files.isSameFile(path, other);
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    public ServedDatabase served() {
+        return served;
+    }
+
+    /** The model that serves the database now. */
+    ActiveBackup model() {
+        return model;
+    }
+
+    public Syncer syncer() {
+        return syncer;
+    }
+
+    /** The time that records tell, in ms since 1970. */
+    long dateMs() {
+        return options.tape().dateMs();
+    }
+
+    /** Where work is done whose length grows with the database. */
+    Executor readers() {
+        return threads.encoders();
+    }
+
+    /** The file as one of the copies that servers have of the database. */
+    ServedCopy copy() {
+        return copy;
+    }
+
+    /** The position after the last record that is written. Any thread. */
+    Position position() {
+        return file.records().view().last();
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** The directory that holds the file. */
+    public Path directory() {
+        return directory;
+    }
+
+    /** Describes the stall of the file's disk; null when there is none. */
+    String stall() {
+        return DiskWatch.stall(directory);
+    }
+
+    /** Whether the disk is healthy enough for this server to take over from another one. Probes the disk. */
+    CompletableFuture<Boolean> canTakeOver() {
+        return DiskWatch.probe(directory).thenApply(fault -> fault == null && failure() == null && !isGone && hasRoom);
+    }
+
+    /** Disconnects the clients, so that they look for another server. */
+    void dismissClients(String reason) {
+        owner.dismissClients(reason);
+    }
+
+    /** The position before the oldest record. Any thread. */
+    public Position firstPosition() {
+        return file.records().view().first();
+    }
+
+    /** How long the file is. Any thread. */
+    public long sizeBytes() {
+        return file.sizeBytes();
+    }
+
+    /** What the records after an index change: a line for each table. Reads them; any thread but the writer and I/O loops. */
+    List<String> changesAfter(long index) {
+        return RowCounts.after(index, file.records().view()).lines();
+    }
+
+    /** As {@link dev.understudy.serve.transact.ServiceModel#stored}. */
+    StoredRecords stored() {
+        ReleaseGate gate = execution().transactor().gate();
+        return isRewriting() ? null : file.stored(gate.isOpen() ? file.applied().index() : gate.shown());
+    }
+
+    /** Keeps a copy of the file as it is now. Any thread that may wait. */
+    Path keepCopy() {
+        return file.keep(options.tape().dateMs());
+    }
+
+    /** What is remembered of the part among copies. */
+    FactsFile facts() {
+        return facts;
+    }
+
+    /**
+     * The last epoch in a file that came without its facts, if the file shows that a server was active and another one took its place. Otherwise
+     * {@link Epoch#NONE}: a copy may begin a new pair.
+     */
+    Epoch successorOf(ServerId server) {
+        if (forks.stream().noneMatch(fork -> fork.active().equals(server.name())) || forks.getLast().active().equals(server.name())) {
+            return Epoch.NONE;
+        }
+        return new Epoch(forks.getLast().epoch(), new ServerId(forks.getLast().active()));
+    }
+
+    /** Does something a little later, on the timer's thread. */
+    void later(Runnable action) {
+        threads.timer().schedule(action, RETRY_MS, TimeUnit.MILLISECONDS);
+    }
+
+    public boolean isCompacting() {
+        return compactor.isRunning();
+    }
+
+    /** Serves clients so, from the transactions on that come after this. Any thread. */
+    void serve(ClientService service) {
+        model.serve(service);
+    }
+
+    /** The same at once, on the writer. */
+    void serveNow(ClientService service) {
+        model.serveNow(service);
+        if (service instanceof ClientService.Active) {
+            offline.redo(this, owner);
+        }
+    }
+
+    /** What clients may do, or how they are told of it, has changed. Any thread. */
+    void tellOfService() {
+        owner.serviceChanged(served);
+    }
+
+    /** Serves what the file holds now, which is of another schema. On the writer, with nothing half done. */
+    void serveAnother(Position at) {
+        ServedDatabase before = served;
+        succeed(at);
+        owner.replaced(before, served);
+    }
+
+    private void succeed(Position at) {
+        ActiveBackup before = model;
+        serve(new History(at.id()));
+        if (!before.execution().transactor().gate().isOpen()) {
+            copy.served(at, before.service());
+        }
+        before.execution().succeedBy(model.execution());
+    }
+
+    /** What executes the transactions of the database. */
+    Execution execution() {
+        return model.execution();
+    }
+
+    /** What takes in what a source decided; for as long as the database has this schema. */
+    SourceIntake intake() {
+        return intake;
+    }
+
+    private void compactIfDue() {
+        if (!closed && !isRewriting() && policy.isDue(clockMs.getAsLong(), file.recordsSinceCompaction(), file.sizeBytes(), file.baseBytes())) {
+            compactNow(DatabaseFile.History.KEPT);
+        }
+    }
+
+    /** After a failed sync the file counts as durable again only once it has been rewritten. The probe spares a disk that still fails. */
+    private void rewriteIfFailed() {
+        if (file.needsRewriting()) {
+            DiskWatch.probe(directory).thenAccept(fault -> model.execute(() -> {
+                if (fault == null && !closed && !isRewriting() && file.needsRewriting()) {
+                    compactNow(DatabaseFile.History.KEPT);
+                }
+            }, null));
+        }
+    }
+
+    private boolean isRewriting() {
+        return compactor.isRunning() || copy.isRewriting();
+    }
+
+    private CompletableFuture<Void> compactNow(DatabaseFile.History history) {
+        policy.compacted(clockMs.getAsLong(), DatabaseHost::below);
+        return compactor.start(file.database().snapshot(), history, options.tape().dateMs()).thenRun(onCompacted);
+    }
+
+    /**
+     * Compacts the file, and returns when that is done.
+     *
+     * @throws OvsdbException when it failed
+     */
+    void compact() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        model.execute(() -> compact(done), null);
+        try {
+            done.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof OvsdbException error ? error : e;
+        }
+    }
+
+    private void compact(CompletableFuture<Void> done) {
+        if (closed) {
+            done.completeExceptionally(new OvsdbException(ErrorTag.IO_ERROR, path + ": closed meanwhile"));
+        } else if (isRewriting()) {
+            later(() -> model.execute(() -> compact(done), null));
+        } else {
+            // Who asks for it expects nothing but the contents in the file, as with the peer; unless other servers go on from the recent records.
+            compactNow(facts.facts() == null ? DatabaseFile.History.DROPPED : DatabaseFile.History.KEPT).whenComplete((nothing, failure) -> {
+                if (failure == null) {
+                    done.complete(null);
+                } else {
+                    done.completeExceptionally(failure);
+                }
+            });
+        }
+    }
+
+    /**
+     * Brings the database under another schema, in the file and in memory, at once or not at all.
+     *
+     * @param before what serves the database now; when that is another already, nothing happens
+     * @return done, on the database's writer, with what serves the database then; or fails with an {@link OvsdbException}
+     */
+    CompletableFuture<ServedDatabase> convert(ServedDatabase before, DatabaseSchema schema) {
+        CompletableFuture<ServedDatabase> done = new CompletableFuture<>();
+        long deadlineMs = clockMs.getAsLong() + CONVERSION_WAIT_LIMIT_MS;
+        model.execution().executeLong(() -> convert(before, schema, deadlineMs, done));
+        return done;
+    }
+
+    private void convert(ServedDatabase expected, DatabaseSchema schema, long deadlineMs, CompletableFuture<ServedDatabase> done) {
+        Transactor transactor = model.execution().transactor();
+        try {
+            String name = expected.name();
+            if (closed || served != expected) {
+                throw new OvsdbException(ErrorTag.ABORTED, "database " + name + " was removed or converted meanwhile");
+            } else if (transactor.refusesWriters()) {
+                throw new OvsdbException(ErrorTag.NOT_ALLOWED, "conversion is not allowed for read-only database " + name);
+            } else if (isRewriting()) {
+                later(() -> model.execution().executeLong(() -> convert(expected, schema, clockMs.getAsLong() + CONVERSION_WAIT_LIMIT_MS, done)));
+            } else if (!transactor.gate().isEmpty() || !settled().isDone() || model.service() instanceof ClientService.Draining) {
+                if (clockMs.getAsLong() >= deadlineMs) {
+                    throw new OvsdbException(ErrorTag.TIMED_OUT, "transactions that came before are not committed yet");
+                }
+                transactor.setPaused(true);
+                later(() -> model.execution().executeLong(() -> convert(expected, schema, deadlineMs, done)));
+            } else {
+                convert(schema);
+                done.complete(served);
+            }
+        } catch (RuntimeException | Error e) {
+            transactor.setPaused(false);
+            done.completeExceptionally(e);
+        }
+    }
+
+    private void convert(DatabaseSchema schema) {
+        Database converted = Conversion.convert(file.database().snapshot(), schema, uuids);
+        Position position = file.convert(converted, "converted by ovsdb-server", options.tape().dateMs());
+        succeed(position);
+        model.execution().transactor().gate().showAhead(position.index());
+        copy.converted(position);
+    }
+
+    /** Done when the last conversion is committed; fails when it may not last. */
+    CompletableFuture<Void> settled() {
+        return failure() == null ? model.execution().settled() : CompletableFuture.failedFuture(failure());
+    }
+
+    /** Lets records of the file hold differences of columns from now on. */
+    public void enableColumnDiffs() {
+        model.execute(file::enableColumnDiffs, null);
+    }
+
+    /** What is wrong with the file, or null. */
+    OvsdbException failure() {
+        return file.failure();
+    }
+
+    /** Finds out what became of the file without being told. For a thread that may wait for the disk. */
+    public void look() {
+        isGone = !file.look();
+        hasRoom = file.roomBytes() >= ROOM_MIN_BYTES;
+        discarded = file.discarded();
+        damage = file.damage();
+    }
+
+    /** What is known of the file. Any thread; nothing waits. */
+    public HealthFacts.Storage storage() {
+        OvsdbException failure = failure();
+        return new HealthFacts.Storage(path, failure == null ? null : failure.getMessage(), file.needsRewriting(), isGone, hasRoom,
+                discarded, damage);
+    }
+
+    /** Executes nothing more and closes the file. Waits. */
+    @Override
+    public void close() {
+        looks.forEach(look -> look.cancel(false));
+        CompletableFuture<Void> idle = new CompletableFuture<>();
+        model.execute(() -> {
+            closed = true;
+            model.execution().retire();
+            compactor.close();
+            idle.complete(null);
+        }, null);
+        idle.completeOnTimeout(null, CLOSE_LIMIT_SECONDS, TimeUnit.SECONDS).join();
+        syncer.close();
+        OfflineChange.remember(file, facts);
+        facts.close();
+        file.close();
+    }
+}

@@ -1,0 +1,334 @@
+package dev.understudy.pair.host;
+
+import dev.understudy.data.json.JsonException;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonText;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.pair.protocol.PersistentFacts;
+import dev.understudy.pair.protocol.PersistentFactsText;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.RoleChange;
+import dev.understudy.store.disk.Disk;
+import dev.understudy.store.disk.SmallFile;
+import dev.understudy.store.record.Position;
+import dev.understudy.store.record.PositionText;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/**
+ * What a server remembers of a database beside its log, in a file beside the database file: its own name, the facts of the failover protocol, and which
+ * roles it had. A JSON object that is replaced as a whole. Thread-safe; only the methods that save wait for the disk.
+ */
+public final class FactsFile {
+    /** What the file's name ends with, behind that of the database file. */
+    public static final String ENDING = ".understudy";
+    /** How many changes of role are remembered. */
+    public static final int HISTORY_LIMIT = 200;
+
+    /**
+     * How a database was when the server stopped.
+     *
+     * @param schema what identifies its schema ({@link dev.understudy.pair.peering.SchemaSum})
+     * @param dateMs when, in ms since 1970; 0 when an earlier version wrote the file
+     */
+    public record Stopped(Position position, String schema, long dateMs) {}
+
+    /** Held while the file is written. Taken before this object's lock, which guards the fields. */
+    private final Object saving = new Object();
+    private final SmallFile file;
+    private final ArrayDeque<RoleChange> history = new ArrayDeque<>();
+    private String server;
+    private String key;
+    private PersistentFacts facts;
+    private volatile boolean mirror;
+    private volatile boolean wasMirror;
+    private Stopped stopped;
+    /** The schema of the database, from which {@link BackupRepair} makes a new file; or null. */
+    private byte[] schema;
+    private boolean closed;
+
+    private FactsFile(SmallFile file) {
+        this.file = file;
+    }
+
+    /**
+     * Reads the file of a database, if there is one; makes none.
+     *
+     * @throws OvsdbException when it cannot be read, or is not what this program writes: then it is not for a program to say what has been forgotten
+     */
+    public static FactsFile open(Path database, Disk disk) {
+        FactsFile facts = new FactsFile(SmallFile.beside(database, ENDING, disk));
+        byte[] text = facts.file.read();
+        if (text != null) {
+            facts.read(new JsonReader(text));
+        }
+        return facts;
+    }
+
+    private void read(JsonReader reader) {
+        try {
+            reader.beginObject();
+            while (reader.nextMember()) {
+                switch (reader.name()) {
+                    case "server" -> server = reader.readString();
+                    case "key" -> key = reader.readString();
+                    case "facts" -> facts = PersistentFactsText.read(reader);
+                    case "mirror" -> {
+                        wasMirror = reader.readBoolean();
+                        mirror = wasMirror;
+                    }
+                    case "schema" -> schema = JsonText.canonical(reader);
+                    case "stopped" -> readStopped(reader);
+                    case "history" -> readHistory(reader);
+                    default -> reader.skipValue();
+                }
+            }
+            reader.expectEnd();
+        } catch (JsonException e) {
+            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, file.path() + ": is not what a server remembers of a database (" + e.getMessage() + ")");
+        }
+    }
+
+    private void readStopped(JsonReader reader) {
+        Position position = null;
+        String sum = "";
+        long dateMs = 0;
+        reader.beginObject();
+        while (reader.nextMember()) {
+            switch (reader.name()) {
+                case "position" -> position = PositionText.read(reader);
+                case "schema" -> sum = reader.readString();
+                case "time" -> dateMs = reader.readLong();
+                default -> reader.skipValue();
+            }
+        }
+        stopped = position == null ? null : new Stopped(position, sum, dateMs);
+    }
+
+    private void readHistory(JsonReader reader) {
+        reader.beginArray();
+        while (reader.nextElement()) {
+            long time = 0;
+            String role = "";
+            Epoch epoch = Epoch.NONE;
+            String reason = "";
+            reader.beginObject();
+            while (reader.nextMember()) {
+                switch (reader.name()) {
+                    case "time" -> time = reader.readLong();
+                    case "role" -> role = reader.readString();
+                    case "epoch" -> epoch = PersistentFactsText.readEpoch(reader);
+                    case "reason" -> reason = reader.readString();
+                    default -> reader.skipValue();
+                }
+            }
+            add(new RoleChange(time, role, epoch, reason));
+        }
+    }
+
+    private void add(RoleChange change) {
+        history.addLast(change);
+        if (history.size() > HISTORY_LIMIT) {
+            history.removeFirst();
+        }
+    }
+
+    /** Where the file is, or would be. */
+    public Path path() {
+        return file.path();
+    }
+
+    /** This server's name when it was last written down, or null. */
+    public synchronized String server() {
+        return server;
+    }
+
+    /** What proved this server's name to others when it was last written down, or null. */
+    public synchronized String key() {
+        return key;
+    }
+
+    /** What is remembered, or null when nothing was ever written down: the database was never one of several copies. */
+    public synchronized PersistentFacts facts() {
+        return facts;
+    }
+
+    /** Whether the database was last kept equal to another server's row by row, so that nothing in it is this server's own. Never waits. */
+    public boolean isMirror() {
+        return mirror;
+    }
+
+    /** Takes note that this is so from now on, or no more; it is written down with the next {@link #save()}. Never waits. */
+    public void setMirror(boolean now) {
+        mirror = now;
+    }
+
+    /** Whether it is a mirror, and that was not written down yet: then something may be this server's own, as long as nothing took its place. */
+    public synchronized boolean isNewMirror() {
+        return mirror && !wasMirror;
+    }
+
+    /** How the database was when the server stopped; null when it did not stop in good order, or this was asked before. */
+    public synchronized Stopped takeStopped() {
+        Stopped taken = stopped;
+        stopped = null;
+        return taken;
+    }
+
+    /**
+     * Writes down how the database is, since the server stops.
+     *
+     * @throws OvsdbException "I/O error" when that cannot be done
+     */
+    public void save(Stopped now) {
+        synchronized (this) {
+            stopped = now;
+        }
+        save();
+    }
+
+    /** The text of the database's schema when the file was last saved; or null. */
+    synchronized byte[] schema() {
+        return schema;
+    }
+
+    /** The name of the database that the facts are about; null when there are no facts, or an earlier version wrote them without the schema. */
+    synchronized String database() {
+        if (facts == null || schema == null) {
+            return null;
+        }
+        JsonReader reader = new JsonReader(schema);
+        reader.beginObject();
+        while (reader.nextMember()) {
+            if (reader.name().equals("name")) {
+                return reader.readString();
+            }
+            reader.skipValue();
+        }
+        return null;
+    }
+
+    /** Takes note of the database's schema. It is written with the next save. */
+    synchronized void setSchema(byte[] text) {
+        schema = text;
+    }
+
+    /** Whether this server was active when it last had a role. */
+    public synchronized boolean wasActive() {
+        return !history.isEmpty() && history.getLast().role().equals("active");
+    }
+
+    /** The changes of role, oldest first. */
+    public synchronized List<RoleChange> history() {
+        return List.copyOf(history);
+    }
+
+    /** Takes note of the name of this server, and what proves it; both are written down with whatever is saved next. */
+    public synchronized void setServer(String name, String proof) {
+        server = name;
+        key = proof;
+    }
+
+    /**
+     * Writes facts down, and returns when they are on disk.
+     *
+     * @throws OvsdbException "I/O error" when that cannot be done
+     */
+    public void save(PersistentFacts present) {
+        synchronized (this) {
+            facts = present;
+        }
+        save();
+    }
+
+    /**
+     * The database is not one of several copies any more.
+     *
+     * @throws OvsdbException "I/O error" when that cannot be written down
+     */
+    public void forget() {
+        if (facts() != null) {
+            save((PersistentFacts) null);
+        }
+    }
+
+    /**
+     * Writes a change of role down, unless it is none.
+     *
+     * @throws OvsdbException "I/O error" when that cannot be done
+     */
+    public void save(RoleChange change) {
+        if (addIfNew(change)) {
+            save();
+        }
+    }
+
+    private synchronized boolean addIfNew(RoleChange change) {
+        RoleChange last = history.peekLast();
+        boolean isNew = last == null || !last.role().equals(change.role()) || !last.epoch().equals(change.epoch());
+        if (isNew) {
+            add(change);
+        }
+        return isNew;
+    }
+
+    /** Writes nothing more, and returns when nothing is being written. */
+    void close() {
+        synchronized (saving) {
+            closed = true;
+        }
+    }
+
+    /**
+     * Writes everything down.
+     *
+     * @throws OvsdbException "I/O error" when that cannot be done
+     */
+    public void save() {
+        synchronized (saving) {
+            if (closed) {
+                throw new OvsdbException(ErrorTag.IO_ERROR, file.path() + ": closed");
+            }
+            boolean isMirror = mirror;
+            file.replace(text(isMirror));
+            wasMirror = isMirror;
+        }
+    }
+
+    private synchronized byte[] text(boolean isMirror) {
+        JsonWriter writer = new JsonWriter();
+        writer.beginObject();
+        if (server != null) {
+            writer.name("server").value(server);
+        }
+        if (key != null) {
+            writer.name("key").value(key);
+        }
+        if (facts != null) {
+            PersistentFactsText.write(writer.name("facts"), facts);
+        }
+        if (facts != null && schema != null) {
+            writer.name("schema").raw(schema);
+        }
+        if (isMirror) {
+            writer.name("mirror").value(true);
+        }
+        if (stopped != null) {
+            PositionText.write(writer.name("stopped").beginObject().name("position"), stopped.position());
+            writer.name("schema").value(stopped.schema()).name("time").value(stopped.dateMs()).endObject();
+        }
+        writer.name("history").beginArray();
+        for (RoleChange change : history) {
+            writer.beginObject();
+            writer.name("time").value(change.timeMs()).name("role").value(change.role());
+            PersistentFactsText.write(writer.name("epoch"), change.epoch());
+            writer.name("reason").value(change.reason());
+            writer.endObject();
+        }
+        writer.endArray().endObject().put('\n');
+        return writer.toByteArray();
+    }
+}

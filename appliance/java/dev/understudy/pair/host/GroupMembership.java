@@ -1,0 +1,105 @@
+package dev.understudy.pair.host;
+
+import dev.understudy.net.group.ActiveServer;
+import dev.understudy.net.group.DatabaseReport;
+import dev.understudy.net.group.Group;
+import dev.understudy.net.group.GroupException;
+import dev.understudy.net.group.GroupListener;
+import dev.understudy.net.group.GroupView;
+import dev.understudy.net.group.Member;
+import dev.understudy.net.group.MemberAddress;
+import dev.understudy.net.tls.Tls;
+import dev.understudy.pair.peering.Membership;
+import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.configuration.FailoverSettings;
+import dev.understudy.serve.configuration.TlsNames;
+import dev.understudy.serve.role.ServerId;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** This server's membership in its group, if it was told of one. Any thread may call. */
+final class GroupMembership implements Membership, AutoCloseable {
+    /** Of a server that is in no group. */
+    static final GroupMembership NONE = new GroupMembership(FailoverSettings.DEFAULT, null);
+
+    private final FailoverSettings settings;
+    private final Group group;
+
+    private GroupMembership(FailoverSettings settings, Group group) {
+        this.settings = settings;
+        this.group = group;
+    }
+
+    /**
+     * Joins the group, if there is one: without one nothing of it is loaded.
+     *
+     * @param names whether the server has certificates; then members are encrypted to each other with them
+     * @param remotes where others can follow this server, given its address in the group
+     * @param reports how this server's databases stand; must not wait
+     * @param follow is told where the active server of a database can be reached, best first, if it is another one; nothing when it has not said that
+     * @throws AdministrationException when this server cannot be a member
+     */
+    static GroupMembership join(FailoverSettings settings, TlsNames names, Tls tls, Function<MemberAddress, List<String>> remotes,
+            Supplier<List<DatabaseReport>> reports, BiConsumer<String, List<String>> follow) {
+        if (settings.group() == null) {
+            return NONE;
+        }
+        try {
+            Group group = Group.open(settings.group(), names.privateKey() == null ? null : tls::current,
+                    () -> GroupReports.publication(settings, remotes, reports.get()));
+            group.listen(new GroupListener() {
+                @Override
+                public void activeChanged(String database, ActiveServer active) {
+                    if (!active.name().equals(settings.serverName())) {
+                        follow.accept(database, active.remotes());
+                    }
+                }
+            });
+            return new GroupMembership(settings, group);
+        } catch (GroupException e) {
+            throw new AdministrationException("--group: " + e.getMessage());
+        }
+    }
+
+    /** The members, or null when there is no group. */
+    GroupView view() {
+        return group;
+    }
+
+    /** A role or a state has changed: the others hear of it soon. */
+    void changed() {
+        if (group != null) {
+            group.publish();
+        }
+    }
+
+    @Override
+    public boolean isNamed(ServerId server) {
+        return group != null && group.member(server.name()) != null;
+    }
+
+    @Override
+    public boolean isClosed() {
+        return settings.group() != null;
+    }
+
+    @Override
+    public boolean isOfEarlierVersion(ServerId server) {
+        Member member = group == null ? null : group.member(server.name());
+        return member != null && member.publishedMs() > 0 && !member.publication().proves();
+    }
+
+    @Override
+    public String proof(String challenge, String text) {
+        return group == null ? null : group.proof(challenge, text);
+    }
+
+    @Override
+    public void close() {
+        if (group != null) {
+            group.close();
+        }
+    }
+}

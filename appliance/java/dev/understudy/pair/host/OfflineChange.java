@@ -1,0 +1,147 @@
+package dev.understudy.pair.host;
+
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.pair.peering.SchemaSum;
+import dev.understudy.serve.transact.DatabaseOwner;
+import dev.understudy.serve.transact.ServedDatabase;
+import dev.understudy.store.record.FileKind;
+import dev.understudy.store.record.Position;
+import dev.understudy.store.record.RecordFile;
+import dev.understudy.store.record.TransactionVisitor;
+import dev.understudy.store.storage.DatabaseFile;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What was done to the file of a database that several servers have while this server did not run, as happens when it is upgraded: the file may have been
+ * compacted, or converted to another schema, by tools that keep its place in the common history, or by Open vSwitch's, which do not.
+ */
+final class OfflineChange {
+    private static final Logger LOG = LoggerFactory.getLogger("failover");
+    /** How many records a file has that was written anew, and not written to since: its schema, and its contents. */
+    private static final int ANEW_RECORDS = 2;
+
+    /** What identifies the schema of before; null when the file was not converted, or that counts no more. */
+    private volatile String before;
+    private final DatabaseSchema after;
+
+    private OfflineChange(String before, DatabaseSchema after) {
+        this.before = before;
+        this.after = after;
+    }
+
+    /**
+     * Finds out what was done to a file that was just opened, and gives it back its place in the common history if it has lost it.
+     *
+     * @throws OvsdbException when the file holds another database than the one that the facts are about
+     */
+    static OfflineChange find(Path path, DatabaseFile file, FactsFile facts, LongSupplier dateMs) {
+        FactsFile.Stopped stopped = facts.takeStopped();
+        DatabaseSchema schema = file.database().schema();
+        String remembered = facts.database();
+        if (remembered != null && !remembered.equals(schema.name())) {
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + " holds the database " + schema.name() + ", but " + facts.path() + " belongs to " + remembered
+                    + ": put the file of " + remembered + " back, or give this one another name");
+        }
+        if (stopped == null || stopped.schema().equals(SchemaSum.of(schema)) && file.position().lineage().equals(stopped.position().lineage())) {
+            return new OfflineChange(null, schema);
+        }
+        if (!file.position().lineage().equals(stopped.position().lineage()) && file.recordCount() == ANEW_RECORDS) {
+            place(path, file, facts, stopped, dateMs);
+        }
+        return new OfflineChange(stopped.schema().equals(SchemaSum.of(schema)) ? null : stopped.schema(), schema);
+    }
+
+    /** Makes it possible to find out at the next start. */
+    static void remember(DatabaseFile file, FactsFile facts) {
+        try {
+            if (facts.facts() != null) {
+                facts.save(new FactsFile.Stopped(file.position(), SchemaSum.of(file.database().schema()), System.currentTimeMillis()));
+            }
+        } catch (OvsdbException e) {
+            LOG.warn("what is done to the file from now on will not be understood: {}", e.getMessage());
+        }
+    }
+
+    /**
+     * The server that was active has what counts, so the history goes on there; a backup has nothing of its own, and takes a copy. A restored file gets a
+     * place too, so that the others accept it after a promotion by force, but it counts as a loss until then.
+     */
+    private static void place(Path path, DatabaseFile file, FactsFile facts, FactsFile.Stopped stopped, LongSupplier dateMs) {
+        Position last = stopped.position();
+        String name = file.database().schema().name();
+        if (!facts.wasActive()) {
+            LOG.info("{}: the file was written anew by another program while this server did not run; a copy of the active server's takes its place", name);
+            facts.setMirror(true);
+            return;
+        }
+        Position next = new Position(last.lineage(), last.index() + 1, file.position().id());
+        try {
+            boolean isRestored = isRestored(path, stopped.dateMs());
+            if (isRestored) {
+                facts.save(facts.facts().withLoss(true));
+            }
+            file.beginInstall(file.database(), next, "written anew by another program", dateMs.getAsLong()).run();
+            if (isRestored) {
+                LOG.warn("{}: the file is a restored backup or an older copy, and may lack what was here up to {}", name, last.text());
+            } else {
+                LOG.warn("{}: the file was written anew by another program while this server did not run; it counts as what follows {}, and the others take "
+                        + "a copy", name, last.text());
+            }
+        } catch (OvsdbException e) {
+            LOG.error("{}: the file was written anew by another program, and cannot be given its place in the common history: {}", name, e.getMessage());
+        }
+    }
+
+    /** Whether the contents came from "ovsdb-client backup", or were written before the server stopped. A compaction of the server's file is neither. */
+    private static boolean isRestored(Path path, long stoppedMs) {
+        var contents = new TransactionVisitor() {
+            private long dateMs;
+            private boolean isBackup;
+
+            @Override
+            public void date(long time) {
+                dateMs = time;
+            }
+
+            @Override
+            public void comment(String comment) {
+                isBackup = comment != null && comment.contains("ovsdb-client backup");
+            }
+        };
+        try (RecordFile records = RecordFile.open(path, EnumSet.of(FileKind.STANDALONE))) {
+            boolean hasSchema = records.next();
+            if (hasSchema && records.next()) {
+                records.visit(contents);
+            }
+        }
+        return contents.isBackup || contents.dateMs < stoppedMs;
+    }
+
+    /**
+     * Converts a database as its file was, if it has the schema of before again because the server that was active then had it. To be called when this server
+     * is the active one; only the first time counts, since whoever brings back that schema later means it.
+     *
+     * @param owner is told when that is done
+     */
+    void redo(DatabaseHost host, DatabaseOwner owner) {
+        ServedDatabase served = host.served();
+        String expected = before;
+        before = null;
+        if (expected == null || !expected.equals(SchemaSum.of(served.schema()))) {
+            return;
+        }
+        host.convert(served, after).whenComplete((converted, failure) -> {
+            if (failure == null) {
+                owner.replaced(served, converted);
+            } else {
+                LOG.error("{}: cannot be converted to version {}, as its file was: {}", served.name(), after.version(), failure.getMessage());
+            }
+        });
+    }
+}

@@ -1,0 +1,259 @@
+package dev.understudy.pair.host;
+
+import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.monitor.ChangeDigest;
+import dev.understudy.net.wire.CloseReason;
+import dev.understudy.net.wire.Connection;
+import dev.understudy.net.wire.ConnectionHandler;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.relay.host.SourceLink;
+import dev.understudy.relay.replication.CopyTerms;
+import dev.understudy.relay.replication.Effect;
+import dev.understudy.relay.replication.Event;
+import dev.understudy.relay.replication.Follower;
+import dev.understudy.relay.replication.SourceTransaction;
+import dev.understudy.relay.replication.Staging;
+import dev.understudy.serve.configuration.PairSettings;
+import dev.understudy.serve.configuration.SourceSettings;
+import dev.understudy.serve.transact.RandomUuids;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a database in a file equal to that of another server, over the monitors that every OVSDB server has (ovsdb(7), "Active-Backup"). What the source
+ * has is built beside what is served, and takes its place as one transaction; then each change of the source is one. When the source cannot be followed,
+ * nothing changes here, and it is tried again. Any thread may call.
+ */
+final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("replication");
+
+    private final DatabaseHost host;
+    private final Executor readers;
+    private final String source;
+    private final CopyTerms.Backup terms;
+    private final SortedSet<String> excludedTables;
+    private final SourceLink link;
+    private final PairedDatabases paired;
+    private final Consumer<PlainBackup> leave;
+    private volatile SyncState.Backup state;
+    /** Whether the source is to be followed; otherwise there is a connection for the case that Understudy is at the other end. */
+    private volatile boolean following;
+    /** Whether the contents are not what the source thinks they are; used on the writer. */
+    private boolean broken;
+    /** Whether nothing is followed any more; used on the writer. */
+    private boolean closed;
+
+    /**
+     * Follows nobody until {@link #follow}.
+     *
+     * @param serverId what this server answers to "get_server_id"
+     * @param readers where contents are built
+     * @param paired who finds out what a source is
+     * @param leave called when the source is of another kind than those with which the database takes part; must not wait
+     */
+    PlainBackup(DatabaseHost host, String serverId, PairSettings settings, SourceLink.Network network, Executor readers, PairedDatabases paired,
+            Consumer<PlainBackup> leave) {
+        this.host = host;
+        this.leave = leave;
+        this.paired = paired;
+        this.following = settings.backup();
+        this.readers = readers;
+        this.source = settings.source().target();
+        this.excludedTables = settings.excludedTables();
+        this.terms = new CopyTerms.Backup(serverId, host.served().schema(), excludedTables);
+        this.state = new SyncState.Connecting(source);
+        AtomicLong requestIds = new AtomicLong();
+        String name = host.served().name();
+        this.link = new SourceLink("backup", name, new Follower(name, terms, requestIds::incrementAndGet), network, this,
+                (made, plain) -> greet(name, made, plain));
+    }
+
+    /** A copy of some tables only has records of its own, and so is not for Understudy's way of following. */
+    private ConnectionHandler greet(String name, Connection made, Function<Connection, ConnectionHandler> plain) {
+        if (made.serverProof().isStranger()) {
+            trouble("it has " + made.serverProof() + ", which is not in --ssl-server-certificates");
+            made.close(CloseReason.local("no server"));
+            return new Nobody();
+        }
+        return excludedTables.isEmpty() ? paired.greet(name, made, connection -> plain(connection, plain), this::trouble) : plain(made, plain);
+    }
+
+    /** The source is no Understudy server. */
+    private ConnectionHandler plain(Connection made, Function<Connection, ConnectionHandler> plain) {
+        if (!following) {
+            LOG.info("{}: {} is not followed, and is not asked again", name(), source);
+            link.close();
+            return new Nobody();
+        } else if (!paired.mirror(name())) {
+            made.close(CloseReason.local("not followed yet"));
+            leave.accept(this);
+            return new Nobody();
+        }
+        return plain.apply(made);
+    }
+
+    /** Who has a connection that is being closed. */
+    private static final class Nobody implements ConnectionHandler {
+        @Override
+        public void onMessage(Connection connection, JsonRpcMessage message) {}
+
+        @Override
+        public void onClosed(Connection connection, CloseReason reason) {}
+    }
+
+    private void trouble(String why) {
+        if (why == null) {
+            state = new SyncState.Connecting(source);
+        } else {
+            givenUp(why);
+        }
+    }
+
+    /** Follows the source; how the connection to it is kept may change at any time. */
+    void follow(SourceSettings wanted) {
+        link.follow(wanted.target(), wanted.forBackup());
+    }
+
+    /** Says whether the source is to be followed, from the next connection on. */
+    void setFollowing(boolean now) {
+        following = now;
+    }
+
+    /** Connects anew at once, if the source is not being followed. */
+    void retry() {
+        if (!(state instanceof SyncState.Replicating)) {
+            link.reconnect();
+        }
+    }
+
+    SyncState.Backup state() {
+        return link.hasRemote() ? state : new SyncState.NotConnected(source);
+    }
+
+    /** As {@link SourceLink#isConnected}. */
+    boolean isConnected() {
+        return link.isConnected();
+    }
+
+    /** As {@link SourceLink#obstacle}. */
+    String obstacle() {
+        return link.obstacle();
+    }
+
+    /** As {@link SourceLink#isDeserted}. */
+    boolean isDeserted() {
+        return link.isDeserted();
+    }
+
+    @Override
+    public void givenUp(String why) {
+        if (!(state instanceof SyncState.Failed(String failed, String before)) || !Objects.equals(before, why)) {
+            LOG.error("{}: {} cannot be followed, this stays a backup as it is: {}", name(), source, why);
+        }
+        state = new SyncState.Failed(source, why);
+    }
+
+    private String name() {
+        return host.served().name();
+    }
+
+    @Override
+    public void act(Effect.OfContents effect, Connection connection) {
+        switch (effect) {
+            case Effect.Install install -> {
+                // In the words that scripts look for; what clients here see is what differs.
+                LOG.info("{}: Monitor reply received. Resetting the database.", name());
+                host.served().model().withSnapshot(snapshot -> link.build(readers, () -> build(install, snapshot)), null);
+            }
+            case Effect.Apply apply -> apply(apply, connection);
+            case Effect.Began() -> {
+                LOG.info("{}: replicating {}", name(), source);
+                state = new SyncState.Replicating(source, excludedTables);
+            }
+            case Effect.Ended() -> {
+                if (state instanceof SyncState.Replicating) {
+                    state = new SyncState.Connecting(source);
+                }
+            }
+            case Effect.Answered answered -> LOG.debug("{}: an answer that is not needed", name());
+            case Effect.ConnectedChanged changed -> LOG.debug("{}: connected: {}", name(), changed.connected());
+        }
+    }
+
+    private void build(Effect.Install install, DatabaseSnapshot before) {
+        Staging staging = Staging.build(before, terms, install.contents(), new RandomUuids());
+        Changes changes = staging.changes();
+        if (host.facts().isNewMirror()) {
+            keepOwn(changes);
+            host.facts().save();
+        }
+        ChangeDigest digest = ChangeDigest.of(changes);
+        host.execution().executeLong(() -> replace(staging, digest));
+    }
+
+    /** Keeps what was written here and is not so at the source, before that takes its place. */
+    private void keepOwn(Changes changes) {
+        boolean isAnyLost = changes.isPersistent() && changes.tables().stream().flatMap(table -> table.rows().stream()).anyMatch(row -> row.before() != null);
+        if (isAnyLost) {
+            LOG.info("{}: what {} does not have, or has otherwise, is replaced here; the file as it was is kept as {}", name(), source, host.keepCopy());
+        }
+    }
+
+    /** Serves the contents of the source. On the writer. */
+    private void replace(Staging staging, ChangeDigest digest) {
+        if (closed) {
+            return;
+        }
+        try {
+            host.intake().replace(staging.database(), staging.changes(), digest, "contents of " + source);
+        } catch (RuntimeException | Error e) {
+            link.step(new Event.InstallFailed(String.valueOf(e.getMessage())));
+            return;
+        }
+        broken = false;
+        link.step(new Event.Installed());
+    }
+
+    private void apply(Effect.Apply change, Connection connection) {
+        link.beginApplying(change);
+        Runnable task = () -> {
+            try {
+                applyNow(change);
+            } finally {
+                link.endApplying(change);
+            }
+        };
+        if (SourceLink.isLong(change)) {
+            host.execution().executeLong(task);
+        } else {
+            host.execution().execute(task, connection == null ? null : connection.loopExecutor());
+        }
+    }
+
+    /** Makes a change of the source. On the writer. */
+    private void applyNow(Effect.Apply change) {
+        if (broken || closed) {
+            return;
+        }
+        try {
+            host.intake().commit(database -> SourceTransaction.apply(database, change.updates()));
+        } catch (RuntimeException | Error e) {
+            broken = true;
+            link.step(new Event.ApplyFailed(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Follows nobody any more; what is on its way is not applied. */
+    @Override
+    public void close() {
+        link.close();
+        host.execution().execute(() -> closed = true, null);
+    }
+}

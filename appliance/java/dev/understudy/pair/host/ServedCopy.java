@@ -1,0 +1,491 @@
+package dev.understudy.pair.host;
+
+import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.Provenance;
+import dev.understudy.data.monitor.HistorySnapshot;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.pair.protocol.CopyEvents;
+import dev.understudy.pair.protocol.LocalCopy;
+import dev.understudy.pair.protocol.PersistentFacts;
+import dev.understudy.pair.protocol.RecordLog;
+import dev.understudy.serve.configuration.PairModel;
+import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.ServerId;
+import dev.understudy.serve.transact.Batch;
+import dev.understudy.serve.transact.PendingTransaction;
+import dev.understudy.serve.transact.ReleaseGate;
+import dev.understudy.serve.transact.Transactor;
+import dev.understudy.store.record.HistoryEntry;
+import dev.understudy.store.record.LogEntry;
+import dev.understudy.store.record.LogRecord;
+import dev.understudy.store.record.Position;
+import dev.understudy.store.storage.DatabaseFile;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A database that is served from a file, as one of the copies that several servers have of it. In every role but the active one, what is in memory is what is
+ * released, and the file may have more; the active one executes ahead of what is released, and holds back what comes of that.
+ *
+ * <p>What is asked of the copy is done on the database's writer, in the order in which it was asked. When that is idle, it is done by the thread that asks.
+ */
+final class ServedCopy implements LocalCopy {
+    private static final Logger LOG = LoggerFactory.getLogger("failover");
+    /** How much is applied to the database before others get their turn, in bytes of records. */
+    private static final int APPLIED_AT_ONCE_BYTES = 64 << 10;
+
+    private final DatabaseHost host;
+    private final DatabaseFile file;
+    private final CopyLog log;
+    private final CopyRewriting rewriting;
+    private final SyncedPositions synced;
+    private volatile CopyEvents events;
+    private volatile PairModel model = PairModel.STANDALONE;
+    /** Null until the database takes part in replication or is configured with a partner. */
+    private volatile UuidAtom serverId;
+    /** How much that was asked is not done yet. */
+    private final AtomicInteger unfinished = new AtomicInteger();
+    /** The writer's thread while it tells what it wrote. */
+    private volatile Thread telling;
+    /** Whether something that was appended could not be written. */
+    private volatile boolean appendFailed;
+    /** Whether clients are served as those of an active server, as far as the participant knows. Used by the participant. */
+    private boolean leads;
+    /** Whether somebody looks for readers who wait too long. Used on the writer. */
+    private boolean isPatient;
+    /** Where to ask for releases now. Used by the participant. */
+    private Releases releases = new Releases();
+    /** Whether the database may be ahead of what is released. What follows is used on the writer. */
+    private boolean executes = true;
+    /** Whether something has failed because the file cannot be written to, and has not been able to since. */
+    private volatile boolean isUnwritable;
+    /** Whether there is a task that applies what is released. */
+    private boolean applying;
+    /** Up to which index was told that records are written. */
+    private long told;
+
+    /**
+     * Up to which index records are released, for the writer, who may get to that later and then needs to know the last only. One of these is for as long
+     * as the copy has one role and nothing is appended to it: what is released after that must be shown after it.
+     */
+    private static final class Releases {
+        private final AtomicBoolean waiting = new AtomicBoolean();
+        private volatile long index;
+        private boolean isVoid;
+
+        /** Asks for a release; returns whether the writer must be told. */
+        boolean ask(long upTo) {
+            index = upTo;
+            return waiting.compareAndSet(false, true);
+        }
+
+        /** Has done what was asked for last, if it counts; who asks from now on must tell the writer again. */
+        void carryOut(LongConsumer release) {
+            waiting.set(false);
+            if (!isVoid) {
+                release.accept(index);
+            }
+        }
+
+        /** The records that came before could not be appended: the index does not mean those that the file has. On the writer. */
+        void makeVoid() {
+            isVoid = true;
+        }
+    }
+
+    ServedCopy(DatabaseHost host, DatabaseFile file) {
+        this.host = host;
+        this.file = file;
+        this.log = new CopyLog(file.records().view());
+        this.rewriting = new CopyRewriting(host, file, this);
+        this.synced = new SyncedPositions(host.syncer(), position -> events.durable(position), this::fail);
+    }
+
+    /**
+     * From now on nothing is shown that is not released, and writers wait until it is known how clients are to be served. Readers go on. The answer is the
+     * position of the last record that is shown, once that is on disk.
+     */
+    CompletableFuture<Position> begin() {
+        CompletableFuture<Position> begun = new CompletableFuture<>();
+        host.execution().executeInOrder(() -> {
+            Position shown = file.position();
+            beginNow(new ClientService.Draining(Epoch.NONE));
+            host.syncer().sync(failure -> begun.complete(shown));
+        });
+        return begun;
+    }
+
+    /** The same for a file whose last records may not be committed: clients are served as by a backup. Before anybody is served. */
+    void beginAsBackup() {
+        executes = false;
+        beginNow(new ClientService.Backup("starting"));
+    }
+
+    private void beginNow(ClientService service) {
+        served(file.applied(), service);
+        if (!isPatient) {
+            isPatient = true;
+            host.every(ReleaseGate.READERS_PATIENCE_MS / 2, () -> transactor().startPatientReads());
+        }
+    }
+
+    /** From now on everything that is in the file is shown, and what is executed as soon as it is written. Nothing may be asked by a participant any more. */
+    CompletableFuture<Void> end() {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        onWriter(true, () -> {
+            transactor().gate().open();
+            transactor().publishReleased();
+            catchUp();
+            file.release(Long.MAX_VALUE);
+            ended.complete(null);
+        });
+        return ended;
+    }
+
+    /** Tells somebody what becomes of the copy, from now on, and first how much of it is on disk. Called once, before anything is asked of it. */
+    void tell(CopyEvents listener) {
+        events = listener;
+        onWriter(false, () -> synced.sync(file.position()));
+    }
+
+    /** Sets the name of this server in its pair. The "sid" in "_Server" is derived from it, so it outlasts restarts and new disks. Any thread. */
+    void setServer(ServerId name) {
+        UUID id = UUID.nameUUIDFromBytes(name.name().getBytes(StandardCharsets.UTF_8));
+        serverId = UuidAtom.of(id.getMostSignificantBits(), id.getLeastSignificantBits());
+        host.tellOfService();
+    }
+
+    /** The "sid" in "_Server"; null unless the database is shown as clustered. Any thread. */
+    UuidAtom serverId() {
+        return isShownAsClustered() ? serverId : null;
+    }
+
+    /** Says what "_Server" is to tell of the database while other servers have it. Any thread. */
+    void setModel(PairModel wanted) {
+        model = wanted;
+        host.tellOfService();
+    }
+
+    /** Whether clients are told that they may have to find the leader of the database. Any thread. */
+    boolean isShownAsClustered() {
+        return serverId != null && model == PairModel.CLUSTERED;
+    }
+
+    /** What executes the database's transactions; for the writer. */
+    Transactor transactor() {
+        return host.execution().transactor();
+    }
+
+    /** Has something done on the writer, with nothing half done. */
+    void onWriter(boolean mayTakeLong, Runnable action) {
+        unfinished.incrementAndGet();
+        Runnable guarded = () -> {
+            try {
+                action.run();
+            } catch (RuntimeException | Error e) {
+                fail(e);
+            } finally {
+                unfinished.decrementAndGet();
+            }
+        };
+        host.execution().executeInOrderHere(mayTakeLong, guarded);
+    }
+
+    @Override
+    public boolean hasRecovered() {
+        boolean isWritable = isUnwritable && file.failure() == null;
+        if (isWritable) {
+            isUnwritable = false;
+        }
+        return isWritable;
+    }
+
+    /** Something failed that was asked. Any thread. */
+    void fail(Throwable failure) {
+        boolean isOfFile = file.failure() != null;
+        if (!(failure instanceof OvsdbException)) {
+            LOG.error("{}: internal error in the own copy", host.served().name(), failure);
+        }
+        events.failed(String.valueOf(failure.getMessage()));
+        isUnwritable |= isOfFile; // Not before: a recovery is told after the failure.
+    }
+
+    @Override
+    public RecordLog log() {
+        return log;
+    }
+
+    @Override
+    public void advanceLog() {
+        if (appendFailed) {
+            appendFailed = false;
+            log.forgetAppended();
+            releases = new Releases();
+        }
+        log.advance(file.records().view());
+    }
+
+    /** The writer has written what it executed, and nobody has been told. */
+    private void written() {
+        Position last = file.position();
+        if (last.index() > told) {
+            told = last.index();
+            synced.sync(last);
+            telling = Thread.currentThread();
+            try {
+                events.written(last);
+            } finally {
+                telling = null;
+            }
+        }
+    }
+
+    @Override
+    public void append(List<? extends LogEntry> entries) {
+        List<LogRecord> records = entries.stream().map(LogRecord.class::cast).toList();
+        log.append(records);
+        Releases ofThese = new Releases();
+        releases = ofThese;
+        onWriter(false, () -> appendNow(records, ofThese));
+    }
+
+    private void appendNow(List<LogRecord> records, Releases ofThese) {
+        boolean written = false;
+        try {
+            if (file.position().index() + 1 == records.getFirst().position().index()) {
+                file.appendVerbatim(records);
+                file.flush();
+                written = true;
+                told = file.position().index();
+                synced.sync(file.position());
+            }
+        } finally {
+            if (!written) {
+                file.rewind();
+                ofThese.makeVoid();
+                appendFailed = true;
+            }
+        }
+    }
+
+    @Override
+    public void appendFork(Epoch epoch, Position parent, String reason) {
+        onWriter(false, () -> {
+            boolean isApplied = file.applied().equals(file.position());
+            Position position = file.appendFork(epoch.number(), epoch.active().name(), reason, host.dateMs());
+            try {
+                file.flush();
+            } catch (RuntimeException | Error e) {
+                file.rewind();
+                throw e;
+            }
+            told = position.index();
+            synced.sync(position);
+            if (isApplied) {
+                transactor().applied(List.of(new HistoryEntry(position, Changes.NONE, Provenance.NONE)));
+            }
+        });
+    }
+
+    @Override
+    public void release(long index) {
+        if (telling == Thread.currentThread() && unfinished.get() == 0) {
+            transactor().gate().release(index);
+            file.release(index);
+            return;
+        }
+        Releases now = releases;
+        if (now.ask(index)) {
+            onWriter(false, () -> now.carryOut(upTo -> {
+                transactor().gate().release(upTo);
+                file.release(upTo);
+                show(false);
+            }));
+        }
+    }
+
+    /** Shows what is released, and, unless this server executes, first brings the database so far. */
+    private void show(boolean mayTakeLong) {
+        if (executes) {
+            transactor().publishReleased();
+            return;
+        }
+        long end = Math.min(transactor().gate().released(), file.position().index());
+        boolean isDone = apply(end, mayTakeLong);
+        if (!isDone && !applying) {
+            applying = true;
+            onWriter(true, () -> {
+                applying = false;
+                show(true);
+            });
+        }
+    }
+
+    /** Brings the database up to an index, or some way there; returns whether it is there. */
+    private boolean apply(long end, boolean mayTakeLong) {
+        List<LogRecord> records = file.records().view().read(file.applied().index(), end, APPLIED_AT_ONCE_BYTES);
+        if (!mayTakeLong && !records.isEmpty() && records.getFirst().size() > APPLIED_AT_ONCE_BYTES) {
+            return false;
+        }
+        List<HistoryEntry> applied = new ArrayList<>(records.size());
+        try {
+            for (LogRecord record : records) {
+                applied.add(file.apply(record));
+            }
+        } finally {
+            transactor().applied(applied);
+        }
+        return file.applied().index() >= end;
+    }
+
+    @Override
+    public void serve(ClientService service) {
+        boolean led = leads;
+        leads = !(service instanceof ClientService.Backup);
+        releases = new Releases();
+        onWriter(leads && !led, () -> serveNow(service));
+    }
+
+    private void serveNow(ClientService service) {
+        boolean isBackup = service instanceof ClientService.Backup;
+        if (!isBackup) {
+            catchUp();
+        }
+        host.serveNow(service);
+        if (isBackup && (executes || !transactor().gate().isEmpty())) {
+            stepDown();
+        } else if (service instanceof ClientService.Draining) {
+            events.drained(file.position());
+        }
+    }
+
+    /** Brings the database up to the end of the file, so that transactions can be executed on it. */
+    private void catchUp() {
+        while (!executes) {
+            executes = apply(file.position().index(), true);
+        }
+    }
+
+    /** Takes back what is not released, and ends the sessions that wait to be told of it. */
+    private void stepDown() {
+        executes = false;
+        List<Batch.Executed> undone = transactor().takeBack();
+        file.adopt(file.database(), file.records().view().at(transactor().index()));
+        Set<PendingTransaction.Client> lost = new HashSet<>();
+        for (Batch.Executed one : undone) {
+            if (one.isChange() && one.transaction() != null && lost.add(one.transaction().client())) {
+                one.transaction().client().outcomeUnknown(one.transaction());
+            }
+        }
+        for (Batch.Executed one : undone) {
+            if (one.transaction() != null && !lost.contains(one.transaction().client())) {
+                host.model().transact(one.transaction(), null);
+            }
+        }
+        show(false);
+    }
+
+    @Override
+    public void withReleased(BiConsumer<Position, HistorySnapshot> reader) {
+        onWriter(false, () -> reader.accept(file.records().view().at(transactor().gate().shown()),
+                new HistorySnapshot(transactor().releasedContents(), host.served().history().head())));
+    }
+
+    @Override
+    public void cut(Position end) {
+        rewriting.cut(end);
+    }
+
+    @Override
+    public void install(Position at, Database contents) {
+        rewriting.install(at, contents);
+    }
+
+    @Override
+    public void settle(Runnable then) {
+        onWriter(false, then);
+    }
+
+    @Override
+    public void save(PersistentFacts facts) {
+        host.facts().save(facts);
+    }
+
+    @Override
+    public String stall() {
+        return host.stall();
+    }
+
+    @Override
+    public void heardOf(Epoch epoch) {
+        if (isSupersededBy(epoch) && stall() != null) {
+            onWriter(false, () -> {
+                if (isSupersededBy(epoch)) {
+                    String reason = "the disk is stalled, and " + epoch.active() + " is active now";
+                    LOG.warn("{}: turning clients away: {}", host.served().name(), reason);
+                    host.serveNow(new ClientService.Refusing(epoch, reason, true));
+                    host.dismissClients(reason);
+                }
+            });
+        }
+    }
+
+    private boolean isSupersededBy(Epoch epoch) {
+        ClientService service = host.model().service();
+        return service instanceof ClientService.Active active && epoch.isAfter(active.epoch())
+                || service instanceof ClientService.Refusing refusing && epoch.isAfter(refusing.epoch());
+    }
+
+    // ---- for the rewriting of the file, on the writer ----
+
+    /** Whether the file is being cut or replaced, or is about to be. Any thread. */
+    boolean isRewriting() {
+        return rewriting.isRunning();
+    }
+
+    CopyEvents events() {
+        return events;
+    }
+
+    /** What is served is now what it is at a position, which is committed. */
+    void cameTo(Position at) {
+        transactor().gate().reset(at.index());
+        told = at.index();
+        file.release(at.index());
+    }
+
+    /** The log ends at a position now. */
+    void cutTo(Position end) {
+        told = end.index();
+        if (transactor().gate().released() > end.index()) {
+            transactor().gate().reset(end.index());
+        }
+    }
+
+    /** The database has another schema now. Other servers need a copy, if there are any. */
+    void converted(Position at) {
+        Optional.ofNullable(events).ifPresent(listener -> listener.installed(at));
+    }
+
+    /** Something else executes the database's transactions from now on, which holds it as it is at a position. */
+    void served(Position at, ClientService service) {
+        transactor().closeGate(at.index(), executed -> written());
+        cameTo(at);
+        host.serveNow(service);
+    }
+}

@@ -1,0 +1,67 @@
+package dev.understudy.pair.peering;
+
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonText;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.net.wire.BadMessageException;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.JsonRpcWriter;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Carries the questions and answers by which two servers compare their contents over one connection. Thread-safe. */
+final class Comparisons {
+    private final Peers peers;
+    private final PeerLink link;
+    private final AtomicLong numbers = new AtomicLong();
+    private final Map<Long, CompletableFuture<byte[]>> open = new ConcurrentHashMap<>();
+
+    Comparisons(Peers peers, PeerLink link) {
+        this.peers = peers;
+        this.link = link;
+    }
+
+    CompletableFuture<byte[]> ask(String database, byte[] question) {
+        if (link.hello().protocol() < Hello.COMPARING_PROTOCOL) {
+            return CompletableFuture.failedFuture(new IOException("it runs a release that cannot compare contents"));
+        }
+        long number = numbers.incrementAndGet();
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        open.put(number, answer);
+        answer.whenComplete((text, failure) -> open.remove(number));
+        send(PeerMethod.COMPARE, database, number, question);
+        return answer;
+    }
+
+    void heard(JsonRpcMessage message) {
+        JsonReader params = message.params();
+        params.beginArray();
+        if (!params.nextElement() || params.peek() != JsonToken.STRING) {
+            throw new BadMessageException(message.method() + ": database expected");
+        }
+        String database = params.readString();
+        long number = params.nextElement() && params.peek() == JsonToken.NUMBER && params.readNumber() ? params.longValue() : 0;
+        if (number == 0 || !params.nextElement()) {
+            throw new BadMessageException(message.method() + ": number and object expected");
+        }
+        byte[] text = JsonText.canonical(params);
+        if (message.method().equals(PeerMethod.COMPARED)) {
+            Optional.ofNullable(open.get(number)).ifPresent(answer -> answer.complete(text));
+        } else if (peers.participation(link, database) != null) {
+            peers.home().answerVerification(database, text).thenAccept(answer -> send(PeerMethod.COMPARED, database, number, answer));
+        }
+    }
+
+    private void send(String method, String database, long number, byte[] text) {
+        JsonWriter out = new JsonWriter();
+        JsonRpcWriter.beginNotification(out, method);
+        out.beginArray().value(database).value(number).raw(text).endArray();
+        JsonRpcWriter.endNotification(out);
+        link.send(out.toByteArray());
+    }
+}

@@ -1,0 +1,168 @@
+package dev.understudy.pair.peering;
+
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.net.wire.BadMessageException;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.ServerId;
+import dev.understudy.store.record.Position;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What a server says of itself when it meets another: {@code
+ * {"protocol":1,"server":NAME,"instance":UUID,"key":K,"databases":{NAME:{"position":P,"schema":SUM,
+ * "version":V,"epoch":E,"role":R,"refusal":WHY},...}}}, where SUM identifies the schema whatever its spelling. In the place of the key stands a {@code
+ * "fingerprint"} when the other side made the connection. Unknown members are for later protocols, and ignored.
+ *
+ * @param protocol the number of what is spoken; the lower of the two counts
+ * @param server the name of the server
+ * @param instance another one each time a server is started, so that it knows itself
+ * @param key what only those are told that this server was told to connect to, or null
+ * @param fingerprint by which who has the key is known, or null
+ * @param databases what it has, by name
+ */
+record Hello(long protocol, ServerId server, String instance, String key, String fingerprint, Map<String, Described> databases) {
+    /** What this server speaks. */
+    static final long PROTOCOL = 2;
+    /** The first protocol that has {@link PeerMethod#COMPARE}. */
+    static final long COMPARING_PROTOCOL = 2;
+
+    /**
+     * A database.
+     *
+     * @param position the last of its log
+     * @param schema what identifies its schema
+     * @param version the version of its schema
+     * @param epoch the latest epoch known there
+     * @param role {@code active}, {@code backup}, ...; {@code standalone} when no other server has to do with it yet
+     * @param refusal why it takes no writes although it is active, or null
+     */
+    record Described(Position position, String schema, String version, Epoch epoch, String role, String refusal) {
+        /** The role of one that takes a copy of another in the place of its own, whatever that is. */
+        static final String REPLACING = "replacing";
+        /** The role of one that follows another row by row, and whose records nobody can share. */
+        static final String MIRROR = "mirror";
+        /** The role of one that takes writes and that nobody follows yet. */
+        static final String STANDALONE = "standalone";
+        private static final String ACTIVE = "active";
+
+        /** Whether clients write to it. */
+        boolean isWritten() {
+            return role.equals(STANDALONE) || role.equals(ACTIVE);
+        }
+
+        /** Whether it has been active, so that others may have followed it. */
+        boolean isActive() {
+            return role.equals(ACTIVE);
+        }
+
+        /** Why the database of another server cannot be a copy of this, or null. One that is still empty can, whatever its schema: the copy brings its own. */
+        String objection(ServerId server, Described other) {
+            if (role.equals(REPLACING) || other.role.equals(REPLACING)) {
+                return null;
+            }
+            boolean bothBegan = position.index() > 0 && other.position.index() > 0;
+            return !bothBegan || position.lineage().equals(other.position.lineage()) ? null
+                    : "the database of " + server + " is of lineage " + other.position.lineage() + ", this one of " + position.lineage();
+        }
+    }
+
+    /** The same of a server that is called otherwise here. */
+    Hello from(ServerId name) {
+        return new Hello(protocol, name, instance, key, fingerprint, databases);
+    }
+
+    void write(JsonWriter out) {
+        out.beginObject().name("protocol").value(protocol).name("server").value(server.name()).name("instance").value(instance);
+        if (key != null) {
+            out.name("key").value(key);
+        }
+        if (fingerprint != null) {
+            out.name("fingerprint").value(fingerprint);
+        }
+        out.name("databases").beginObject();
+        databases.forEach((name, described) -> {
+            out.name(name).beginObject();
+            MessageWriter.position(out.name("position"), described.position());
+            out.name("schema").value(described.schema()).name("version").value(described.version());
+            MessageWriter.epoch(out.name("epoch"), described.epoch());
+            out.name("role").value(described.role());
+            if (described.refusal() != null) {
+                out.name("refusal").value(described.refusal());
+            }
+            out.endObject();
+        });
+        out.endObject().endObject();
+    }
+
+    /** Reads what {@link #write} writes, and what later protocols add to it. */
+    static Hello read(JsonReader reader) {
+        long protocol = 0;
+        String server = null;
+        String instance = "";
+        String key = null;
+        String fingerprint = null;
+        Map<String, Described> databases = new TreeMap<>();
+        require(reader.peek() == JsonToken.OBJECT, "object expected");
+        reader.beginObject();
+        while (reader.nextMember()) {
+            switch (reader.name()) {
+                case "protocol" -> protocol = reader.readLong();
+                case "server" -> server = string(reader);
+                case "instance" -> instance = string(reader);
+                case "key" -> key = string(reader);
+                case "fingerprint" -> fingerprint = string(reader);
+                case "databases" -> readDatabases(reader, databases);
+                default -> reader.skipValue();
+            }
+        }
+        require(protocol > 0 && server != null && !server.isEmpty(), "protocol or server is missing");
+        return new Hello(protocol, new ServerId(server), instance, key, fingerprint, databases);
+    }
+
+    private static void readDatabases(JsonReader reader, Map<String, Described> databases) {
+        require(reader.peek() == JsonToken.OBJECT, "object expected");
+        reader.beginObject();
+        while (reader.nextMember()) {
+            require(databases.size() < MessageLimits.HELLO_DATABASES, "more than " + MessageLimits.HELLO_DATABASES + " databases");
+            databases.put(reader.name(), readDescribed(reader));
+        }
+    }
+
+    private static Described readDescribed(JsonReader reader) {
+        Position position = null;
+        String schema = null;
+        String version = "";
+        Epoch epoch = Epoch.NONE;
+        String role = "";
+        String refusal = null;
+        require(reader.peek() == JsonToken.OBJECT, "object expected");
+        reader.beginObject();
+        while (reader.nextMember()) {
+            switch (reader.name()) {
+                case "position" -> position = MessageReader.positionHere(reader);
+                case "schema" -> schema = string(reader);
+                case "version" -> version = string(reader);
+                case "epoch" -> epoch = MessageReader.epochHere(reader);
+                case "role" -> role = string(reader);
+                case "refusal" -> refusal = string(reader);
+                default -> reader.skipValue();
+            }
+        }
+        require(position != null && schema != null, "position or schema is missing");
+        return new Described(position, schema, version, epoch, role, refusal);
+    }
+
+    private static String string(JsonReader reader) {
+        require(reader.peek() == JsonToken.STRING, "string expected");
+        return reader.readString();
+    }
+
+    private static void require(boolean holds, String what) {
+        if (!holds) {
+            throw new BadMessageException(PeerMethod.HELLO + ": " + what);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package dev.understudy.pair.peering;
+
+import dev.understudy.serve.role.ServerId;
+
+/** Which servers belong together, as far as that is configured. Any thread may ask. */
+public interface Membership {
+    /** Nobody is named: whoever may write to the databases may become a backup. */
+    Membership OPEN = new Membership() {
+        @Override
+        public boolean isNamed(ServerId server) {
+            return false;
+        }
+
+        @Override
+        public boolean isClosed() {
+            return false;
+        }
+
+        @Override
+        public boolean isOfEarlierVersion(ServerId server) {
+            return false;
+        }
+
+        @Override
+        public String proof(String challenge, String text) {
+            return null;
+        }
+    };
+
+    /** Whether a server is named in the configuration. */
+    boolean isNamed(ServerId server);
+
+    /** Whether only servers that are named may become backups; others are replicas. */
+    boolean isClosed();
+
+    /** Whether a server that is named has told the others that its version is one that cannot prove anything. */
+    boolean isOfEarlierVersion(ServerId server);
+
+    /**
+     * What only who knows the group's secret can say; null when there is none.
+     *
+     * @param challenge a random text that was made for this one proof
+     * @param text what the proof vouches for
+     */
+    String proof(String challenge, String text);
+}

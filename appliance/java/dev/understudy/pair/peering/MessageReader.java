@@ -1,0 +1,246 @@
+package dev.understudy.pair.peering;
+
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.net.wire.BadMessageException;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.pair.protocol.Message;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.ServerId;
+import dev.understudy.store.record.HashChain;
+import dev.understudy.store.record.LogRecord;
+import dev.understudy.store.record.Position;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * Reads what {@link MessageWriter} writes, value by value. Anything that is not as it should be is a {@link BadMessageException} or a JsonException, either
+ * of which ends the connection. Used by one thread.
+ */
+final class MessageReader {
+    /** No question names more positions. */
+    private static final int PROBES_LIMIT = 1024;
+    /** No register names more servers. */
+    private static final int SERVERS_LIMIT = 1024;
+
+    private final String method;
+    private final JsonReader reader;
+
+    MessageReader(JsonRpcMessage notification) {
+        this(notification.method(), notification.params());
+        reader.beginArray();
+    }
+
+    private MessageReader(String method, JsonReader reader) {
+        this.method = method;
+        this.reader = reader;
+    }
+
+    /** Reads a position before which a reader stands. */
+    static Position positionHere(JsonReader reader) {
+        return new MessageReader(PeerMethod.HELLO, reader).positionHere();
+    }
+
+    /** Reads an epoch before which a reader stands. */
+    static Epoch epochHere(JsonReader reader) {
+        return new MessageReader(PeerMethod.HELLO, reader).epochHere();
+    }
+
+    String database() {
+        return string();
+    }
+
+    /** Reads the rest of a message of the protocol; the name of the database was read. */
+    Message message() {
+        Epoch epoch = epoch();
+        return switch (method) {
+            case PeerMethod.FOLLOW -> follow(epoch);
+            case PeerMethod.COMMON -> common(epoch);
+            case PeerMethod.START -> new Message.Start(epoch, bool(), position());
+            case PeerMethod.COPY -> new Message.Copy(epoch, bool());
+            case PeerMethod.RECORDS -> records(epoch);
+            case PeerMethod.HELD -> new Message.Held(epoch, position());
+            case PeerMethod.COMMITTED -> new Message.Committed(epoch, number(), bool(), register());
+            case PeerMethod.ASK_AGAIN -> new Message.AskAgain(epoch);
+            case PeerMethod.HAND_OVER -> new Message.HandOver(epoch, register(), position());
+            case PeerMethod.SUPERSEDED -> new Message.Superseded(epoch);
+            default -> throw bad("unknown method");
+        };
+    }
+
+    private Message.Follow follow(Epoch epoch) {
+        long question = number();
+        boolean replica = bool();
+        List<Position> probes = probes();
+        return new Message.Follow(epoch, question, probes, replica, reader.nextElement() ? positionOrNullHere() : null);
+    }
+
+    private Message.Common common(Epoch epoch) {
+        long question = number();
+        boolean behind = bool();
+        return new Message.Common(epoch, question, positionOrNull(), behind);
+    }
+
+    private List<Position> probes() {
+        List<Position> probes = new ArrayList<>();
+        next();
+        reader.beginArray();
+        while (reader.nextElement()) {
+            if (probes.size() == PROBES_LIMIT) {
+                throw bad("more than " + PROBES_LIMIT + " positions");
+            }
+            probes.add(positionHere());
+        }
+        return probes;
+    }
+
+    /** Reads records and finds their positions anew. */
+    private Message.Records records(Epoch epoch) {
+        Position before = position();
+        Position last = position();
+        long committed = number();
+        HashChain chain = new HashChain(before);
+        List<LogRecord> records = new ArrayList<>(Math.clamp(last.index() - before.index(), 1, MessageLimits.MESSAGE_RECORDS));
+        next();
+        reader.beginArray();
+        while (reader.nextElement()) {
+            if (reader.peek() != JsonToken.OBJECT) {
+                throw bad("a record is no object");
+            }
+            int from = reader.position();
+            reader.skipValue();
+            records.add(chain.next(reader.text(), from, reader.position()));
+        }
+        if (records.isEmpty()) {
+            throw bad("no record");
+        }
+        Position reached = records.getLast().position();
+        if (!reached.equals(last)) {
+            throw new BrokenChainException("record " + reached.index() + " leads to " + reached.id() + " of lineage " + reached.lineage()
+                    + " here, and at the sender record " + last.index() + " to " + last.id() + " of lineage " + last.lineage());
+        }
+        return new Message.Records(epoch, before, records, committed);
+    }
+
+    // ---- values ----
+
+    private void next() {
+        if (!reader.nextElement()) {
+            throw bad("too few params");
+        }
+    }
+
+    private BadMessageException bad(String what) {
+        return new BadMessageException(method + ": " + what);
+    }
+
+    private void require(boolean holds, String what) {
+        if (!holds) {
+            throw bad(what);
+        }
+    }
+
+    /** The reader, before the next param. */
+    JsonReader value() {
+        next();
+        return reader;
+    }
+
+    String string() {
+        next();
+        return stringHere();
+    }
+
+    private String stringHere() {
+        require(reader.peek() == JsonToken.STRING, "string expected");
+        return reader.readString();
+    }
+
+    long number() {
+        next();
+        return numberHere();
+    }
+
+    private long numberHere() {
+        require(reader.peek() == JsonToken.NUMBER, "integer expected");
+        return reader.readLong();
+    }
+
+    boolean bool() {
+        next();
+        require(reader.peek() == JsonToken.BOOLEAN, "boolean expected");
+        return reader.readBoolean();
+    }
+
+    Position position() {
+        next();
+        return positionHere();
+    }
+
+    private Position positionOrNull() {
+        next();
+        return positionOrNullHere();
+    }
+
+    private Position positionOrNullHere() {
+        if (reader.peek() == JsonToken.NULL) {
+            reader.readNull();
+            return null;
+        }
+        return positionHere();
+    }
+
+    private Position positionHere() {
+        require(reader.peek() == JsonToken.ARRAY, "position expected");
+        reader.beginArray();
+        UuidAtom lineage = uuid();
+        long index = number();
+        UuidAtom id = uuid();
+        require(!reader.nextElement() && index >= 0, "position expected");
+        return new Position(lineage, index, id);
+    }
+
+    private UuidAtom uuid() {
+        next();
+        require(reader.peek() == JsonToken.STRING, "UUID expected");
+        reader.readStringSpan();
+        UuidAtom uuid = UuidAtom.parse(reader.text(), reader.spanStart(), reader.spanEnd());
+        require(uuid != null, "UUID expected");
+        return uuid;
+    }
+
+    Epoch epoch() {
+        next();
+        return epochHere();
+    }
+
+    private Epoch epochHere() {
+        require(reader.peek() == JsonToken.ARRAY, "epoch expected");
+        reader.beginArray();
+        Epoch epoch = new Epoch(number(), new ServerId(string()));
+        require(!reader.nextElement() && epoch.number() >= 0, "epoch expected");
+        return epoch;
+    }
+
+    private Register register() {
+        next();
+        require(reader.peek() == JsonToken.ARRAY, "register expected");
+        reader.beginArray();
+        long version = number();
+        Epoch epoch = epoch();
+        TreeSet<ServerId> inSync = new TreeSet<>();
+        next();
+        reader.beginArray();
+        while (reader.nextElement()) {
+            require(inSync.size() < SERVERS_LIMIT, "more than " + SERVERS_LIMIT + " servers");
+            inSync.add(new ServerId(stringHere()));
+        }
+        Position held = positionOrNull();
+        require(!reader.nextElement() && version >= 0, "register expected");
+        require(version == 0 || inSync.contains(epoch.active()), "the active server is not in sync");
+        return new Register(version, epoch, inSync, held);
+    }
+}

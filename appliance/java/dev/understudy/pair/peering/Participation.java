@@ -1,0 +1,427 @@
+package dev.understudy.pair.peering;
+
+import dev.understudy.data.engine.Database;
+import dev.understudy.pair.protocol.CopyEvents;
+import dev.understudy.pair.protocol.Effect;
+import dev.understudy.pair.protocol.Event;
+import dev.understudy.pair.protocol.LocalCopy;
+import dev.understudy.pair.protocol.Message;
+import dev.understudy.pair.protocol.Participant;
+import dev.understudy.pair.protocol.PersistentFacts;
+import dev.understudy.pair.protocol.RegisterStore;
+import dev.understudy.pair.protocol.Settings;
+import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.RoleStatus;
+import dev.understudy.serve.role.ServerId;
+import dev.understudy.store.record.Position;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * One server's part in the replication of one database, at work: gives a {@link Participant} its events one after the other, and the time, and carries out
+ * what it says. Any thread may call, and none is held up: what must be on disk before the next effect is saved by a thread of the participation's own.
+ */
+public final class Participation implements CopyEvents {
+    /** How often the participant is told the time. */
+    private static final int TICK_MS = 50;
+    /** After what time facts that could not be saved are saved again. */
+    private static final int SAVE_AGAIN_MS = 500;
+    /** Why a server is a backup that was told to be one. */
+    public static final String DEMOTED = "demoted by an operator";
+    private static final Logger LOG = LoggerFactory.getLogger("failover");
+
+    /** Who carries messages to other servers; must not block, and forgets what is for somebody who is not connected. */
+    public interface Post {
+        void send(Participation from, ServerId to, Message message);
+
+        /** As {@link Effect.SendCopy}. */
+        void sendCopy(Participation from, ServerId to, Epoch epoch);
+
+        /** A copy has taken the place of a database. */
+        void installed(Participation at);
+
+        /** Connects to where another server was found before, for as long as this one is being promoted; does nothing when it does already. */
+        void seek(Participation from, SortedSet<String> remotes);
+
+        /** From whom something long is coming, as {@link Event.Arriving}; null when nothing is. */
+        ServerId arrivingFrom(Participation to);
+    }
+
+    /**
+     * What a participation needs to work.
+     *
+     * @param timer for what is short
+     * @param own a thread of its own, which may be kept waiting for a disk; runs one thing at a time
+     * @param clockMs a time that never goes back
+     * @param dateMs milliseconds since 1970
+     * @param roles is told, by the own thread, when the role or the epoch has changed: what it is now, and why; may wait for a disk
+     */
+    public record Means(ScheduledExecutorService timer, Executor own, LongSupplier clockMs, LongSupplier dateMs, BiConsumer<RoleStatus, String> roles) {}
+
+    /** Why the contents are known to be wrong; or null. */
+    private volatile String disqualification;
+    private final String database;
+    private final Settings settings;
+    private final Post post;
+    private final Means means;
+    private final Mailbox mailbox;
+    private final RoleWatch watch;
+    private final AtomicReference<Position> written = new AtomicReference<>();
+    private final AtomicReference<Position> durable = new AtomicReference<>();
+    private final AtomicBoolean ticking = new AtomicBoolean();
+    /** Whether it has begun, or never will because it has ended. */
+    private final AtomicBoolean begun = new AtomicBoolean();
+    private Future<?> clock;
+    private volatile LocalCopy copy;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile boolean closed;
+    /** What follows is used by what the mailbox does, one thing at a time. */
+    private Participant participant;
+    private RegisterStore register;
+    /** The newest facts, and the last that are known to be on disk. */
+    private volatile PersistentFacts facts;
+    private PersistentFacts saved;
+    private final AtomicBoolean savingLater = new AtomicBoolean();
+
+    /** A participation that has not begun: what it is told waits. */
+    public Participation(String database, Settings settings, Post post, Means means) {
+        this.database = database;
+        this.settings = settings;
+        this.post = post;
+        this.means = means;
+        this.mailbox = new Mailbox(means.own());
+        this.watch = new RoleWatch(means);
+    }
+
+    /**
+     * Begins, unless it was ended already. Called once; what was told before waits for it.
+     *
+     * @param remembered what the server remembers of the database
+     * @param stores makes the place where the register is kept, given the participant
+     */
+    public void begin(LocalCopy local, PersistentFacts remembered, Function<Participant, RegisterStore> stores) {
+        if (!begun.compareAndSet(false, true)) {
+            return;
+        }
+        copy = local;
+        facts = remembered;
+        saved = remembered;
+        clock = means.timer().scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+        mailbox.start(guarded(() -> {
+            copy.advanceLog();
+            participant = new Participant(settings, copy.log(), facts, nowMs());
+            register = stores.apply(participant);
+            register.listen(trouble -> tell(new Event.Unanswered(trouble)));
+            step(new Event.Tick());
+        }));
+    }
+
+    public String database() {
+        return database;
+    }
+
+    public ServerId self() {
+        return settings.id();
+    }
+
+    /** Who was ever active or in sync, as far as this server knows. */
+    SortedSet<ServerId> members() {
+        return facts == null ? Collections.emptySortedSet() : facts.members();
+    }
+
+    LocalCopy copy() {
+        return copy;
+    }
+
+    /** How things stand; not older than a few tick times. */
+    public RoleStatus roleStatus() {
+        return watch.roleStatus();
+    }
+
+    RoleWatch watch() {
+        return watch;
+    }
+
+    private long nowMs() {
+        return means.clockMs().getAsLong();
+    }
+
+    /** Has the participant told of something. */
+    public void tell(Event event) {
+        if (copy != null && event instanceof Event.Received received) {
+            copy.heardOf(received.message().epoch());
+        }
+        post(() -> step(event));
+    }
+
+    /** Takes a place for an event in the order; what is returned is to be run with nothing locked. */
+    Runnable put(Event event) {
+        return mailbox.put(guarded(() -> step(event)));
+    }
+
+    @Override
+    public void written(Position last) {
+        if (written.getAndSet(last) == null) {
+            post(() -> step(new Event.Written(written.getAndSet(null))));
+        }
+    }
+
+    @Override
+    public void durable(Position upTo) {
+        if (durable.getAndSet(upTo) == null) {
+            post(() -> step(new Event.Durable(durable.getAndSet(null))));
+        }
+    }
+
+    @Override
+    public void drained(Position last) {
+        tell(new Event.Drained(last));
+    }
+
+    @Override
+    public void cut(Position end) {
+        tell(new Event.Cut(end));
+    }
+
+    @Override
+    public void installed(Position at) {
+        disqualification = null;
+        post(() -> {
+            step(new Event.Installed(at));
+            watch.look(participant.roleStatus(nowMs())); // Others are told of it next.
+            post.installed(this);
+        });
+    }
+
+    @Override
+    public void failed(String reason) {
+        tell(new Event.Failed(reason));
+    }
+
+    private void tick() {
+        if (ticking.compareAndSet(false, true)) {
+            ServerId source = post.arrivingFrom(this);
+            if (source != null) {
+                tell(new Event.Arriving(source));
+            }
+            post(() -> {
+                ticking.set(false);
+                if (copy.hasRecovered()) {
+                    step(new Event.Recovered());
+                }
+                step(new Event.Tick());
+                watch.look(participant.roleStatus(nowMs()));
+            });
+        }
+    }
+
+    /** The records of a source do not lead to where it says: nothing of it is taken over, unless this server does not follow it anyway. */
+    void quarantine(ServerId source, String mismatch) {
+        post(() -> {
+            if (source.equals(participant.roleStatus(nowMs()).source())) {
+                step(new Event.Failed("the records of " + source + " are not what it says they are: " + mismatch));
+            }
+        });
+    }
+
+    /** The contents are wrong. The server stops following, and only force promotes it until it has installed a copy. */
+    public void disqualify(String reason) {
+        disqualification = reason;
+        failed(reason);
+    }
+
+    public boolean isDisqualified() {
+        return disqualification != null;
+    }
+
+    private CompletableFuture<RequestOutcome> askIfQualified(Event event, String reason) {
+        String obstacle = disqualification;
+        return obstacle == null ? ask(event, new OperatorRequest.Promotion(), reason) : CompletableFuture.completedFuture(new RequestOutcome(false, obstacle));
+    }
+
+    public CompletableFuture<RequestOutcome> promote(boolean force, String reason) {
+        return !force ? askIfQualified(new Event.Promote(false, reason), reason)
+                : ask(new Event.Promote(true, reason), new OperatorRequest.Promotion(), reason);
+    }
+
+    /** Takes the place of the active server, as {@link Event.Succeed}. */
+    public CompletableFuture<RequestOutcome> succeed(String reason) {
+        return askIfQualified(new Event.Succeed(reason), reason);
+    }
+
+    public CompletableFuture<RequestOutcome> demote() {
+        return ask(new Event.Demote(), new OperatorRequest.Demotion(), DEMOTED);
+    }
+
+    public CompletableFuture<RequestOutcome> switchOver(ServerId target) {
+        return ask(new Event.SwitchOver(target), new OperatorRequest.Switchover(target), "switchover to " + target);
+    }
+
+    /** Follows again, whatever was wrong; with a copy of all in the place of what there is here if {@code replace}. */
+    CompletableFuture<RequestOutcome> rejoin(boolean replace) {
+        return ask(new Event.Rejoin(replace), new OperatorRequest.Return(), "told to rejoin");
+    }
+
+    private CompletableFuture<RequestOutcome> ask(Event event, OperatorRequest asked, String why) {
+        CompletableFuture<RequestOutcome> answer = watch.newAnswer();
+        post(() -> {
+            watch.begin(asked, why, answer);
+            step(event);
+        });
+        return answer;
+    }
+
+    private void post(Runnable action) {
+        mailbox.post(guarded(action));
+    }
+
+    private Runnable guarded(Runnable action) {
+        return () -> {
+            try {
+                if (!closed) {
+                    action.run();
+                }
+            } catch (RuntimeException | Error bug) {
+                LOG.error("{}: internal error in the replication", database, bug);
+                if (participant != null) {
+                    tell(new Event.Failed("internal error: " + bug));
+                }
+            }
+        };
+    }
+
+    private void step(Event event) {
+        copy.advanceLog();
+        watch.steps();
+        List<Effect> effects = participant.step(event, nowMs());
+        LOG.debug("{}: {}: {}", database, event, effects);
+        carryOut(effects, 0);
+    }
+
+    /** Carries out effects from one of them on; the rest elsewhere when facts must be saved and the thread must not be kept. */
+    private void carryOut(List<Effect> effects, int from) {
+        for (int i = from; i < effects.size(); i++) {
+            if (!(effects.get(i) instanceof Effect.SaveFacts(PersistentFacts newest))) {
+                boolean stepsDown = effects.get(i) instanceof Effect.Serve(ClientService.Backup backup) && watch.leads();
+                carryOut(effects.get(i));
+                if (stepsDown) { // What the writer has under way still makes the log longer, which is to be compared next.
+                    goOn(effects, i + 1, rest -> copy.settle(() -> means.own().execute(rest)));
+                    return;
+                }
+                continue;
+            }
+            facts = newest;
+            // How far everything is committed is not worth waiting for, unless it is less than before.
+            if (newest.isSameButForMoreCommitted(saved)) {
+                saveLater();
+            } else if (!mailbox.mayBlock() || !save()) {
+                goOn(effects, i, mailbox.mayBlock() ? this::afterAWhile : means.own());
+                return;
+            }
+        }
+        if (watch.wantsToLook(participant.role(), participant.epoch())) {
+            watch.look(participant.roleStatus(nowMs()));
+        }
+    }
+
+    private void goOn(List<Effect> effects, int from, Executor through) {
+        mailbox.goOn(guarded(() -> carryOut(effects, from)), through);
+    }
+
+    private void afterAWhile(Runnable task) {
+        means.timer().schedule(() -> means.own().execute(task), SAVE_AGAIN_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private boolean save() {
+        try {
+            copy.save(facts);
+            saved = facts;
+            return true;
+        } catch (RuntimeException e) {
+            LOG.error("{}: what must be remembered cannot be saved, so nothing goes on: {}", database, e.getMessage());
+            return false;
+        }
+    }
+
+    /** Saves when the own thread has time, as nothing depends on it. */
+    private void saveLater() {
+        if (savingLater.compareAndSet(false, true)) {
+            means.own().execute(() -> {
+                savingLater.set(false);
+                if (!closed) {
+                    saveQuietly();
+                }
+            });
+        }
+    }
+
+    private void saveQuietly() {
+        try {
+            copy.save(facts);
+        } catch (RuntimeException e) {
+            LOG.warn("{}: how far everything is committed cannot be saved: {}", database, e.getMessage());
+        }
+    }
+
+    private void carryOut(Effect effect) {
+        switch (effect) {
+            case Effect.Send(ServerId to, Message message) -> post.send(this, to, message);
+            case Effect.SendCopy(ServerId to, Epoch epoch) -> post.sendCopy(this, to, epoch);
+            case Effect.Append(var entries) -> copy.append(entries);
+            case Effect.AppendFork(Epoch epoch, Position parent, String reason) -> copy.appendFork(epoch, parent, reason);
+            case Effect.Cut(Position end) -> copy.cut(end);
+            case Effect.Install(Position at, Object contents) -> copy.install(at, (Database) contents);
+            case Effect.Release(long index) -> copy.release(index);
+            case Effect.Seek(SortedSet<String> remotes) -> post.seek(this, remotes);
+            case Effect.ReadRegister() -> register.read(answerTo(nowMs()));
+            case Effect.Propose(var next) -> register.propose(next, answerTo(nowMs()));
+            case Effect.SaveFacts save -> throw new IllegalStateException("facts are saved elsewhere");
+            case Effect.Serve(ClientService service) -> {
+                watch.serves(service);
+                copy.serve(service);
+            }
+            case Effect.Say(boolean isWarning, String text) -> {
+                watch.said(text);
+                LOG.atLevel(isWarning ? Level.WARN : Level.INFO).log("{}: {}", database, text);
+            }
+        }
+    }
+
+    private Consumer<Register> answerTo(long askedMs) {
+        return value -> tell(new Event.Answered(value, askedMs));
+    }
+
+    /** Takes part no more, whatever it waits for. The copy stays as it is; nothing is asked of it any more once the answer is there. */
+    public CompletableFuture<Void> end() {
+        closed = true;
+        if (begun.compareAndSet(false, true)) {
+            ended.complete(null);
+        }
+        mailbox.post(() -> {
+            clock.cancel(false);
+            if (participant != null) {
+                facts = participant.remembered();
+                saveQuietly();
+            }
+            ended.complete(null);
+        });
+        return ended;
+    }
+}

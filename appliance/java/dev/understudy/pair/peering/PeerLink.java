@@ -1,0 +1,429 @@
+package dev.understudy.pair.peering;
+
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.net.wire.CloseReason;
+import dev.understudy.net.wire.Connection;
+import dev.understudy.net.wire.ConnectionHandler;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.JsonRpcWriter;
+import dev.understudy.pair.protocol.Message;
+import dev.understudy.serve.role.ServerId;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection to another server, made by this one or by the other. Reads what comes and hands it to {@link Peers}. Lives on the connection's I/O loop;
+ * what any thread may call says so.
+ */
+public final class PeerLink implements ConnectionHandler {
+    private static final Logger LOG = LoggerFactory.getLogger("failover");
+    private static final byte[] HELLO_ID = "\"understudy\"".getBytes(StandardCharsets.US_ASCII);
+
+    private final Peers peers;
+    private final Connection connection;
+    /** Why this server made the connection; null when the other side made it. */
+    private final LinkPurpose purpose;
+    /** Whether the other side may only be a replica. */
+    private final boolean restricted;
+    private final SnapshotTransfers copies;
+    private final Comparisons comparisons;
+    /** The databases of which the other side was no backup in sync since it is connected. */
+    private final Set<String> joining = ConcurrentHashMap.newKeySet();
+    /** Who is there; null before the hello. */
+    private volatile Hello hello;
+    /** By what the other side is known again; null before the hello. */
+    private volatile PeerIdentity identity;
+    /** The random text by which the other side has to prove that it knows the group's secret, before its hello is answered. */
+    private String challenge;
+    /** That hello, as long as there is no proof; else null. */
+    private JsonRpcMessage unanswered;
+    private volatile boolean proven;
+    /** Who gets everything, when the other side is a server of another kind. */
+    private ConnectionHandler plain;
+    private boolean warned;
+    /** What this side has said last. A hello may catch a refusal that ends before anybody else has seen it. */
+    private volatile Hello told;
+    /** Whether the other side has reason to speak several times in a second: it is active, or gets records. */
+    private volatile boolean speaks;
+    /** What had come and gone when something last did, and when. */
+    private long receivedBytes;
+    private long sentBytes;
+    private long movedMs;
+
+    PeerLink(Peers peers, Connection connection, LinkPurpose purpose, boolean restricted) {
+        this.peers = peers;
+        this.connection = connection;
+        this.purpose = purpose;
+        this.restricted = restricted;
+        this.copies = new SnapshotTransfers(peers, this);
+        this.comparisons = new Comparisons(peers, this);
+    }
+
+    /** Any thread may call. */
+    Connection connection() {
+        return connection;
+    }
+
+    /** What the other side said last; null before the hello. Any thread may call. */
+    Hello hello() {
+        return hello;
+    }
+
+    /** The other side's name; null before the hello. Any thread may call. */
+    public ServerId server() {
+        return hello == null ? null : hello.server();
+    }
+
+    /** By what the other side is known again. Any thread may call. */
+    PeerIdentity identity() {
+        return identity;
+    }
+
+    /** Whether the other side has proved that it is one of the servers, by its certificate or by the group's secret. Any thread may call. */
+    boolean isProven() {
+        return proven;
+    }
+
+    /** Whether the other side is the server whose name it says, beyond doubt. Any thread may call. */
+    boolean isKnown() {
+        return peers.trust().isKnown(this, hello.server());
+    }
+
+    /** Who made the connection. Any thread may call. */
+    ServerId dialler() {
+        return purpose != null ? peers.self() : hello.server();
+    }
+
+    /** The databases that it is about: what this side wants to follow, or the other. Any thread may call. */
+    Set<String> databases() {
+        return purpose != null ? Set.of(purpose.database()) : hello.databases().keySet();
+    }
+
+    /** Whether this side made the connection. Any thread may call. */
+    boolean isDialled() {
+        return purpose != null;
+    }
+
+    /** Says why the two do not share a database, or null when they do. */
+    void trouble(String database, String why) {
+        if (purpose != null) {
+            purpose.trouble().accept(why);
+        }
+    }
+
+    /** Any thread may call. */
+    boolean isRestricted() {
+        return restricted;
+    }
+
+    /** Whether the other side has become a backup in sync on this connection, now that it is one or is not. */
+    boolean hasJoined(String database, boolean isInSync) {
+        if (!isInSync) {
+            joining.add(database);
+        }
+        return isInSync && joining.contains(database);
+    }
+
+    Comparisons comparisons() {
+        return comparisons;
+    }
+
+    SnapshotTransfers copies() {
+        return copies;
+    }
+
+    /** Any thread may call. */
+    void send(byte[] text) {
+        connection.send(text);
+    }
+
+    /** Whether the other side, which should speak, has been silent for too long. Called by one thread now and then. */
+    boolean isSilent(long nowMs) {
+        long received = connection.receivedBytes();
+        long sent = connection.sentBytes();
+        boolean gotAway = sent != sentBytes && connection.queuedBytes() > MessageLimits.SILENCE_QUEUE_BYTES;
+        if (received != receivedBytes || gotAway || movedMs == 0) {
+            movedMs = nowMs;
+        }
+        receivedBytes = received;
+        sentBytes = sent;
+        return speaks && nowMs - movedMs > MessageLimits.SILENCE_MS;
+    }
+
+    private Hello describe(Collection<String> names, boolean follows) {
+        Hello now = peers.describe(names, follows);
+        told = now;
+        return now;
+    }
+
+    /** Whether a database has begun or ceased to refuse writes since the other side was told of it. Any thread may call. */
+    boolean hasToldOtherRefusals() {
+        return told.databases().entrySet().stream().anyMatch(database -> {
+            LocalServer.Kept kept = peers.home().find(database.getKey());
+            return kept != null && !Objects.equals(kept.refusal(), database.getValue().refusal());
+        });
+    }
+
+    /** Says who is here, as the first thing on a connection that this side made. */
+    void greet() {
+        JsonWriter out = new JsonWriter();
+        JsonRpcWriter.beginRequest(out, HELLO_ID, PeerMethod.HELLO);
+        describe(databases(), isDialled()).write(out.beginArray());
+        out.endArray();
+        JsonRpcWriter.endRequest(out);
+        connection.sendCopy(out);
+    }
+
+    /** Takes the hello of the other side, and answers it, at once or when that has proved who it is. */
+    void receiveHello(JsonRpcMessage request) {
+        var params = request.params();
+        params.beginArray();
+        Hello theirs = params.nextElement() ? Hello.read(params) : null;
+        if (theirs == null) {
+            refuse(request, "object expected");
+            return;
+        }
+        identity = theirs.key() == null ? PeerIdentity.ofInstance(theirs.instance()) : PeerIdentity.ofKey(theirs.key());
+        proven = peers.trust().isCertified(this, theirs.server());
+        if (!proven && peers.trust().wantsProof(this, theirs.server())) {
+            challenge = PeerIdentity.random();
+            unanswered = request;
+            JsonWriter out = begin(PeerMethod.CHALLENGE);
+            out.value(challenge).value(peers.self().name());
+            end(out);
+        } else {
+            answer(request, theirs);
+        }
+    }
+
+    /** Takes the proof of the other side, and answers its hello. */
+    private void receiveProof(JsonRpcMessage message) {
+        Hello theirs = Hello.read(firstOf(unanswered));
+        String wanted = peers.home().membership().proof(challenge, proofText(theirs.server(), peers.self()));
+        byte[] shown = new MessageReader(message).string().getBytes(StandardCharsets.UTF_8);
+        proven = wanted != null && MessageDigest.isEqual(wanted.getBytes(StandardCharsets.UTF_8), shown);
+        if (!proven) {
+            LOG.warn("{}: says that it is {}, and does not know the secret of the group", connection.name(), theirs.server());
+        }
+        JsonRpcMessage request = unanswered;
+        unanswered = null;
+        answer(request, theirs);
+    }
+
+    /** Proves to the server to which this one has connected that both belong to one group. */
+    private void prove(JsonRpcMessage message) {
+        MessageReader reader = new MessageReader(message);
+        String proof = peers.home().membership().proof(reader.string(), proofText(peers.self(), new ServerId(reader.string())));
+        JsonWriter out = begin(PeerMethod.PROOF);
+        out.value(proof == null ? "" : proof);
+        end(out);
+    }
+
+    /** Only who has made the connection proves anything, so what it says is of no use in the other direction. */
+    private static String proofText(ServerId dialler, ServerId asker) {
+        return dialler + " connects to " + asker;
+    }
+
+    private static JsonWriter begin(String method) {
+        JsonWriter out = new JsonWriter();
+        JsonRpcWriter.beginNotification(out, method);
+        return out.beginArray();
+    }
+
+    private void end(JsonWriter out) {
+        out.endArray();
+        JsonRpcWriter.endNotification(out);
+        connection.send(out.toByteArray());
+    }
+
+    private static JsonReader firstOf(JsonRpcMessage request) {
+        JsonReader params = request.params();
+        params.beginArray();
+        params.nextElement();
+        return params;
+    }
+
+    private void refuse(JsonRpcMessage request, String why) {
+        String whose = connection.serverProof().isStranger() ? " with " + connection.serverProof() : "";
+        LOG.warn("{}: refused a server{}: {}", connection.name(), whose, why);
+        JsonWriter out = new JsonWriter();
+        JsonRpcWriter.beginError(out, request);
+        out.value(why);
+        JsonRpcWriter.endError(out);
+        connection.sendCopy(out);
+    }
+
+    private void answer(JsonRpcMessage request, Hello theirs) {
+        String objection = peers.objection(theirs, this);
+        if (objection != null) {
+            refuse(request, objection);
+            return;
+        }
+        JsonWriter out = new JsonWriter();
+        JsonRpcWriter.beginReply(out, request);
+        describe(theirs.databases().keySet(), false).write(out);
+        JsonRpcWriter.endReply(out);
+        connection.sendCopy(out);
+        hello = theirs.from(peers.trust().nameOf(this, theirs.server()));
+        peers.up(this);
+    }
+
+    /** Says what has changed since the hello. Any thread may call. */
+    void announce() {
+        Hello theirs = hello;
+        if (theirs != null) {
+            JsonWriter out = begin(PeerMethod.DATABASES);
+            describe(databases(), isDialled()).write(out);
+            end(out);
+        }
+    }
+
+    @Override
+    public void onMessage(Connection from, JsonRpcMessage message) {
+        if (plain != null) {
+            if (message.kind() == JsonRpcMessage.Kind.NOTIFICATION && message.method().equals(PeerMethod.DATABASES)) {
+                described(message);
+            } else {
+                plain.onMessage(from, message);
+            }
+            return;
+        }
+        switch (message.kind()) {
+            case REQUEST -> {
+                JsonWriter out = new JsonWriter();
+                JsonRpcWriter.beginError(out, message);
+                out.value("unknown method");
+                JsonRpcWriter.endError(out);
+                connection.sendCopy(out);
+            }
+            case NOTIFICATION -> {
+                if (PeerMethod.isOurs(message.method())) {
+                    heard(message);
+                }
+            }
+            case REPLY -> {
+                Hello theirs = Hello.read(message.result());
+                String objection = peers.objection(theirs, this);
+                if (objection != null) {
+                    fail(objection);
+                } else if (peers.isRowByRow(theirs, purpose.database())) {
+                    followPlain();
+                } else {
+                    identity = theirs.fingerprint() == null ? PeerIdentity.ofInstance(theirs.instance()) : PeerIdentity.ofFingerprint(theirs.fingerprint());
+                    hello = theirs;
+                    peers.up(this);
+                }
+            }
+            case ERROR -> refused(message);
+        }
+    }
+
+    private void refused(JsonRpcMessage message) {
+        var error = message.error();
+        String text = error.peek() == JsonToken.STRING ? error.readString() : new String(message.text(), StandardCharsets.UTF_8);
+        if (peers.isRowByRow(text, purpose.database())) {
+            followPlain();
+        } else {
+            fail("refused: " + text);
+        }
+    }
+
+    private void followPlain() {
+        plain = purpose.plain().apply(connection);
+        if (plain == null) {
+            connection.close(CloseReason.local("the other side does not replicate as this server does"));
+        }
+    }
+
+    private void fail(String why) {
+        peers.cannotFollow(connection, purpose, why);
+        connection.close(CloseReason.local(why));
+    }
+
+    /** Takes a notification of the other side. */
+    public void heard(JsonRpcMessage message) {
+        if (purpose != null && message.method().equals(PeerMethod.CHALLENGE)) {
+            prove(message);
+            return;
+        } else if (unanswered != null && message.method().equals(PeerMethod.PROOF)) {
+            receiveProof(message);
+            return;
+        } else if (hello == null) {
+            LOG.warn("{}: {} before a hello", connection.name(), message.method());
+            connection.close(CloseReason.PROTOCOL_ERROR);
+            return;
+        }
+        switch (message.method()) {
+            case PeerMethod.DATABASES -> described(message);
+            case PeerMethod.CONTENTS, PeerMethod.ROWS, PeerMethod.CONTENTS_END, PeerMethod.TAKEN -> copies.heard(new MessageReader(message), message);
+            case PeerMethod.COMPARE, PeerMethod.COMPARED -> comparisons.heard(message);
+            case PeerMethod.CHALLENGE, PeerMethod.PROOF -> LOG.debug("{}: {} at the wrong time", connection.name(), message.method());
+            default -> receive(new MessageReader(message));
+        }
+    }
+
+    /** The other side says anew what it has. When it must be followed in another way from now on, the next connection does that. */
+    private void described(JsonRpcMessage message) {
+        var params = message.params();
+        params.beginArray();
+        if (!params.nextElement()) {
+            return;
+        }
+        Hello now = Hello.read(params);
+        if (purpose != null && peers.isRowByRow(now, purpose.database()) != (plain != null)) {
+            connection.close(CloseReason.local(plain != null ? "can share records now" : "shares no records any more"));
+        } else if (plain == null) {
+            hello = now.from(hello.server());
+            speaks = false;
+            peers.changed(this);
+        }
+    }
+
+    private void receive(MessageReader reader) {
+        String database = reader.database();
+        try {
+            Message message = reader.message();
+            speaks |= message instanceof Message.Committed || message instanceof Message.Held;
+            String objection = peers.receive(this, database, message);
+            if (objection != null && !warned) {
+                warned = true;
+                LOG.warn("{}: {}: {}", connection.name(), database, objection);
+            }
+        } catch (BrokenChainException broken) {
+            peers.quarantine(this, database, broken.getMessage());
+        }
+    }
+
+    @Override
+    public void onReadBatchEnd(Connection from) {
+        if (plain != null) {
+            plain.onReadBatchEnd(from);
+        }
+    }
+
+    @Override
+    public void onWritable(Connection from) {
+        if (plain != null) {
+            plain.onWritable(from);
+        }
+    }
+
+    @Override
+    public void onClosed(Connection from, CloseReason reason) {
+        if (plain != null) {
+            plain.onClosed(from, reason);
+        }
+        copies.close();
+        if (hello != null) {
+            peers.down(this);
+        }
+    }
+}

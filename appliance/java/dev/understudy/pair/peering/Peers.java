@@ -1,0 +1,407 @@
+package dev.understudy.pair.peering;
+
+import dev.understudy.net.wire.CloseReason;
+import dev.understudy.net.wire.Connection;
+import dev.understudy.net.wire.ConnectionHandler;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.pair.protocol.Event;
+import dev.understudy.pair.protocol.FirstEpochClaim;
+import dev.understudy.pair.protocol.Message;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.PeerStatus;
+import dev.understudy.serve.role.RoleStatus;
+import dev.understudy.serve.role.ServerId;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connections of this server to others that have copies of its databases: tells the participations who is connected and what they say, and carries what
+ * these have to say. Any thread may call; nothing waits.
+ */
+public final class Peers implements Participation.Post, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("failover");
+    private static final String SELF = "Self replicating is not allowed: the source is this server itself";
+    private static final String ONLY_REPLICA = "only a replica may follow on this connection, which may not write";
+
+    private final Supplier<ServerId> self;
+    private final String instance;
+    private final Executor workers;
+    private final LocalServer home;
+    private final LongSupplier clockMs;
+    private final SnapshotProgress copies;
+    /** The databases that take a copy of another in their place, whatever they are. */
+    private final Set<String> replacing = ConcurrentHashMap.newKeySet();
+    private final Routes routes = new Routes();
+    private final PeerTrust trust;
+    /** Why sources could not be followed last, by database, so that each reason is logged once. */
+    private final Map<String, String> refusals = new ConcurrentHashMap<>();
+
+    /**
+     * @param self the name of this server, always the same; asked when it is needed
+     * @param instance what distinguishes this process from all others
+     * @param workers where copies are encoded and built
+     * @param clockMs a time that never goes back
+     */
+    public Peers(Supplier<ServerId> self, String instance, Executor workers, LongSupplier clockMs, LocalServer home) {
+        this.self = self;
+        this.instance = instance;
+        this.workers = workers;
+        this.clockMs = clockMs;
+        this.copies = new SnapshotProgress(clockMs);
+        this.home = home;
+        this.trust = new PeerTrust(home::membership);
+    }
+
+    ServerId self() {
+        return self.get();
+    }
+
+    LocalServer home() {
+        return home;
+    }
+
+    PeerTrust trust() {
+        return trust;
+    }
+
+    SnapshotProgress copies() {
+        return copies;
+    }
+
+    Executor workers() {
+        return workers;
+    }
+
+    // ---- connections ----
+
+    /**
+     * Takes a connection that this server has made in order to follow another with one database.
+     *
+     * @param plain takes the connection over when the other side only knows the requests of every OVSDB server; called once, on the connection's loop, and
+     *     told of everything that happens to the connection from then on. Null from it closes the connection
+     * @param trouble is told, by any thread, why the server cannot be followed, and null once it can
+     */
+    public ConnectionHandler greet(String database, Connection made, Function<Connection, ConnectionHandler> plain, Consumer<String> trouble) {
+        PeerLink link = new PeerLink(this, made, new LinkPurpose(database, plain, trouble), false);
+        link.greet();
+        return link;
+    }
+
+    /**
+     * Another server says hello on a connection that it made. If its certificate is known to be no server's, it may only be a replica.
+     *
+     * @param restricted whether whoever made it may not write to the databases, and so may only be a replica
+     * @return who takes its notifications of {@link PeerMethod#isOurs}, and is told of the connection's end
+     */
+    public PeerLink accept(Connection connection, boolean restricted, JsonRpcMessage hello) {
+        PeerLink link = new PeerLink(this, connection, null, restricted || connection.serverProof().isStranger());
+        link.receiveHello(hello);
+        return link;
+    }
+
+    // ---- who is there ----
+
+    /**
+     * What this server says of some databases.
+     *
+     * @param follows whether it is to follow with those that have not begun to take part
+     */
+    Hello describe(Collection<String> names, boolean follows) {
+        Map<String, Hello.Described> described = new TreeMap<>();
+        for (String name : names) {
+            LocalServer.Kept kept = home.find(name);
+            if (kept != null) {
+                RoleStatus roleStatus = kept.participation() == null ? null : kept.participation().roleStatus();
+                String role = replacing.contains(name) || follows && (kept.isMirror() || home.isNewcomer(name)) ? Hello.Described.REPLACING
+                        : roleStatus != null ? roleStatus.role().toString()
+                        : kept.isMirror() ? Hello.Described.MIRROR
+                        : kept.role();
+                described.put(name, new Hello.Described(roleStatus == null ? kept.last() : roleStatus.last(), SchemaSum.of(kept.schema()),
+                        kept.schema().version(), roleStatus == null ? Epoch.NONE : roleStatus.epoch(), role, kept.refusal()));
+            }
+        }
+        return new Hello(Hello.PROTOCOL, self(), instance, follows ? home.key() : null, follows ? null : PeerIdentity.fingerprint(home.key()), described);
+    }
+
+    /** Why a server that says this cannot be spoken with, or null. */
+    String objection(Hello theirs, PeerLink link) {
+        if (theirs.instance().equals(instance)) {
+            return SELF;
+        } else if (theirs.server().equals(self())) {
+            return "it has the name of this server, " + self() + " (see --server-name)";
+        } else if (link.connection().serverProof().isOfAnother(theirs.server().name())) {
+            return "it says that it is " + theirs.server() + ", and has " + link.connection().serverProof();
+        }
+        if (!link.isDialled() && !trust.mayBeBackup(link, theirs.server())
+                && !theirs.databases().values().stream().allMatch(described -> described.role().equals("replica"))) {
+            return link.isRestricted() || !home.membership().isNamed(theirs.server()) ? ONLY_REPLICA : "it has not proved that it is " + theirs.server();
+        }
+        return routes.isFull() && !trust.isKnown(link, theirs.server()) ? "more than " + MessageLimits.PEERS + " servers are connected" : null;
+    }
+
+    /** Whether a server can only be followed row by row for the time being: it follows another so itself. */
+    boolean isRowByRow(Hello theirs, String database) {
+        Hello.Described other = theirs.databases().get(database);
+        return home.find(database) != null && other != null && other.role().equals(Hello.Described.MIRROR);
+    }
+
+    /**
+     * Whether a server that has refused this one can be followed row by row nevertheless: it does not know the question, or lets nobody but replicas share its
+     * records on this connection. In the latter case what is here must have no part in replication, which may be more than that server has.
+     */
+    boolean isRowByRow(String refusal, String database) {
+        LocalServer.Kept kept = home.find(database);
+        return refusal.equals("unknown method")
+                || refusal.equals(ONLY_REPLICA) && kept != null && kept.participation() == null && !kept.role().equals(Hello.Described.STANDALONE);
+    }
+
+    /** A server that this one has connected to cannot be followed. */
+    void cannotFollow(Connection connection, LinkPurpose purpose, String why) {
+        if (!why.equals(refusals.put(purpose.database(), why))) {
+            LOG.error("{}: {} cannot be followed: {}", connection.name(), purpose.database(), why);
+        }
+        purpose.trouble().accept(why);
+    }
+
+    /** A server has said hello. */
+    void up(PeerLink link) {
+        LOG.info("{}: connected to server {}", link.connection().name(), link.hello().server());
+        trust.meet(link);
+        changed(link);
+    }
+
+    /** What a server has, or what is wanted of it, may have changed. */
+    void changed(PeerLink link) {
+        Hello theirs = link.hello();
+        Map<String, String> troubles = new HashMap<>();
+        Map<String, Participation> shared = new HashMap<>();
+        for (String name : link.databases()) {
+            String trouble = share(name, theirs, link, shared);
+            if (trouble == null) {
+                refusals.remove(name);
+            } else {
+                troubles.put(name, trouble);
+            }
+        }
+        troubles.forEach((name, trouble) -> {
+            if (routes.isNewTrouble(name, theirs.server(), trouble)) {
+                LOG.error("{}: {}: {}", link.connection().name(), name, trouble);
+            }
+        });
+        routes.set(link, shared, troubles).forEach(Runnable::run);
+        // Whoever hears of a trouble may do something about it at once, so the connection must be known by then.
+        link.databases().forEach(name -> link.trouble(name, troubles.get(name)));
+        if (link.isDialled()) {
+            shared.values().forEach(participation -> participation.tell(new Event.Lead(theirs.server())));
+        }
+    }
+
+    /** Puts a database that both servers have into those shared, or says why it is not. */
+    private String share(String name, Hello theirs, PeerLink link, Map<String, Participation> shared) {
+        Hello.Described other = theirs.databases().get(name);
+        LocalServer.Kept kept = home.find(name);
+        if (kept == null || (kept.isApart() || home.isAsking(name)) && !link.isDialled()) {
+            return null;
+        } else if (other == null) {
+            return "server " + theirs.server() + " has no such database";
+        }
+        String objection = describe(List.of(name), link.isDialled()).databases().get(name).objection(theirs.server(), other);
+        if (objection != null) {
+            return objection;
+        }
+        if (kept.participation() == null && kept.role().equals(Hello.Described.STANDALONE)) {
+            String obstacle = new FirstEpochClaim(self(), kept.last().index(), Epoch.NONE, true)
+                    .obstacle(new FirstEpochClaim(theirs.server(), other.position().index(), other.epoch(), other.isWritten()));
+            if (obstacle != null && trust.believes(link)) {
+                home.giveWay(name, theirs.server(), obstacle);
+            } else if (other.isWritten() && !other.isActive()) {
+                // Nobody follows as long as the other one does not give way.
+                return link.isDialled() ? "server " + theirs.server() + " is to be active too" : null;
+            }
+        }
+        boolean isReplaced = link.isDialled() && (kept.isMirror() || home.isNewcomer(name) && isOfAnotherHistory(kept, other) && home.mirror(name));
+        Participation participation = home.participation(name, link.isDialled());
+        if (participation != null) {
+            shared.put(name, participation);
+            if (isReplaced) {
+                join(name, participation, kept.last().lineage().equals(other.position().lineage()), theirs.server());
+            }
+        }
+        return null;
+    }
+
+    private static boolean isOfAnotherHistory(LocalServer.Kept kept, Hello.Described other) {
+        return kept.last().index() > 0 && other.position().index() > 0 && !kept.last().lineage().equals(other.position().lineage());
+    }
+
+    /** Lets a database that held copies of rows share the records of another server. */
+    private void join(String name, Participation participation, boolean isSameLineage, ServerId source) {
+        if (isSameLineage) {
+            home.joined(name);
+        } else if (replacing.add(name)) {
+            LOG.info("{}: a copy of the database of {} takes the place of what is here", name, source);
+            participation.rejoin(true);
+        }
+    }
+
+    /** A server that had said hello is not connected any more by this. */
+    void down(PeerLink link) {
+        LOG.info("{}: lost the connection to server {}", link.connection().name(), link.hello().server());
+        routes.remove(link).forEach(Runnable::run);
+    }
+
+    /** Databases were added or removed, or take part in another way: says so to everybody. */
+    public void announce() {
+        for (PeerLink link : routes.links()) {
+            link.announce();
+            changed(link);
+        }
+    }
+
+    /** Takes a copy of the active server's database in the place of the one here, whatever that is. */
+    CompletableFuture<RequestOutcome> replace(String database) {
+        replacing.add(database);
+        announce();
+        Participation participation = home.participation(database, true);
+        return participation == null ? CompletableFuture.completedFuture(new RequestOutcome(false, "no such database"))
+                : participation.rejoin(true);
+    }
+
+    @Override
+    public void installed(Participation at) {
+        home.joined(at.database());
+        if (replacing.remove(at.database())) {
+            announce();
+        }
+    }
+
+    /** The server that this one has connected to at a remote; null when it is not connected, or is no Understudy server. */
+    ServerId connectedAt(String remote) {
+        return routes.links().stream().filter(link -> link.isDialled() && link.connection().name().equals(remote)).findFirst()
+                .map(link -> link.hello().server()).orElse(null);
+    }
+
+    /**
+     * Gives up connections that the network seems to have lost, and tells others when a database takes no writes any more, or does again. To be called
+     * about once in a second, by one thread at a time.
+     */
+    public void look() {
+        for (PeerLink link : routes.links()) {
+            if (link.hasToldOtherRefusals()) {
+                link.announce();
+                changed(link);
+            }
+        }
+        for (PeerLink link : routes.links()) {
+            if (link.isSilent(clockMs.getAsLong())) {
+                LOG.warn("{}: server {} is silent, disconnecting", link.connection().name(), link.hello().server());
+                link.connection().close(new CloseReason(CloseReason.Kind.FAILURE, "silent for too long"));
+            }
+        }
+    }
+
+    // ---- what is said ----
+
+    /** Hands on what a server says, unless that is not for it to say: then returns why. */
+    String receive(PeerLink link, String database, Message message) {
+        ServerId from = link.hello().server();
+        Participation participation = routes.participation(database, link);
+        if (participation == null) {
+            return null;
+        }
+        boolean isBelieved = trust.believes(link, participation);
+        String objection = isBelieved ? null : PeerTrust.objection(link, participation.roleStatus(), message);
+        if (objection == null) {
+            participation.tell(new Event.Received(from, PeerTrust.asAllowed(message, isBelieved, !trust.mayBeBackup(link, from))));
+        }
+        return objection;
+    }
+
+    void quarantine(PeerLink link, String database, String mismatch) {
+        Participation participation = routes.participation(database, link);
+        if (participation != null && trust.believes(link, participation)) {
+            participation.quarantine(link.hello().server(), mismatch);
+        }
+    }
+
+    /** The participation that talks over a connection about a database; null when none does. */
+    Participation participation(PeerLink link, String database) {
+        return routes.participation(database, link);
+    }
+
+    @Override
+    public void send(Participation from, ServerId to, Message message) {
+        PeerLink link = routes.link(from.database(), to);
+        if (link != null && !(message instanceof Message.Records records && records.entries().isEmpty())) {
+            if (message instanceof Message.Copy) {
+                link.copies().expect(from.database());
+            } else if (message instanceof Message.HandOver) {
+                trust.handOver(link);
+            }
+            link.send(MessageWriter.text(from.database(), message));
+        }
+    }
+
+    @Override
+    public void sendCopy(Participation from, ServerId to, Epoch epoch) {
+        PeerLink link = routes.link(from.database(), to);
+        if (link != null) {
+            link.copies().send(from, epoch);
+        }
+    }
+
+    @Override
+    public void seek(Participation from, SortedSet<String> remotes) {
+        home.seek(from.database(), remotes);
+    }
+
+    @Override
+    public ServerId arrivingFrom(Participation to) {
+        ServerId source = to.roleStatus() == null ? null : to.roleStatus().source();
+        PeerLink link = source == null ? null : routes.link(to.database(), source);
+        return link != null && link.connection().isReceiving() ? source : copies.from(to.database());
+    }
+
+    // ---- what is shown ----
+
+    /** The servers that share a database with this one, and how to ask them for a comparison. A stranger that follows has no say in who is right. */
+    public Map<String, Function<byte[], CompletableFuture<byte[]>>> comparable(String database) {
+        Map<String, Function<byte[], CompletableFuture<byte[]>>> servers = new TreeMap<>();
+        for (PeerLink link : routes.links()) {
+            Participation participation = routes.participation(database, link);
+            if (participation != null && (link.isDialled() || trust.believes(link, participation))) {
+                servers.put(link.server().name(), question -> link.comparisons().ask(database, question));
+            }
+        }
+        return servers;
+    }
+
+    /** The servers that do not share a database with this one although they or this one wanted to, and why. */
+    public List<PeerStatus> troubled(String database) {
+        return routes.troubles(database).entrySet().stream()
+                .map(trouble -> new PeerStatus(trouble.getKey(), null, "", null, false, null, trouble.getValue(), null)).toList();
+    }
+
+    Routes routes() {
+        return routes;
+    }
+
+    @Override
+    public void close() {
+        routes.links().forEach(link -> link.connection().close(CloseReason.local("server exits")));
+    }
+}

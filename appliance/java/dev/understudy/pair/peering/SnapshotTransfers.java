@@ -1,0 +1,203 @@
+package dev.understudy.pair.peering;
+
+import dev.understudy.base.vlog.LongWork;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.SchemaReader;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.JsonRpcWriter;
+import dev.understudy.pair.protocol.Event;
+import dev.understudy.pair.protocol.Message;
+import dev.understudy.relay.replication.PartwiseStaging;
+import dev.understudy.relay.replication.TableUpdates;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.ServerId;
+import dev.understudy.store.record.Position;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The copies of whole databases that come and go over one connection. Any thread may call. */
+final class SnapshotTransfers {
+    private static final Logger LOG = LoggerFactory.getLogger("failover");
+    private static final Logger REPLICATION = LoggerFactory.getLogger("replication");
+
+    private final Peers peers;
+    private final PeerLink link;
+    private final Map<String, OutgoingSnapshot> going = new ConcurrentHashMap<>();
+    private final Map<String, IncomingSnapshot> coming = new ConcurrentHashMap<>();
+    /** The databases of which a copy was asked for that has not begun. */
+    private final Set<String> expected = ConcurrentHashMap.newKeySet();
+    private long numbers;
+    private volatile boolean closed;
+
+    SnapshotTransfers(Peers peers, PeerLink link) {
+        this.peers = peers;
+        this.link = link;
+    }
+
+    /** Sends a copy of what is released now; one that is on its way already is given up. */
+    void send(Participation participation, Epoch epoch) {
+        participation.copy().withReleased((position, moment) -> {
+            OutgoingSnapshot copy = new OutgoingSnapshot(participation.database(), number(), epoch, position, moment.snapshot(), link::send, peers.workers());
+            OutgoingSnapshot before = going.put(participation.database(), copy);
+            if (before != null) {
+                before.cancel();
+            }
+            LOG.info("{}: sending {} a copy as of record {}", participation.database(), link.hello().server(), position.index());
+            if (!closed) {
+                copy.start(link.hello().server().name());
+            }
+        });
+    }
+
+    private synchronized long number() {
+        return ++numbers;
+    }
+
+    /** A copy is being asked for; one that is coming in is thrown away. */
+    void expect(String database) {
+        expected.add(database);
+        moves(database);
+        IncomingSnapshot before = coming.remove(database);
+        if (before != null) {
+            before.cancel();
+        }
+    }
+
+    /** This connection is not used for a database any more: copies on their way are given up, or thrown away. */
+    void forget(String database) {
+        boolean wasExpected = expected.remove(database);
+        if (wasExpected || coming.containsKey(database)) {
+            peers.copies().ended(database);
+        }
+        IncomingSnapshot in = coming.remove(database);
+        if (in != null) {
+            in.cancel();
+        }
+        OutgoingSnapshot out = going.remove(database);
+        if (out != null) {
+            out.cancel();
+        }
+    }
+
+    void close() {
+        closed = true;
+        Set<String> all = new HashSet<>(going.keySet());
+        all.addAll(coming.keySet());
+        all.addAll(expected);
+        all.forEach(this::forget);
+    }
+
+    /** Takes a notification about copies. On the connection's loop. */
+    void heard(MessageReader reader, JsonRpcMessage message) {
+        String database = reader.database();
+        long number = reader.number();
+        switch (message.method()) {
+            case PeerMethod.CONTENTS -> begin(database, number, reader);
+            case PeerMethod.ROWS -> {
+                IncomingSnapshot copy = coming(database, number);
+                if (copy != null) {
+                    JsonReader rows = reader.value();
+                    copy.add(new TableUpdates(true, rows.text(), rows.position()));
+                }
+            }
+            case PeerMethod.CONTENTS_END -> {
+                IncomingSnapshot copy = coming(database, number);
+                if (copy != null) {
+                    copy.end(reader.number());
+                }
+            }
+            case PeerMethod.TAKEN -> {
+                OutgoingSnapshot copy = going.get(database);
+                if (copy != null && copy.number() == number) {
+                    copy.taken(reader.number());
+                }
+            }
+            default -> throw new IllegalArgumentException(message.method());
+        }
+    }
+
+    private void moves(String database) {
+        peers.copies().moves(database, link.hello().server());
+    }
+
+    private IncomingSnapshot coming(String database, long number) {
+        IncomingSnapshot copy = coming.get(database);
+        return copy != null && copy.number() == number ? copy : null;
+    }
+
+    private void begin(String database, long number, MessageReader reader) {
+        Participation participation = peers.participation(link, database);
+        if (participation == null || !peers.trust().believes(link, participation) || !expected.remove(database)) {
+            return;
+        }
+        moves(database);
+        Epoch epoch = reader.epoch();
+        Position position = reader.position();
+        PartwiseStaging staging = new PartwiseStaging(schema(database, SchemaReader.read(reader.value())), peers.home().newUuids());
+        LongWork progress = LongWork.begin("receiving " + database + " from " + link.hello().server(), reader.number());
+        IncomingSnapshot before = coming.put(database,
+                new IncomingSnapshot(number, position, staging, new Intake(participation, epoch), progress, peers.workers()));
+        if (before != null) {
+            before.cancel();
+        }
+    }
+
+    /**
+     * The schema of what is served, if it is that of the copy: then clients stay, and see only what differs. Otherwise the log says so, in words that scripts
+     * look for.
+     */
+    private DatabaseSchema schema(String database, DatabaseSchema ofCopy) {
+        LocalServer.Kept kept = peers.home().find(database);
+        if (kept == null || kept.schema().equals(ofCopy)) {
+            return kept == null ? ofCopy : kept.schema();
+        }
+        REPLICATION.info("{}: Schema version mismatch, checking if {} can still be replicated or not.", database, database);
+        REPLICATION.info("{} can be replicated. It takes the schema of the source, version {}", database, ofCopy.version());
+        return ofCopy;
+    }
+
+    /** What becomes of a copy that comes in. */
+    private final class Intake implements IncomingSnapshot.Owner {
+        private final Participation participation;
+        private final Epoch epoch;
+        private final ServerId source = link.hello().server();
+
+        Intake(Participation participation, Epoch epoch) {
+            this.participation = participation;
+            this.epoch = epoch;
+        }
+
+        @Override
+        public void taken(IncomingSnapshot copy, long parts) {
+            moves(participation.database());
+            JsonWriter out = new JsonWriter();
+            JsonRpcWriter.beginNotification(out, PeerMethod.TAKEN);
+            out.beginArray().value(participation.database()).value(copy.number()).value(parts).endArray();
+            JsonRpcWriter.endNotification(out);
+            link.send(out.toByteArray());
+        }
+
+        @Override
+        public void complete(IncomingSnapshot copy, Database contents) {
+            if (coming.remove(participation.database(), copy)) {
+                peers.copies().ended(participation.database());
+                participation.tell(new Event.Received(source, new Message.Contents(epoch, copy.position(), contents)));
+            }
+        }
+
+        @Override
+        public void unusable(IncomingSnapshot copy, String why) {
+            if (coming.remove(participation.database(), copy)) {
+                peers.copies().ended(participation.database());
+                participation.quarantine(source, "its copy cannot be used: " + why);
+            }
+        }
+    }
+}

@@ -1,0 +1,420 @@
+package dev.understudy.pair.protocol;
+
+import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.role.CommitPolicy;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.RoleStatus;
+import dev.understudy.serve.role.ServerId;
+import dev.understudy.store.record.Position;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The active server: sends its records to those who follow, and releases what rule 1 allows. While a proposal to the register is under way, it
+ * waits for the servers of both values (rule 4), so it need not know whether the proposal was accepted in order to be safe.
+ */
+final class ActiveRole implements Role {
+    private final ParticipantState self;
+    private final Set<ServerId> connected;
+    /** Where this epoch begins: what came before may have been acknowledged, whether this server knows of it or not. */
+    private final long begin;
+    private final Followers followers;
+    private final long sinceMs;
+    /** The last value known to be accepted. */
+    private Register register;
+    /** A value that was proposed and neither seen nor refused; or null. */
+    private Register proposed;
+    private long proposedMs;
+    /** When it was proposed for the first time. */
+    private long waitingSinceMs;
+    /** When the register was asked that last confirmed this epoch. */
+    private long confirmedMs;
+    private long askedMs;
+    private long heartbeatMs;
+    /** Whom to hand over to; or null. */
+    private ServerId successor;
+    /** Whether it was told to stop being active, whoever comes after it. */
+    private boolean isResigning;
+    private long drainingSinceMs;
+    /** Whether no write is under way any more that the successor might miss. */
+    private boolean isDrained;
+    /** Whether fewer backups are in sync than wanted, and that was said. */
+    private boolean isShort;
+
+    /**
+     * @param reason why it is active
+     * @param confirmedMs when the register was asked that accepted this epoch
+     */
+    ActiveRole(ParticipantState self, Set<ServerId> connected, Register register, String reason, long confirmedMs, long nowMs) {
+        this.sinceMs = nowMs;
+        self.catchUp();
+        self.setDemoted(false);
+        this.self = self;
+        this.connected = connected;
+        this.begin = self.log.last().index();
+        this.followers = new Followers(self, true);
+        this.register = register;
+        this.confirmedMs = confirmedMs;
+        this.askedMs = nowMs;
+        this.waitingSinceMs = nowMs; // How far all in sync have come was said with the promotion.
+        for (ServerId server : register.inSync()) {
+            if (!server.equals(self.id)) {
+                followers.expect(server, register.held() == null ? 0 : register.held().index(), nowMs);
+            }
+        }
+        this.isShort = register.backups() < wanted();
+        self.say("active in epoch " + register.epoch() + ": " + reason);
+        advance(nowMs);
+        connected.forEach(followers::tell);
+        show(nowMs);
+    }
+
+    @Override
+    public boolean awaits(Register value) {
+        return proposed != null && proposed.equals(value);
+    }
+
+    @Override
+    public Role step(Event event, long nowMs) {
+        Role next = switch (event) {
+            case Event.Tick tick -> tick(nowMs);
+            case Event.Written written -> {
+                followers.feed();
+                yield this;
+            }
+            case Event.Connected(ServerId peer) -> {
+                followers.tell(peer);
+                yield this;
+            }
+            case Event.Disconnected(ServerId peer) -> {
+                followers.lose(peer, nowMs);
+                yield this;
+            }
+            case Event.Received(ServerId from, Message message) -> {
+                followers.hear(from, message, nowMs);
+                yield this;
+            }
+            case Event.Answered(Register current, long asked) -> answered(current, asked, nowMs);
+            case Event.SwitchOver(ServerId target) -> switchOver(target, nowMs);
+            case Event.Demote demote -> {
+                if (!isResigning) {
+                    isResigning = true;
+                    drain(nowMs);
+                }
+                yield this;
+            }
+            case Event.Failed(String reason) -> {
+                self.warn("not active any more: " + reason);
+                yield FollowingRole.broken(self, connected, reason, nowMs);
+            }
+            case Event.Drained(Position last) -> {
+                isDrained = isLeaving() && last.equals(self.log.last());
+                yield this;
+            }
+            case Event.Installed(Position at) -> {
+                self.logConverted(at.index());
+                followers.askAgain(nowMs);
+                yield this;
+            }
+            default -> this;
+        };
+        if (next == this) {
+            advance(nowMs);
+            show(nowMs);
+            next = isResigning ? resign(nowMs) : handOver(nowMs);
+        }
+        return next;
+    }
+
+    /** Releases what rule 1 allows, and tells those who follow. */
+    private void advance(long nowMs) {
+        long before = self.released();
+        self.release(committable(nowMs));
+        followers.setSure(self.released() >= begin);
+        if (self.released() > before) {
+            followers.advance();
+        }
+    }
+
+    private long committable(long nowMs) {
+        // Without the register's word another server may be active, as after a pause of this process: then only what all in sync have is sure to last.
+        if (self.policy() instanceof CommitPolicy.Async(long maximumLag) && isConfirmed(nowMs)) {
+            return Math.min(self.log.last().index(), leastHeld(self.log.last().index()) + maximumLag);
+        }
+        boolean isWaiting = self.policy() instanceof CommitPolicy.SyncStrict(int backups) && register.backups() < backups;
+        return isWaiting ? Math.min(begin, self.durable()) : leastHeld(self.durable());
+    }
+
+    /** The least index that is on disk at all servers that count, given that of this one. */
+    private long leastHeld(long ownIndex) {
+        long least = followers.leastHeld(register, ownIndex);
+        return proposed == null ? least : followers.leastHeld(proposed, least);
+    }
+
+    private Role tick(long nowMs) {
+        followers.mark(nowMs);
+        if (nowMs - heartbeatMs >= self.timing.heartbeatMs()) {
+            heartbeatMs = nowMs;
+            followers.feed();
+            connected.forEach(followers::tell);
+        }
+        if (self.timing.leaseMs() > 0 && nowMs - askedMs >= self.timing.leaseMs() / 3) {
+            askedMs = nowMs;
+            self.add(new Effect.ReadRegister());
+        }
+        if (proposed != null && nowMs - proposedMs >= self.timing.retryMs()) {
+            proposedMs = nowMs;
+            self.add(new Effect.Propose(proposed));
+        }
+        if (successor != null && !isHandingOver() && nowMs - drainingSinceMs >= self.timing.switchoverLimitMs()) {
+            self.warn("switchover to " + successor + " called off: it did not catch up in time");
+            successor = null;
+        }
+        if (proposed == null && !isLeaving()) {
+            shrink(nowMs);
+        }
+        if (proposed == null && !isLeaving()) {
+            grow();
+        }
+        if (proposed == null && !isLeaving()) {
+            note(nowMs);
+        }
+        return this;
+    }
+
+    /** Proposes to go on without the servers that do not keep up (rule 3); with sync-strict only as far as enough are left. */
+    private void shrink(long nowMs) {
+        List<ServerId> deprived = new ArrayList<>();
+        for (ServerId server : register.inSync()) {
+            if (!server.equals(self.id) && followers.of(server).hasLost) {
+                deprived.add(server);
+            }
+        }
+        if (!deprived.isEmpty()) {
+            self.warn("going on without " + deprived + ", which came back with less than it had");
+            deprived.forEach(server -> followers.of(server).hasLost = false);
+            propose(holding(register.without(deprived)), nowMs);
+            return;
+        }
+        List<ServerId> late = new ArrayList<>();
+        int spare = self.policy() instanceof CommitPolicy.SyncStrict(int backups) ? register.backups() - backups : register.backups();
+        for (ServerId server : register.inSync()) {
+            if (!server.equals(self.id) && late.size() < spare && isLate(server, nowMs)) {
+                late.add(server);
+            }
+        }
+        if (!late.isEmpty()) {
+            self.warn("going on without " + late + ", which did not keep up");
+            propose(holding(register.without(late)), nowMs);
+        }
+    }
+
+    private boolean isLate(ServerId server, long nowMs) {
+        Follower follower = followers.of(server);
+        if (!follower.isStreaming) {
+            return nowMs - follower.heardMs >= self.timing.graceMs();
+        }
+        return self.policy() instanceof CommitPolicy.Async(long maximumLag) && self.log.last().index() - follower.held > maximumLag
+                || nowMs - Math.min(follower.heardMs, follower.progressMs) >= self.timing.answerLimitMs();
+    }
+
+    /** Proposes to count on a backup that has caught up (rule 4). */
+    private void grow() {
+        for (Map.Entry<ServerId, Follower> entry : followers.all()) {
+            Follower follower = entry.getValue();
+            if (follower.isStreaming && !follower.isReplica && !register.inSync().contains(entry.getKey()) && hasCaughtUp(follower)) {
+                self.say(entry.getKey() + " has caught up");
+                follower.hasLost = false;
+                propose(holding(register.with(entry.getKey())), follower.heardMs);
+                return;
+            }
+        }
+    }
+
+    /**
+     * Has the register say how far all in sync have come, so that one that comes back with less is not promoted: now and then, and before long when one is
+     * gone that stays in sync, as nothing more is acknowledged then.
+     */
+    private void note(long nowMs) {
+        if (!Objects.equals(heldByAll(register), register.held()) && (nowMs - waitingSinceMs >= self.timing.heldKnownMs()
+                || register.inSync().stream().anyMatch(server -> !server.equals(self.id) && isLate(server, nowMs)))) {
+            propose(holding(register.without(Set.of())), nowMs);
+        }
+    }
+
+    /** A value of this epoch with how far those in sync have everything on disk. */
+    private Register holding(Register next) {
+        return next.holding(heldByAll(next));
+    }
+
+    /** Up to where all who are in sync by a value have everything on disk; null when nothing is known. */
+    private Position heldByAll(Register next) {
+        long index = followers.leastHeld(next, self.durable());
+        Position known = register.held() == null || register.held().index() > index ? null : register.held();
+        return index >= self.log.first().index() ? self.log.at(index) : known;
+    }
+
+    private boolean hasCaughtUp(Follower follower) {
+        return self.policy() instanceof CommitPolicy.Async(long maximumLag)
+                ? self.log.last().index() - follower.held <= maximumLag / 2
+                : follower.held >= Math.max(self.released(), begin);
+    }
+
+    private void propose(Register next, long nowMs) {
+        proposed = next;
+        proposedMs = nowMs;
+        waitingSinceMs = nowMs;
+        self.add(new Effect.Propose(next));
+    }
+
+    /** Takes what the register says. If that has forgotten everything, just now, nobody else can have been promoted. */
+    private Role answered(Register current, long asked, long nowMs) {
+        if (proposed != null && current.equals(proposed)) {
+            register = proposed;
+            proposed = null;
+            self.learn(register);
+            if (!register.epoch().active().equals(self.id)) {
+                ServerId target = register.epoch().active();
+                self.say("handed over to " + target);
+                return new FollowingRole(self, target, connected, new Message.HandOver(self.seen(), register, self.log.last()), nowMs);
+            }
+        }
+        if (current.epoch().equals(register.epoch())) {
+            confirmedMs = Math.max(confirmedMs, asked);
+        } else if (current.version() == 0 && asked >= sinceMs && isConfirmed(nowMs) && !isLeaving()) {
+            return PromotingRole.refill(self, connected, current, nowMs);
+        }
+        return this;
+    }
+
+    private Role switchOver(ServerId target, long nowMs) {
+        // One that is connected and does not follow at this moment will soon: two servers that change from one connection to another begin anew.
+        if (followers.of(target) == null || !connected.contains(target) || !register.inSync().contains(target)
+                || proposed != null && !proposed.inSync().contains(target) || isLeaving()) {
+            self.warn("no switchover: " + target + " is not in sync");
+        } else {
+            successor = target;
+            drain(nowMs);
+        }
+        return this;
+    }
+
+    private void drain(long nowMs) {
+        drainingSinceMs = nowMs;
+        isDrained = false;
+    }
+
+    private boolean isLeaving() {
+        return successor != null || isResigning;
+    }
+
+    /** Whether the register was asked to make the successor active. That cannot be called off. */
+    private boolean isHandingOver() {
+        return proposed != null && !proposed.epoch().equals(register.epoch());
+    }
+
+    /** Stops being active once all that shall stay in sync have everything, or when that takes too long. */
+    private Role resign(long nowMs) {
+        long end = self.log.last().index();
+        if (isDrained && self.released() >= end && leastHeld(end) >= end) {
+            self.say("not active any more: told so");
+        } else if (nowMs - drainingSinceMs >= self.timing.switchoverLimitMs()) {
+            self.warn("not active any more: told so, although not all in sync have the last writes");
+        } else {
+            return this;
+        }
+        self.setDemoted(true);
+        return new FollowingRole(self, null, connected, nowMs);
+    }
+
+    /** Hands over once the successor and every server that shall stay in sync has everything. */
+    private Role handOver(long nowMs) {
+        long end = self.log.last().index();
+        if (successor == null || proposed != null || !isDrained || self.released() < end || !followers.hasAll(successor, end)) {
+            return this;
+        }
+        TreeSet<ServerId> holders = new TreeSet<>(Set.of(self.id, successor));
+        register.inSync().stream().filter(server -> followers.hasAll(server, end)).forEach(holders::add);
+        propose(register.promoting(successor, holders, self.seen(), self.log.last()), nowMs);
+        return this;
+    }
+
+    private void show(long nowMs) {
+        self.serve(serviceNow(nowMs));
+        watchBackups();
+    }
+
+    /** Whether the register has confirmed this epoch not too long ago. */
+    private boolean isConfirmed(long nowMs) {
+        return self.timing.leaseMs() == 0 || nowMs - confirmedMs < self.timing.leaseMs();
+    }
+
+    private ClientService serviceNow(long nowMs) {
+        Epoch epoch = register.epoch();
+        if (isLeaving() && (isConfirmed(nowMs) || !isHandingOver())) {
+            return new ClientService.Draining(epoch);
+        }
+        if (!isConfirmed(nowMs)) {
+            return new ClientService.Refusing(epoch, self.awaitingRegister("the register has not confirmed this server for too long"), true);
+        }
+        if (self.policy() instanceof CommitPolicy.SyncStrict(int backups) && followers.streaming(register) < backups) {
+            return new ClientService.Refusing(epoch, followers.streaming(register) + " of " + backups + " backups in sync, and sync-strict demands them",
+                    false);
+        }
+        return new ClientService.Active(epoch);
+    }
+
+    /** Tells people when fewer backups are in sync than the policy wants, and when they are again as many. */
+    private void watchBackups() {
+        boolean isShortNow = register.backups() < wanted();
+        if (isShortNow && !isShort) {
+            self.warn(inSync() + ": " + (self.policy() instanceof CommitPolicy.SyncStrict ? "writes are refused"
+                    : "writes are acknowledged without the others, which are not promoted until they have caught up"));
+        } else if (isShort && !isShortNow) {
+            self.say(inSync());
+        }
+        isShort = isShortNow;
+    }
+
+    private int wanted() {
+        return switch (self.policy()) {
+            case CommitPolicy.Async async -> 0;
+            case CommitPolicy.Sync(int backups) -> backups;
+            case CommitPolicy.SyncStrict(int backups) -> backups;
+        };
+    }
+
+    private String inSync() {
+        int backups = register.backups();
+        int wanted = wanted();
+        return backups < wanted ? backups + " of " + wanted + " backups in sync" : backups + (backups == 1 ? " backup" : " backups") + " in sync";
+    }
+
+    /** Whether it has been active for so long that every server that it is connected to should know. */
+    boolean isSettled(long nowMs) {
+        return nowMs - sinceMs >= self.timing.answerLimitMs();
+    }
+
+    /** What this server does, or what is wrong, in words. */
+    Activity activity(long nowMs) {
+        if (successor != null) {
+            return new Activity(RoleStatus.Condition.WAITING, "handing over to " + successor);
+        } else if (isResigning) {
+            return new Activity(RoleStatus.Condition.WAITING, "about to be a backup");
+        } else if (proposed != null && nowMs - waitingSinceMs >= self.timing.answerLimitMs()) {
+            return new Activity(RoleStatus.Condition.REFUSING, self.awaitingRegister("writes wait: the register does not answer"));
+        }
+        return serviceNow(nowMs) instanceof ClientService.Refusing refusing
+                ? new Activity(RoleStatus.Condition.REFUSING, "writes are refused: " + refusing.reason())
+                : new Activity(RoleStatus.Condition.WORKING, "read and write; " + inSync());
+    }
+
+    Followers followers() {
+        return followers;
+    }
+}

@@ -1,0 +1,62 @@
+package dev.understudy.pair.protocol;
+
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.monitor.HistorySnapshot;
+import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.store.record.LogEntry;
+import dev.understudy.store.record.Position;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/**
+ * A server's own copy of a database, on which the effects of its {@link Participant} are carried out: the log, what is in memory, and what clients may do.
+ * The methods are called one at a time, in the order of the effects, by any thread, and return without waiting for the disk, but for {@link #save}.
+ * What becomes of the others is told later, as the event that {@link Effect} names.
+ */
+public interface LocalCopy {
+    /** The log as far as it was written at the last {@link #advanceLog}. */
+    RecordLog log();
+
+    /** Lets {@link #log} show what was written meanwhile; called before each step. */
+    void advanceLog();
+
+    /** As {@link Effect.Append}. */
+    void append(List<? extends LogEntry> entries);
+
+    /** As {@link Effect.AppendFork}. */
+    void appendFork(Epoch epoch, Position parent, String reason);
+
+    /** As {@link Effect.Cut}. */
+    void cut(Position end);
+
+    /** As {@link Effect.Install}. */
+    void install(Position at, Database contents);
+
+    /** Calls, on any thread, with the database as it was at the last release, and its position: what a copy of it is made of. */
+    void withReleased(BiConsumer<Position, HistorySnapshot> reader);
+
+    /** As {@link Effect.Release}. */
+    void release(long index);
+
+    /** As {@link Effect.Serve}. */
+    void serve(ClientService service);
+
+    /** Calls, on any thread, when everything is done in memory and in the file that was asked before. */
+    void settle(Runnable then);
+
+    /** Whether it can be written to again, after something had failed because it could not; true once. Any thread. */
+    boolean hasRecovered();
+
+    /** Describes the stall of the copy's disk; null when there is none. Thread-safe. */
+    String stall();
+
+    /**
+     * Another server has named an epoch. While the disk is stalled the participant cannot act on it, because it must save it first. So if the epoch is later
+     * than the one that clients are served in, the copy turns them away at once. Thread-safe.
+     */
+    void heardOf(Epoch epoch);
+
+    /** As {@link Effect.SaveFacts}: returns when the facts are on disk, or fails. */
+    void save(PersistentFacts facts);
+}

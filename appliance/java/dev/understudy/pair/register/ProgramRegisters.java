@@ -1,0 +1,200 @@
+package dev.understudy.pair.register;
+
+import dev.understudy.pair.protocol.RegisterStore;
+import dev.understudy.serve.role.Register;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The registers of all databases, kept by a program. Asking never waits: answers come on a thread of this object, or never. While the program runs, what
+ * is asked waits for the next run, which answers it all.
+ */
+public final class ProgramRegisters implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("register");
+
+    /** How long an active server serves as such without the register's having confirmed it. */
+    public static final long LEASE_MS = 3_000;
+    /** How often a server that follows nobody has the program run: other servers are being promoted on the same machines just then. */
+    public static final long LOOK_MS = 2_000;
+    /** How long a run of the program may take. */
+    static final long RUN_LIMIT_MS = 4_000;
+    /** How long a question waits for others, and a proposal until there is one for each database: they are promoted together, and a run takes far longer. */
+    private static final int GATHER_MS = 10;
+    private static final int GATHER_PROPOSALS_MS = 50;
+    /** Questions that wait for a run; what is asked beyond is never answered, as if the register could not be reached. */
+    static final int QUESTIONS_LIMIT = 1_024;
+
+    /** @param next what is proposed, or null when the value is only asked for */
+    private record Question(String database, Register next, Consumer<Register> answer) {}
+
+    private final RegisterProgram program;
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("register").factory());
+    private final Map<String, Consumer<String>> listeners = new ConcurrentHashMap<>();
+    /** Used by the thread. */
+    private final Map<String, String> troubles = new HashMap<>();
+    private List<Question> waiting = new ArrayList<>();
+    /** What the program is being asked. */
+    private List<Question> asked = List.of();
+
+    private ProgramRegisters(RegisterProgram program) {
+        this.program = program;
+    }
+
+    /** Has a program asked that keeps the registers; its form is that of {@code --register-program} in the manual of ovsdb-server. */
+    public static ProgramRegisters of(Path program) {
+        return of(program, RUN_LIMIT_MS);
+    }
+
+    static ProgramRegisters of(Path program, long limitMs) {
+        return new ProgramRegisters(new RegisterProgram(program, limitMs));
+    }
+
+    /** The register of a database; it begins as {@link Register#NONE}. */
+    public RegisterStore store(String database) {
+        return new RegisterStore() {
+            @Override
+            public void read(Consumer<Register> answer) {
+                ask(new Question(database, null, answer));
+            }
+
+            @Override
+            public void propose(Register next, Consumer<Register> answer) {
+                ask(new Question(database, next, answer));
+            }
+
+            @Override
+            public void listen(Consumer<String> trouble) {
+                listeners.put(database, trouble);
+            }
+        };
+    }
+
+    private synchronized void ask(Question question) {
+        if (waiting.size() >= QUESTIONS_LIMIT || thread.isShutdown() || isProposedAlready(question)) {
+            return;
+        }
+        waiting.add(question);
+        if (waiting.size() == 1) {
+            thread.execute(this::run);
+        }
+    }
+
+    /** Whether the program is being asked the same: who proposes something again because a run takes long needs no other run. */
+    private boolean isProposedAlready(Question question) {
+        return question.next != null && asked.stream().anyMatch(one -> question.next.equals(one.next) && question.database.equals(one.database));
+    }
+
+    /** Waits until what belongs together is there, and takes it. */
+    private List<Question> gather() {
+        for (int waitedMs = GATHER_MS; ; waitedMs += GATHER_MS) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(GATHER_MS));
+            synchronized (this) {
+                long proposals = waiting.stream().filter(question -> question.next != null).map(Question::database).distinct().count();
+                if (proposals == 0 || proposals >= listeners.size() || waitedMs >= GATHER_PROPOSALS_MS) {
+                    asked = waiting;
+                    waiting = new ArrayList<>();
+                    return asked;
+                }
+            }
+        }
+    }
+
+    private synchronized void answered() {
+        asked = List.of();
+    }
+
+    /** Asks the program whatever waits; of several proposals for a database the last. */
+    private void run() {
+        List<Question> questions = gather();
+        Map<String, Register> proposals = new HashMap<>();
+        questions.forEach(question -> proposals.merge(question.database, question.next == null ? Register.NONE : question.next,
+                (before, next) -> next.version() == 0 ? before : next));
+        if (questions.stream().anyMatch(question -> question.next != null)) {
+            // Who is in sync for one database only can never be promoted for all: the program sees to that, and has to know what belongs together.
+            listeners.keySet().forEach(database -> proposals.putIfAbsent(database, Register.NONE));
+        }
+        StringBuilder text = new StringBuilder();
+        proposals.forEach((database, next) ->
+                text.append(next.version() == 0 ? RegisterText.read(database) : RegisterText.propose(database, next)));
+        Map<String, Register> answers = new HashMap<>();
+        Map<String, String> missing = new HashMap<>();
+        String general = "the program has not said it";
+        try {
+            general = understand(program.ask(text.toString()), answers, missing, general);
+        } catch (IOException e) {
+            general = e.getMessage();
+        }
+        answered();
+        for (String database : proposals.keySet()) {
+            tell(database, answers.containsKey(database) ? null : missing.getOrDefault(database, general));
+        }
+        for (Question question : questions) {
+            Register value = answers.get(question.database);
+            boolean isAnswered = value != null && (question.next == null || question.next.equals(proposals.get(question.database)));
+            if (isAnswered) {
+                question.answer.accept(value);
+            }
+        }
+    }
+
+    /** Sorts what the program says; returns why there is no answer where it does not say so. */
+    private static String understand(String said, Map<String, Register> answers, Map<String, String> missing, String silence) {
+        String general = silence;
+        for (String line : said.lines().toList()) {
+            String[] parts = line.split(" ", 2);
+            try {
+                if (parts.length == 2 && parts[1].startsWith("- ")) {
+                    missing.put(parts[0], parts[1].substring(2));
+                } else if (parts.length == 2) {
+                    answers.put(parts[0], RegisterText.parse(parts[1]));
+                } else {
+                    general = line;
+                }
+            } catch (IllegalArgumentException e) {
+                general = line;
+            }
+        }
+        return general;
+    }
+
+    /** Tells of a register that it cannot be reached and why, or that it can again (null), if that is news. */
+    private void tell(String database, String trouble) {
+        if (Objects.equals(trouble, troubles.put(database, trouble))) {
+            return;
+        }
+        if (trouble == null) {
+            LOG.info("{}: the register can be reached", database);
+        } else {
+            LOG.warn("{}: the register cannot be reached: {}", database, trouble);
+        }
+        Consumer<String> listener = listeners.get(database);
+        if (listener != null) {
+            listener.accept(trouble);
+        }
+    }
+
+    /** A database is not served any more. */
+    public void forget(String database) {
+        listeners.remove(database);
+    }
+
+    /** Asks no more. A run that is under way is killed. */
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        program.close();
+    }
+}

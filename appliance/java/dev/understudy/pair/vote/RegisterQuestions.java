@@ -1,0 +1,189 @@
+package dev.understudy.pair.vote;
+
+import dev.understudy.cluster.raft.MemberClient;
+import dev.understudy.net.rpc.Credentials;
+import dev.understudy.serve.role.Register;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings commands to the voter that leads. One that does not answer soon is not given up: the next is asked as well, and the first answer counts. A
+ * command may so be carried out more than once, which changes nothing: a register takes each version once. All decisions are made on one thread, the given
+ * one; answers come on it.
+ *
+ * <p>Ratis has a client that does this too; it waits longer for a leader that does not answer, and cannot use what a voter in this process knows.
+ */
+final class RegisterQuestions implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("vote");
+
+    /** How soon the next voter is asked as well; a healthy one takes some milliseconds. */
+    private static final long NEXT_AFTER_MS = 300;
+    /** How long to wait after the first answer that is of no use; after the second twice as long, and so on. */
+    private static final long PAUSE_MS = 20;
+    private static final long PAUSE_MAX_MS = 100;
+    /** After this time nobody waits for the answer any more: whoever asked asks again. */
+    private static final long QUESTION_LIMIT_MS = 5_000;
+
+    private final String name;
+    private final SortedMap<String, String> addresses;
+    private final List<String> voters;
+    private final ScheduledExecutorService thread;
+    private final Supplier<RegisterVoter> self;
+    private final MemberClient connections;
+    private final ExecutorService callers = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("vote-question").factory());
+    /** Who was the last to answer as leader, or was named as such. */
+    private String leader;
+    /** Who was the last not to answer; or null. */
+    private String silent;
+    private int next;
+
+    /** @param self the voter in this process, or null when there is none */
+    RegisterQuestions(VoteSettings settings, Credentials credentials, ScheduledExecutorService thread, Supplier<RegisterVoter> self) {
+        this.name = settings.electorate().self();
+        this.addresses = settings.addresses();
+        this.voters = settings.electorate().voters().stream().map(Voter::name).toList();
+        this.thread = thread;
+        this.self = self;
+        this.connections = new MemberClient(settings.member(credentials, false, false));
+    }
+
+    private static final class Question {
+        final byte[] command;
+        final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(QUESTION_LIMIT_MS);
+        /** Given the registers, or null when there was no answer in time; null once that is done. */
+        Consumer<Map<String, Register>> answer;
+        /** How often it was asked. */
+        int attempts;
+
+        Question(byte[] command, Consumer<Map<String, Register>> answer) {
+            this.command = command;
+            this.answer = answer;
+        }
+
+        void end(Map<String, Register> registers) {
+            Consumer<Map<String, Register>> waiting = answer;
+            answer = null;
+            waiting.accept(registers);
+        }
+    }
+
+    /** One voter was asked. */
+    private record Attempt(Question question, int number, String target) {
+        /** Whether what comes next depends on this one. */
+        boolean isLast() {
+            return question.answer != null && question.attempts == number;
+        }
+    }
+
+    /** Asks, on the thread of this object; the answer is null when none came in time. */
+    void ask(RegisterCommand command, Consumer<Map<String, Register>> answer) {
+        attempt(new Question(RegisterCodec.encode(command), answer));
+    }
+
+    private void attempt(Question question) {
+        if (question.answer == null) {
+            return;
+        }
+        if (thread.isShutdown() || System.nanoTime() - question.endNs >= 0) {
+            question.end(null);
+            return;
+        }
+        RegisterVoter own = self.get();
+        Attempt attempt = new Attempt(question, ++question.attempts, target(own));
+        send(attempt, own).whenComplete((reply, failure) -> later(0, () -> replied(attempt, reply, failure)));
+        later(NEXT_AFTER_MS, () -> {
+            if (attempt.isLast()) {
+                LOG.debug("{} has not answered about the register yet", attempt.target);
+                silent = attempt.target;
+                again(question, null);
+            }
+        });
+    }
+
+    private CompletableFuture<MemberClient.Answer> send(Attempt attempt, RegisterVoter own) {
+        byte[] command = attempt.question.command;
+        return CompletableFuture.supplyAsync(() -> {
+            if (own != null && attempt.target.equals(name)) {
+                String known = own.leader();
+                return name.equals(known) ? own.submit(command).thenApply(result -> new MemberClient.Answer(result, name))
+                        : CompletableFuture.completedFuture(new MemberClient.Answer(null, known));
+            }
+            try {
+                return CompletableFuture.completedFuture(connections.command(attempt.target, addresses.get(attempt.target), command));
+            } catch (IOException e) {
+                return CompletableFuture.<MemberClient.Answer>failedFuture(e);
+            }
+        }, callers).thenCompose(answer -> answer);
+    }
+
+    /** The voter in this process knows best who leads; then whoever is remembered; then one after the other. */
+    private String target(RegisterVoter own) {
+        if (leader != null) {
+            return leader;
+        }
+        String known = own == null ? null : own.leader();
+        return known != null && !known.equals(silent) ? known : voters.get(next % voters.size());
+    }
+
+    private void replied(Attempt attempt, MemberClient.Answer reply, Throwable failure) {
+        if (failure != null) {
+            failed(attempt, failure);
+        } else if (reply.result() != null) {
+            try {
+                answered(attempt, RegisterCodec.registers(reply.result()));
+            } catch (IOException e) {
+                failed(attempt, e);
+            }
+        } else if (attempt.isLast()) {
+            String named = reply.leader();
+            again(attempt.question, named == null || named.equals(silent) || !addresses.containsKey(named) ? null : named);
+        }
+    }
+
+    private void answered(Attempt attempt, Map<String, Register> registers) {
+        leader = attempt.target;
+        silent = null;
+        if (attempt.question.answer != null) {
+            attempt.question.end(registers);
+        }
+    }
+
+    private void failed(Attempt attempt, Throwable trouble) {
+        LOG.debug("{} does not answer about the register: {}", attempt.target, trouble.getMessage());
+        if (attempt.isLast()) {
+            silent = attempt.target;
+            again(attempt.question, null);
+        }
+    }
+
+    private void again(Question question, String named) {
+        leader = named;
+        if (named == null) {
+            next++;
+        }
+        later(Math.min(PAUSE_MS * question.attempts, PAUSE_MAX_MS), () -> attempt(question));
+    }
+
+    private void later(long ms, Runnable action) {
+        if (!thread.isShutdown()) {
+            thread.schedule(action, ms, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    @Override
+    public void close() {
+        callers.shutdown();
+        connections.close();
+    }
+}

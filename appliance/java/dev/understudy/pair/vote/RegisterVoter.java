@@ -1,0 +1,214 @@
+package dev.understudy.pair.vote;
+
+import dev.understudy.cluster.raft.EmptyMember;
+import dev.understudy.cluster.raft.Member;
+import dev.understudy.cluster.raft.MemberClient;
+import dev.understudy.cluster.raft.MemberSettings;
+import dev.understudy.cluster.raft.MemberSupervisor;
+import dev.understudy.net.rpc.Credentials;
+import dev.understudy.net.rpc.Port;
+import dev.understudy.serve.role.Register;
+import dev.understudy.store.disk.DamagedFileException;
+import dev.understudy.store.disk.IoErrors;
+import dev.understudy.store.disk.LocalDisk;
+import dev.understudy.store.disk.PrivateDirectory;
+import dev.understudy.store.disk.Quarantine;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.util.FileUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One voter's part in keeping the registers: a {@link Member} of their log, from its first start through restarts and repairs. Thread-safe. */
+final class RegisterVoter implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("vote");
+
+    private static final long JOIN_EVERY_MS = 300;
+
+    private final VoteSettings settings;
+    private final Credentials credentials;
+    private final MemberSupervisor supervisor;
+    private volatile RegisterLog log;
+    private volatile boolean isJoining;
+
+    /**
+     * Opens the directory. Begins to vote if this voter has done so before, and else to join.
+     *
+     * @throws IOException when the directory cannot be used, or the address
+     */
+    RegisterVoter(VoteSettings settings, Credentials credentials) throws IOException {
+        this.settings = settings;
+        this.credentials = credentials;
+        this.supervisor = new MemberSupervisor(settings.directory(), new Owner());
+        this.log = new RegisterLog(supervisor);
+        try {
+            PrivateDirectory.make(settings.directory());
+        } catch (AccessDeniedException e) {
+            throw new IOException(e.getFile() + ": Permission denied", e);
+        }
+        Port.requirePossible(settings.address());
+        try {
+            isJoining = !resume();
+            if (isJoining) {
+                supervisor.restartSoon();
+            }
+        } catch (IOException e) {
+            if (!MemberSupervisor.mayPass(IoErrors.reason(e))) {
+                throw e;
+            }
+            supervisor.failed(e.getMessage(), true);
+        }
+        supervisor.start();
+    }
+
+    /**
+     * Whether this directory's voter takes part. What it holds otherwise is left from an attempt to, and worth nothing.
+     *
+     * @throws IOException when that cannot be found out. A directory that may not be read must not be taken for an empty one
+     */
+    static boolean isMember(VoteSettings settings) throws IOException {
+        try {
+            return Files.readAttributes(settings.directory().resolve(VoteDirectory.MEMBER_FILE), BasicFileAttributes.class).isRegularFile()
+                    && Files.readAttributes(settings.logDirectory(), BasicFileAttributes.class).isDirectory();
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    /** Returns false when the voter has to join, because it has no log or a damaged one. */
+    private boolean resume() throws IOException {
+        try {
+            VoteDirectory.restoreAccess(settings.directory());
+            if (isMember(settings)) {
+                start(true, true);
+                return true;
+            }
+        } catch (AccessDeniedException e) {
+            throw denied(e);
+        } catch (DamagedFileException e) {
+            if (!settings.repairsItself()) {
+                throw e;
+            }
+            Quarantine.report("the vote", e.getMessage(), Quarantine.keep(settings.logDirectory(), System.currentTimeMillis()),
+                    "joining the other voters again");
+        }
+        return false;
+    }
+
+    private IOException denied(AccessDeniedException e) {
+        return new IOException(e.getFile() + ": Permission denied; give this user access: " + VoteDirectory.remedy(settings.directory()), e);
+    }
+
+    /** @param founds whether all voters are members until the log says otherwise */
+    private void start(boolean wasMember, boolean founds) throws IOException {
+        log = new RegisterLog(supervisor);
+        supervisor.adopt(new Member(settings.member(credentials, wasMember, founds), log, Member.NOTHING_TOLD));
+    }
+
+    private void join() throws IOException, InterruptedException {
+        isJoining = true;
+        // Else the log that an unfinished attempt leaves would count after the next start.
+        if (Files.deleteIfExists(settings.directory().resolve(VoteDirectory.MEMBER_FILE))) {
+            new LocalDisk().syncDirectory(settings.directory());
+        }
+        FileUtils.deleteFully(settings.logDirectory());
+        MemberSettings empty = settings.member(credentials, false, false);
+        try (MemberClient others = new MemberClient(empty)) {
+            VoterJoining joining = new VoterJoining(settings, others);
+            VoterJoining.Way way;
+            try (EmptyMember _ = new EmptyMember(empty)) {
+                for (way = joining.findWay(); way == null; way = joining.findWay()) {
+                    Thread.sleep(JOIN_EVERY_MS);
+                }
+            }
+            if (way == VoterJoining.Way.FOUND) {
+                remember();
+                start(false, true);
+            } else {
+                start(false, false);
+                while (!joining.askToBeAdded()) {
+                    if (supervisor.isRestartDue()) {
+                        return;
+                    }
+                    Thread.sleep(JOIN_EVERY_MS);
+                }
+                remember();
+            }
+        }
+        isJoining = false;
+    }
+
+    /** Says that what is in the directory from now on counts. */
+    private void remember() throws IOException {
+        Path file = settings.directory().resolve(VoteDirectory.MEMBER_FILE);
+        try (FileChannel channel = LocalDisk.channel(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+        new LocalDisk().syncDirectory(settings.directory());
+    }
+
+    /** Whether this voter has no log that counts, and has not been added by the others yet. */
+    boolean isJoining() {
+        return isJoining;
+    }
+
+    /** Null while it is stopped. */
+    Member member() {
+        return supervisor.member();
+    }
+
+    /** Why it is stopped; or null. */
+    String failure() {
+        return supervisor.failure();
+    }
+
+    /** Who leads the voters now, as far as this one knows; or null. */
+    String leader() {
+        return supervisor.leader();
+    }
+
+    Map<String, Register> registers() {
+        return log.registers();
+    }
+
+    /** Puts a command into the log without a connection, as {@link RegisterLog#asked}. May block. */
+    CompletableFuture<byte[]> submit(byte[] command) {
+        return log.asked(command);
+    }
+
+    @Override
+    public void close() {
+        supervisor.close();
+    }
+
+    private final class Owner implements MemberSupervisor.Owner {
+        @Override
+        public void restart() throws IOException, InterruptedException {
+            if (!resume()) {
+                join();
+            }
+        }
+
+        @Override
+        public void stopped() {
+            log.leadsNoMore();
+        }
+
+        @Override
+        public void report(String failure) {
+            if (failure == null) {
+                LOG.info("this voter takes part again");
+            } else {
+                LOG.warn("this voter cannot go on: {}", failure);
+            }
+        }
+    }
+}

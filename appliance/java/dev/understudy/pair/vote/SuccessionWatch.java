@@ -1,0 +1,100 @@
+package dev.understudy.pair.vote;
+
+import dev.understudy.pair.protocol.RegisterStore;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.ServerId;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lets a {@link Succession} look at its surroundings, and does what it says, until closed. */
+public final class SuccessionWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("vote");
+
+    /** How often it looks when nobody says that something has changed. */
+    private static final long LOOK_EVERY_MS = 100;
+
+    private final String database;
+    private final ServerId self;
+    private final Succession succession;
+    private final SuccessionEnvironment surroundings;
+    private final RegisterStore store;
+    private final ScheduledExecutorService thread;
+    private final ScheduledFuture<?> turns;
+
+    SuccessionWatch(String database, Electorate electorate, long pauseMs, SuccessionEnvironment surroundings, RegisterStore store,
+            ScheduledExecutorService thread) {
+        this.database = database;
+        this.self = new ServerId(electorate.self());
+        this.succession = new Succession(electorate, pauseMs);
+        this.surroundings = surroundings;
+        this.store = store;
+        this.thread = thread;
+        this.turns = thread.scheduleWithFixedDelay(this::turn, 0, LOOK_EVERY_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Says that there is something to be seen: a member was lost, say. Any thread may call. */
+    public void look() {
+        if (!turns.isCancelled() && !thread.isShutdown()) {
+            thread.execute(this::turn);
+        }
+    }
+
+    private void turn() {
+        try {
+            SuccessionView sight = turns != null && turns.isCancelled() ? null : surroundings.look();
+            if (sight != null) {
+                run(succession.look(sight, nowMs()));
+            }
+        } catch (RuntimeException e) {
+            LOG.error("{}: cannot watch over the active server", database, e);
+        }
+    }
+
+    private void run(List<Succession.Step> steps) {
+        for (Succession.Step step : steps) {
+            switch (step) {
+                case Succession.Step.Ask(long question, ServerId active) -> surroundings.ask(active, answers -> {
+                    if (!thread.isShutdown()) {
+                        thread.execute(() -> {
+                            succession.answered(question, answers, nowMs());
+                            turn();
+                        });
+                    }
+                });
+                case Succession.Step.Promote(String reason) -> {
+                    LOG.warn("{}: {}: this server asks to be active", database, reason);
+                    surroundings.succeed(reason);
+                }
+                case Succession.Step.Begin begin -> begin();
+                case Succession.Step.GiveUp giveUp -> surroundings.giveUp();
+                case Succession.Step.Say(String text) -> LOG.info("{}: {}", database, text);
+            }
+        }
+    }
+
+    /** The voters take one first value: of two servers that begin, one loses. */
+    private void begin() {
+        Register first = new Register(1, Epoch.NONE.next(self), new TreeSet<>(Set.of(self)), null);
+        store.propose(first, current -> {
+            if (current.equals(first)) {
+                surroundings.promote("the first active server of its group");
+            }
+        });
+    }
+
+    private static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    @Override
+    public void close() {
+        turns.cancel(false);
+    }
+}

@@ -1,0 +1,349 @@
+package dev.understudy.pair.vote;
+
+import dev.understudy.cluster.raft.Member;
+import dev.understudy.net.rpc.Credentials;
+import dev.understudy.pair.protocol.RegisterStore;
+import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.VoterTrouble;
+import dev.understudy.store.disk.DiskWatch;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The registers of all databases, kept by a majority of the voters, of whom this process may be one. Asking never waits: answers come on a
+ * thread of this object, or never. Everything else runs on that thread too.
+ */
+public final class VotedRegisters implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("vote");
+
+    /**
+     * How long an active server serves as such without the voters' having confirmed it: long enough for them to elect a leader and for a busy machine to
+     * breathe, short enough that readers of a server that is cut off are not fooled for long. Failover does not wait for its end.
+     */
+    public static final long LEASE_MS = 3_000;
+    /** For how long after a change of the active server a silent one is not replaced; {@link Succession} says when it is all the same. */
+    public static final long PAUSE_MS = 10_000;
+
+    /** Questions that wait for their answers; what is asked beyond is never answered, as if the register could not be reached. */
+    static final int QUESTIONS_LIMIT = 1_024;
+
+    private static final long CLOSE_LIMIT_MS = 300;
+    private static final long WATCH_EVERY_MS = 500;
+    /** For how long a voter may be joining before that is a matter for a person. */
+    private static final long ABSENCE_LIMIT_MS = 10_000;
+
+    private final VoteSettings settings;
+    private final ScheduledExecutorService thread;
+    private final LeaderPlacement leadership;
+    private final CountDownLatch wanted = new CountDownLatch(1);
+    private final CompletableFuture<Void> begun;
+    private volatile RegisterQuestions questions;
+    private final List<Reading> waiting = new ArrayList<>();
+    private volatile RegisterVoter voter;
+    private boolean isReading;
+    private int proposals;
+    /** When the voter here was last seen to take part, or began. */
+    private long presentMs;
+    private volatile VoterTrouble trouble;
+    /** The leader that was asked something last; null when it did not answer. */
+    private String greeted;
+
+    private record Reading(String database, Consumer<Register> answer) {}
+
+    private VotedRegisters(VoteSettings settings) {
+        this.settings = settings;
+        this.thread = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("vote").factory());
+        this.leadership = new LeaderPlacement(settings);
+        this.begun = CompletableFuture.runAsync(this::begin, thread);
+    }
+
+    /** Before anything else that this thread does. */
+    private void begin() {
+        try {
+            wanted.await();
+        } catch (InterruptedException closed) {
+            return;
+        }
+        try {
+            Credentials credentials = settings.credentials();
+            questions = new RegisterQuestions(settings, credentials, thread, () -> voter);
+            vote(credentials);
+        } catch (IOException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    private void vote(Credentials credentials) throws IOException {
+        if (settings.electorate().isVoter()) {
+            voter = new RegisterVoter(settings, credentials);
+            if (thread.isShutdown()) {
+                voter.close();
+                return;
+            }
+            presentMs = nowMs();
+            thread.scheduleWithFixedDelay(this::watch, WATCH_EVERY_MS, WATCH_EVERY_MS, TimeUnit.MILLISECONDS);
+        }
+        if (settings.electorate().isEven()) {
+            LOG.warn("{} voters can spare no more of them than {}", settings.electorate().voters().size(),
+                    settings.electorate().voters().size() - 1);
+        }
+    }
+
+    /**
+     * Begins to vote, if this process is a voter, and to answer.
+     *
+     * @throws IOException when the voter's directory or its address cannot be used
+     */
+    public static VotedRegisters open(VoteSettings settings) throws IOException {
+        VotedRegisters registers = prepare(settings);
+        registers.takePart();
+        return registers;
+    }
+
+    /** As {@link #open}, but only {@link #takePart} begins; what is asked before is answered then. */
+    public static VotedRegisters prepare(VoteSettings settings) {
+        return new VotedRegisters(settings);
+    }
+
+    /**
+     * Begins; returns when this process votes, if it is a voter, or asks to.
+     *
+     * @throws IOException when the voter's directory or its address cannot be used; this is closed then
+     */
+    public void takePart() throws IOException {
+        wanted.countDown();
+        try {
+            begun.join();
+        } catch (CompletionException e) {
+            close();
+            if (e.getCause() instanceof IOException problem) {
+                throw problem;
+            }
+            throw e;
+        }
+    }
+
+    /** The register of a database; it begins as {@link Register#NONE}. */
+    public RegisterStore store(String database) {
+        return new RegisterStore() {
+            @Override
+            public void read(Consumer<Register> answer) {
+                onThread(() -> ask(new Reading(database, answer)));
+            }
+
+            @Override
+            public void propose(Register next, Consumer<Register> answer) {
+                onThread(() -> VotedRegisters.this.propose(database, next, answer));
+            }
+        };
+    }
+
+    /**
+     * Watches over the active server of a database from now on, and promotes this server's copy when it may.
+     *
+     * @param pauseMs as in {@link Succession}, {@link #PAUSE_MS} as a rule
+     */
+    public SuccessionWatch watch(String database, long pauseMs, SuccessionEnvironment surroundings) {
+        return new SuccessionWatch(database, settings.electorate(), pauseMs, surroundings, store(database), thread);
+    }
+
+    /**
+     * Says that a member has ended or cannot be reached. If it led the voters, they elect another at once. Any thread may call; a mistake costs an election.
+     */
+    public void lost(String member) {
+        onThread(() -> {
+            RegisterVoter own = voter;
+            if (own != null && !own.isJoining() && member.equals(own.leader())) {
+                thread.schedule(() -> succeed(own, member), leadership.turnMs(own, member), TimeUnit.MILLISECONDS);
+            }
+        });
+    }
+
+    /** On a thread of its own, since a vote waits for the disk. */
+    private static void succeed(RegisterVoter own, String leader) {
+        Thread.ofPlatform().daemon().name("vote-elect").start(() -> {
+            try {
+                Member member = own.member();
+                if (member != null && leader.equals(member.leader())) {
+                    member.elect();
+                }
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("no election before its time: {}", e.getMessage());
+            }
+        });
+    }
+
+    private void onThread(Runnable action) {
+        if (!thread.isShutdown()) {
+            thread.execute(action);
+        }
+    }
+
+    /** All who ask while a question is under way share the next one, which is asked after them all. */
+    private void ask(Reading reading) {
+        if (waiting.size() < QUESTIONS_LIMIT) {
+            waiting.add(reading);
+        }
+        if (!isReading) {
+            askForAll();
+        }
+    }
+
+    private void askForAll() {
+        if (waiting.isEmpty()) {
+            return;
+        }
+        List<Reading> asked = List.copyOf(waiting);
+        waiting.clear();
+        TreeSet<String> databases = new TreeSet<>();
+        asked.forEach(reading -> databases.add(reading.database));
+        isReading = true;
+        questions.ask(new RegisterCommand.Ask(List.copyOf(databases)), answer -> {
+            isReading = false;
+            if (answer != null) {
+                asked.forEach(reading -> reading.answer.accept(answer.get(reading.database)));
+            }
+            askForAll();
+        });
+    }
+
+    private void propose(String database, Register next, Consumer<Register> answer) {
+        if (proposals >= QUESTIONS_LIMIT) {
+            return;
+        }
+        proposals++;
+        questions.ask(new RegisterCommand.Propose(database, next), registers -> {
+            proposals--;
+            if (registers != null) {
+                answer.accept(registers.get(database));
+            }
+        });
+    }
+
+    /** Finds out how the voter is, and keeps the lead away from active servers. */
+    private void watch() {
+        trouble = findTrouble();
+        try {
+            if (!voter.isJoining()) {
+                leadership.look(voter, nowMs());
+                greetLeader();
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("cannot see who leads the voters: {}", e.getMessage());
+        }
+    }
+
+    private VoterTrouble findTrouble() {
+        boolean isStored;
+        try {
+            if (!Files.isExecutable(settings.logDirectory())) {
+                VoteDirectory.restoreAccess(settings.directory());
+            }
+            isStored = RegisterVoter.isMember(settings);
+        } catch (AccessDeniedException e) {
+            return new VoterTrouble("the voter here cannot use " + e.getFile() + ": Permission denied", VoteDirectory.remedy(settings.directory()));
+        } catch (IOException e) {
+            isStored = false;
+        }
+        return findTrouble(isStored);
+    }
+
+    private VoterTrouble findTrouble(boolean isStored) {
+        Member member = voter.member();
+        String stall = DiskWatch.stall(settings.directory());
+        String failure = voter.failure();
+        String obstacle = member == null ? null : member.obstacle();
+        if (stall != null) {
+            return new VoterTrouble("the voter here cannot vote: " + stall, "check the disk: dmesg; iostat -x 1");
+        } else if (failure != null) {
+            return new VoterTrouble("the voter here has stopped: " + failure, "see whether the disk is full or read-only: df -h " + settings.directory());
+        } else if (obstacle != null) {
+            return new VoterTrouble(obstacle, "check the network and the disks of both voters");
+        } else if (!voter.isJoining()) {
+            presentMs = nowMs();
+            return isStored ? null : new VoterTrouble(settings.directory() + " was removed or emptied, and the voter here keeps "
+                    + "nothing on its disk", "restart this process while all other voters run");
+        }
+        return nowMs() - presentMs < ABSENCE_LIMIT_MS ? null
+                : new VoterTrouble("the voter here has an empty directory, and has not joined the others yet", "start all voters");
+    }
+
+    /** Null when there is none. Never waits. */
+    public VoterTrouble trouble() {
+        return trouble;
+    }
+
+    /** Asks each new leader something, so that there is a connection to it, and all code is loaded, when a promotion must be quick. */
+    private void greetLeader() {
+        String leader = voter.leader();
+        if (leader != null && !leader.equals(greeted)) {
+            greeted = leader;
+            questions.ask(new RegisterCommand.Ask(List.of()), answer -> {
+                if (answer == null) {
+                    greeted = null;
+                }
+            });
+        }
+    }
+
+    private static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /** What this process knows of the vote. */
+    public VoteStatus status() {
+        List<Voter> voters = settings.electorate().voters();
+        RegisterVoter own = voter;
+        if (own == null) {
+            return new VoteStatus(VoteStatus.State.ASKING, null, 0, voters, Map.of(), trouble);
+        }
+        if (own.isJoining()) {
+            return new VoteStatus(VoteStatus.State.JOINING, null, 0, voters, Map.of(), trouble);
+        }
+        Member member = own.member();
+        if (member == null) {
+            return new VoteStatus(VoteStatus.State.FAILED, null, 0, voters, own.registers(), trouble);
+        }
+        String leader = member.leader();
+        VoteStatus.State state = member.leads() ? VoteStatus.State.LEADING : leader == null ? VoteStatus.State.SEEKING : VoteStatus.State.VOTING;
+        return new VoteStatus(state, leader, member.term(), voters, own.registers(), trouble);
+    }
+
+    /** Ends, and waits for that a moment only: the close may wait for the disk, and nothing is lost without it. */
+    @Override
+    public void close() {
+        Thread closing = Thread.ofPlatform().daemon().name("vote-end").start(this::closeCompletely);
+        try {
+            closing.join(CLOSE_LIMIT_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Ends, and returns when directory and address can be used again. */
+    void closeCompletely() {
+        thread.shutdownNow();
+        RegisterQuestions asking = questions;
+        if (asking != null) {
+            asking.close();
+        }
+        RegisterVoter own = voter;
+        if (own != null) {
+            own.close();
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package dev.understudy.pair.vote;
+
+import dev.understudy.cluster.raft.MemberClient;
+import dev.understudy.cluster.raft.MemberSet;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How a voter begins whose directory is empty. It cannot know whether it is the first start of all or its disk was replaced; and a voter that has
+ * forgotten what it acknowledged, and votes all the same, can undo a decision. So it asks all others first. If none has decided anything, nothing
+ * can have been forgotten, and it begins. If one has, it lets the majority remove it and add it again, which gives it everything
+ * before its voice counts. The methods block while they ask.
+ */
+final class VoterJoining {
+    private static final Logger LOG = LoggerFactory.getLogger("vote");
+
+    private final String self;
+    private final SortedMap<String, String> voters;
+    private final MemberClient others;
+    private String said = "";
+
+    /** How the voter is to start. */
+    enum Way {
+        /** No voter has a log: as one of the founders. */
+        FOUND,
+        /** The others have removed it: as a new member, which they then add. */
+        RETURN
+    }
+
+    VoterJoining(VoteSettings settings, MemberClient others) {
+        this.self = settings.electorate().self();
+        this.voters = settings.addresses();
+        this.others = others;
+    }
+
+    /** Tries once; null when it has to be tried again. */
+    Way findWay() {
+        List<String> unknown = new ArrayList<>();
+        for (String other : otherVoters()) {
+            try {
+                if (others.cluster(voters.get(other)) != null && others.info(other, voters.get(other)).hasLog()) {
+                    say("this voter's directory is empty, but the others have decided something already: it joins as a new one");
+                    return change(members -> members.without(self)) ? Way.RETURN : null;
+                }
+            } catch (IOException e) {
+                unknown.add(other);
+            }
+        }
+        if (!unknown.isEmpty()) {
+            say("this voter's directory is empty: before it votes, all others must say whether something was decided already; no answer yet from " + unknown);
+            return null;
+        }
+        return Way.FOUND;
+    }
+
+    /** Tries once; returns whether the voter's return is committed. */
+    boolean askToBeAdded() {
+        return change(members -> members.with(self, voters.get(self), true));
+    }
+
+    /** Asks the leader even if its members are as wanted: it refuses as long as they are not committed. */
+    private boolean change(UnaryOperator<MemberSet> change) {
+        // This voter too: it may have been added and elected before the answer came.
+        for (String other : voters.keySet()) {
+            try {
+                MemberClient.Info info = others.info(other, voters.get(other));
+                if (other.equals(info.leader())) {
+                    // With the configured addresses, which a voter that joins learns from the log.
+                    SortedMap<String, String> members = new TreeMap<>(info.members().voters());
+                    members.replaceAll(voters::getOrDefault);
+                    return others.change(other, voters.get(other), change.apply(new MemberSet(members, new TreeMap<>())));
+                }
+            } catch (IOException e) {
+                LOG.debug("{} does not change the voters: {}", other, e.getMessage());
+            }
+        }
+        return false;
+    }
+
+    private List<String> otherVoters() {
+        return voters.keySet().stream().filter(name -> !name.equals(self)).toList();
+    }
+
+    private void say(String text) {
+        if (!text.equals(said)) {
+            said = text;
+            LOG.warn("{}", text);
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package dev.understudy.relay.host;
+
+import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.Provenance;
+import dev.understudy.data.engine.UuidSource;
+import dev.understudy.data.monitor.ChangeDigest;
+import dev.understudy.data.monitor.History;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.net.wire.Connection;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.relay.replication.CopyTerms;
+import dev.understudy.relay.replication.Effect;
+import dev.understudy.relay.replication.Event;
+import dev.understudy.relay.replication.Follower;
+import dev.understudy.relay.replication.SourceTransaction;
+import dev.understudy.relay.replication.Staging;
+import dev.understudy.serve.configuration.SourceSettings;
+import dev.understudy.serve.transact.Copies;
+import dev.understudy.serve.transact.DatabaseOwner;
+import dev.understudy.serve.transact.Execution;
+import dev.understudy.serve.transact.Journal;
+import dev.understudy.serve.transact.PendingTransaction;
+import dev.understudy.serve.transact.RandomUuids;
+import dev.understudy.serve.transact.ServedDatabase;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a database that is a copy of another server's: has it followed, and puts what comes from there in the place of what is served. */
+final class RelayHost implements Copies, AutoCloseable {
+    private static final CopyTerms TERMS = new CopyTerms.Relay();
+    private static final Logger LOG = LoggerFactory.getLogger("relay");
+
+    private final DatabaseOwner owner;
+    private final Execution.Means means;
+    private final SourceLink link;
+    private final ForwardedTransactions forwarding;
+    private final SourceQuestions questions;
+    /** For ids of transactions whose source gives none. Used on the writer. */
+    private final UuidSource ids = new RandomUuids();
+    private volatile ServedDatabase served;
+    private volatile Relay model;
+    private volatile boolean connected;
+    private volatile String source = "";
+    /** Whether the contents are not what the source thinks they are; used on the writer. */
+    private boolean broken;
+    /** Whether it is not served any more; used on the writer. */
+    private boolean closed;
+
+    /** @throws dev.understudy.data.schema.OvsdbException when no database can have the name */
+    RelayHost(String name, SourceLink.Network network, Execution.Means means, DatabaseOwner owner) {
+        this.owner = owner;
+        this.means = means;
+        AtomicLong requestIds = new AtomicLong();
+        this.forwarding = new ForwardedTransactions(requestIds::incrementAndGet);
+        this.questions = new SourceQuestions(name, requestIds::incrementAndGet);
+        this.link = new SourceLink("relay", name, new Follower(name, TERMS, requestIds::incrementAndGet), network, this::act, SourceLink.NO_GREETING);
+        serve(new Database(ServedDatabase.placeFor(name), new RandomUuids()), false, UuidAtom.ZERO);
+    }
+
+    private void serve(Database database, boolean available, UuidAtom id) {
+        ServedDatabase next = new ServedDatabase(database.schema(), History.ofRelay(id));
+        model = new Relay(database, available, () -> connected, forwarding, next, means);
+        next.serve(model);
+        served = next;
+    }
+
+    ServedDatabase served() {
+        return served;
+    }
+
+    /** Follows this source from now on. */
+    void follow(SourceSettings wanted) {
+        LOG.debug("{}: relay source set to '{}'", served.name(), wanted.target());
+        source = wanted.target();
+        link.follow(source, wanted.forRelay());
+    }
+
+    /** The remotes of the source that it follows. Any thread. */
+    String source() {
+        return source;
+    }
+
+    @Override
+    public Map<String, Channel> others() {
+        return Map.of("source " + source, questions);
+    }
+
+    @Override
+    public boolean isCache() {
+        return true;
+    }
+
+    @Override
+    public void discard(String reason) {
+        model.execute(() -> {
+            broken = true;
+            link.step(new Event.ApplyFailed(reason));
+        }, null);
+    }
+
+    private void act(Effect.OfContents effect, Connection connection) {
+        switch (effect) {
+            case Effect.Install install -> install(install);
+            case Effect.Apply apply -> apply(apply, connection);
+            case Effect.Began() -> {
+                questions.setSource(connection);
+                forwarding.begin(connection);
+            }
+            case Effect.Ended() -> {
+                questions.setSource(null);
+                List<PendingTransaction> lost = forwarding.end();
+                model.execute(() -> lost.forEach(PendingTransaction::giveUp), null);
+            }
+            case Effect.Answered(long id, JsonRpcMessage message) -> answer(id, message, connection);
+            case Effect.ConnectedChanged(boolean now) -> {
+                connected = now;
+                owner.connectedChanged(served);
+            }
+        }
+    }
+
+    /** The writer gets the answer behind the changes that came before it, so that the client hears of them first. */
+    private void answer(long id, JsonRpcMessage message, Connection connection) {
+        questions.answered(id, message);
+        PendingTransaction transaction = forwarding.take(id);
+        if (transaction != null) {
+            model.execute(() -> ForwardedTransactions.answer(transaction, message), connection == null ? null : connection.loopExecutor());
+        }
+    }
+
+    private void apply(Effect.Apply change, Connection connection) {
+        link.beginApplying(change);
+        model.execution().apply(database -> {
+            try {
+                return applyNow(database, change);
+            } finally {
+                link.endApplying(change);
+            }
+        }, SourceLink.isLong(change), connection == null ? null : connection.loopExecutor());
+    }
+
+    /** Makes a change of the source; returns null when there is nothing to tell of. On the writer. */
+    private Execution.Identified applyNow(Database database, Effect.Apply change) {
+        if (broken) {
+            return null;
+        }
+        try {
+            Changes changes = SourceTransaction.apply(database, change.updates());
+            UuidAtom head = served.history().head().id();
+            boolean nothing = changes.isEmpty() && (change.id().equals(UuidAtom.ZERO) || change.id().equals(head));
+            return nothing ? null : new Execution.Identified(changes, new Journal.Entry(0, idOr(change.id()), changes.isPersistent(), Provenance.NONE));
+        } catch (RuntimeException | Error e) {
+            broken = true;
+            link.step(new Event.ApplyFailed(String.valueOf(e.getMessage())));
+            return null;
+        }
+    }
+
+    /** The id that the source gave, or else one of our own. On the writer. */
+    private UuidAtom idOr(UuidAtom given) {
+        return given.equals(UuidAtom.ZERO) ? UuidAtom.of(ids.nextHigh(), ids.nextLow()) : given;
+    }
+
+    private void install(Effect.Install install) {
+        Relay present = model;
+        if (present.schema() == install.schema()) {
+            present.withSnapshot(snapshot -> link.build(means.readers(), () -> build(install, snapshot)), null);
+        } else {
+            link.build(means.readers(), () -> build(install, null));
+        }
+    }
+
+    /** @param before what is served, when it has the same schema, else null */
+    private void build(Effect.Install install, DatabaseSnapshot before) {
+        if (before == null) {
+            Staging staging = Staging.build(install.schema(), install.contents(), new RandomUuids());
+            model.execute(() -> begin(staging, install.id()), null);
+        } else {
+            Staging staging = Staging.build(before, TERMS, install.contents(), new RandomUuids());
+            Changes changes = staging.changes();
+            ChangeDigest digest = ChangeDigest.of(changes);
+            boolean persistent = changes.isEmpty() || changes.isPersistent();
+            model.execute(() -> replace(staging, install.id(), digest, persistent), null);
+        }
+    }
+
+    /** Serves contents of a schema that was not served before. On the writer. */
+    private void begin(Staging staging, UuidAtom id) {
+        if (closed) {
+            return;
+        }
+        LOG.debug("database {} schema changed.", staging.database().schema().name());
+        ServedDatabase before = served;
+        Execution last = model.execution();
+        broken = false;
+        serve(staging.database(), true, idOr(id));
+        last.succeedBy(model.execution());
+        owner.replaced(before, served);
+        link.step(new Event.Installed());
+    }
+
+    /** Serves other contents of the same schema. On the writer. */
+    private void replace(Staging staging, UuidAtom id, ChangeDigest digest, boolean persistent) {
+        if (closed) {
+            return;
+        }
+        ServedDatabase now = served;
+        if (broken) {
+            now.history().forget();
+            broken = false;
+        }
+        model.execution().replace(staging.database());
+        if (!staging.changes().isEmpty() || !id.equals(now.history().head().id())) {
+            now.replaced(idOr(id), staging.changes(), digest, persistent, id.equals(UuidAtom.ZERO), null);
+        }
+        link.step(new Event.Installed());
+    }
+
+    /** Follows and serves nothing more, and withdraws what is not answered. */
+    @Override
+    public void close() {
+        link.close();
+        model.execute(() -> {
+            closed = true;
+            model.execution().retire();
+            forwarding.withdrawAll().forEach(transaction -> transaction.client().canceled(transaction));
+        }, null);
+    }
+}

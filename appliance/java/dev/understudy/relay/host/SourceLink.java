@@ -1,0 +1,363 @@
+package dev.understudy.relay.host;
+
+import dev.understudy.net.socket.MalformedRemoteException;
+import dev.understudy.net.socket.Remote;
+import dev.understudy.net.tls.Tls;
+import dev.understudy.net.wire.CloseReason;
+import dev.understudy.net.wire.Connection;
+import dev.understudy.net.wire.ConnectionHandler;
+import dev.understudy.net.wire.IoLoops;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.RemoteOptions;
+import dev.understudy.relay.replication.Effect;
+import dev.understudy.relay.replication.Event;
+import dev.understudy.relay.replication.Follower;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connection of a relay or a backup to its source: tells the {@link Follower} what happens there, and does what it says, one event after the other. What
+ * concerns the contents is handed on. Any thread may call.
+ */
+public final class SourceLink {
+    /** How much may wait to be applied before no more is taken from the source, in bytes. */
+    private static final int APPLY_QUEUE_LIMIT_BYTES = 4 << 20;
+    /** A change longer than this is not made on an I/O loop. */
+    private static final int LONG_CHANGE_BYTES = 64 << 10;
+    private static final Logger LOG = LoggerFactory.getLogger("relay");
+
+    /** Who sees to the effects that are not about the connection. */
+    public interface Keeper {
+        /**
+         * Does what the follower wants; must not block.
+         *
+         * @param connection the connection from which it comes, or null when there is none
+         */
+        void act(Effect.OfContents effect, Connection connection);
+
+        /** The source cannot be followed as it is now; the connection is given up, and another is made after a while. */
+        default void givenUp(String why) {}
+    }
+
+    /** Finds out what the other side of a new connection is. */
+    public interface Greeting {
+        /**
+         * Takes a connection that this server has made.
+         *
+         * @param plain what takes it over when the other side only knows the requests of every OVSDB server: it is called once, on the connection's loop,
+         *     and is then told of everything that happens to the connection
+         */
+        ConnectionHandler greet(Connection made, Function<Connection, ConnectionHandler> plain);
+    }
+
+    /** The greeting of those who need not know what the other side is. */
+    static final Greeting NO_GREETING = (made, plain) -> plain.apply(made);
+
+    /**
+     * What connections are made of.
+     *
+     * @param runDirectory what relative names of UNIX sockets are relative to
+     * @param random by which sources are put into an order, so that not all relays go to the same
+     */
+    public record Network(IoLoops loops, Tls tls, Path runDirectory, ScheduledExecutorService timer, LongSupplier clockMs, RandomGenerator random) {}
+
+    private final String database;
+    private final Follower follower;
+    private final Network network;
+    private final Keeper keeper;
+    private final Greeting greeting;
+    private final String kind;
+    private final ArrayDeque<Event> events = new ArrayDeque<>();
+    private boolean stepping;
+    private Future<?> alarm;
+    private long alarmMs = Follower.NEVER;
+
+    /** Whom to follow, separated by commas, or null; and how the connection is kept. */
+    private String source;
+    private RemoteOptions options;
+    private volatile SourceContact contact;
+    private Handler handler;
+    private Connection connection;
+    /** Why no messages are taken: what is being installed, and what is still to be applied. */
+    private boolean installing;
+    private boolean overfull;
+    private boolean closed;
+    /** How much waits to be applied. */
+    private final AtomicLong waitingBytes = new AtomicLong();
+
+    /** @param kind what follows the source, for the log */
+    public SourceLink(String kind, String database, Follower follower, Network network, Keeper keeper, Greeting greeting) {
+        this.kind = kind;
+        this.greeting = greeting;
+        this.database = database;
+        this.follower = follower;
+        this.network = network;
+        this.keeper = keeper;
+    }
+
+    /** Hears of the connections of one contact, until another takes its place. */
+    private final class Handler implements ConnectionHandler {
+        private boolean retired;
+
+        private ConnectionHandler connected(Connection made) {
+            synchronized (SourceLink.this) {
+                if (retired) {
+                    made.close(CloseReason.local(kind + " reconfigured"));
+                } else {
+                    if (connection != null) {
+                        step(new Event.Disconnected());
+                    }
+                    connection = made;
+                    step(new Event.Connected(made.name()));
+                    holdBack();
+                }
+            }
+            return this;
+        }
+
+        @Override
+        public void onMessage(Connection from, JsonRpcMessage message) {
+            synchronized (SourceLink.this) {
+                if (!retired && from == connection) {
+                    step(new Event.Received(message));
+                }
+            }
+        }
+
+        @Override
+        public void onClosed(Connection from, CloseReason reason) {
+            synchronized (SourceLink.this) {
+                if (!retired && from == connection) {
+                    connection = null;
+                    step(new Event.Disconnected());
+                }
+            }
+        }
+    }
+
+    /**
+     * Follows this source from now on. A connection stays when only how it is kept is another.
+     *
+     * @param remotes separated by commas, any of which will do
+     */
+    public synchronized void follow(String remotes, RemoteOptions how) {
+        boolean isKept = contact != null && source.equals(remotes) && options.dscp() == how.dscp();
+        source = remotes;
+        options = how;
+        if (isKept) {
+            contact.setOptions(how);
+        } else {
+            connect();
+        }
+    }
+
+    private void connect() {
+        disconnect();
+        List<Remote> remotes = remotes(source);
+        if (!remotes.isEmpty()) {
+            Handler mine = new Handler();
+            handler = mine;
+            contact = SourceContact.open(network, remotes, options, made -> greeting.greet(made, mine::connected));
+        }
+    }
+
+    /** The remotes that can be used, in a random order. */
+    private List<Remote> remotes(String texts) {
+        List<Remote> remotes = new ArrayList<>();
+        for (String text : texts.split(",")) {
+            try {
+                remotes.add(Remote.parse(text.strip(), network.runDirectory()));
+            } catch (MalformedRemoteException e) {
+                LOG.error("{}: a {} cannot connect to {}", database, kind, e.getMessage());
+            }
+        }
+        if (remotes.size() > 1 && remotes.removeIf(remote -> remote.direction() == Remote.Direction.PASSIVE)) {
+            LOG.error("{}: of several sources a {} connects to one, and waits for none that would connect to it", database, kind);
+        }
+        Collections.shuffle(remotes, network.random());
+        return remotes;
+    }
+
+    private void disconnect() {
+        if (contact == null) {
+            return;
+        }
+        handler.retired = true;
+        contact.close(CloseReason.local(kind + " reconfigured"));
+        contact = null;
+        if (connection != null) {
+            connection = null;
+            step(new Event.Disconnected());
+        }
+    }
+
+    /** Tells the follower. Effects of events are done in the order of the events, also when doing one brings about another. */
+    public synchronized void step(Event event) {
+        events.add(event);
+        if (stepping) {
+            return;
+        }
+        stepping = true;
+        try {
+            for (Event next = events.poll(); next != null && !closed; next = events.poll()) {
+                follower.step(network.clockMs().getAsLong(), next).forEach(this::act);
+            }
+        } finally {
+            stepping = false;
+        }
+        setAlarm();
+    }
+
+    private void act(Effect effect) {
+        switch (effect) {
+            case Effect.Send(byte[] text) -> {
+                if (connection != null) {
+                    connection.send(text);
+                }
+            }
+            case Effect.Pause() -> {
+                installing = true;
+                holdBack();
+            }
+            case Effect.Resume() -> {
+                installing = false;
+                holdBack();
+            }
+            case Effect.Reconnect(String why) -> {
+                keeper.givenUp(why);
+                if (contact != null) {
+                    contact.reconnect(why);
+                }
+            }
+            case Effect.OfContents ofContents -> keeper.act(ofContents, connection);
+        }
+    }
+
+    /** Connects anew at once, unless it is the source that connects. */
+    public synchronized void reconnect() {
+        if (source != null && !closed && !(contact instanceof PassiveContact)) {
+            connect();
+        }
+    }
+
+    /** Whether there is a remote that can be used. */
+    public synchronized boolean hasRemote() {
+        return contact != null;
+    }
+
+    /** Why there is no connection to the source, or null. Any thread; nothing waits. */
+    public String obstacle() {
+        SourceContact present = contact;
+        return present == null ? null : present.obstacle();
+    }
+
+    /** Whether there is a connection to the source. Any thread; nothing waits. */
+    public boolean isConnected() {
+        SourceContact present = contact;
+        return present != null && present.isConnected();
+    }
+
+    /** Whether nobody is where the source should be. Before an attempt to connect that is not known. Any thread; nothing waits. */
+    public boolean isDeserted() {
+        SourceContact present = contact;
+        return present != null && present.isDeserted();
+    }
+
+    /** Whether a change is too long to be made on an I/O loop. */
+    public static boolean isLong(Effect.Apply change) {
+        return change.updates().sizeBytes() > LONG_CHANGE_BYTES;
+    }
+
+    /** A change waits to be made here. While too much waits, no more is taken from the source. */
+    public void beginApplying(Effect.Apply change) {
+        int bytes = change.updates().sizeBytes();
+        if (waitingBytes.addAndGet(bytes) > APPLY_QUEUE_LIMIT_BYTES) {
+            setOverfull(true);
+        }
+    }
+
+    /** A change was made here, or given up. */
+    public void endApplying(Effect.Apply change) {
+        if (waitingBytes.addAndGet(-change.updates().sizeBytes()) <= APPLY_QUEUE_LIMIT_BYTES) {
+            setOverfull(false);
+        }
+    }
+
+    private synchronized void setOverfull(boolean now) {
+        if (overfull != now) {
+            overfull = now;
+            holdBack();
+        }
+    }
+
+    /** Builds contents of the source beside what is served. */
+    public void build(Executor readers, Runnable building) {
+        try {
+            readers.execute(() -> {
+                try {
+                    building.run();
+                } catch (RuntimeException | Error e) {
+                    step(new Event.InstallFailed(String.valueOf(e.getMessage())));
+                }
+            });
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("{}: not taking contents over any more", database);
+        }
+    }
+
+    private void holdBack() {
+        if (connection == null) {
+            return;
+        } else if (installing || overfull) {
+            connection.pause();
+        } else {
+            connection.resume();
+        }
+    }
+
+    private void setAlarm() {
+        long deadlineMs = closed ? Follower.NEVER : follower.deadlineMs();
+        if (deadlineMs == alarmMs) {
+            return;
+        }
+        if (alarm != null) {
+            alarm.cancel(false);
+        }
+        alarmMs = deadlineMs;
+        alarm = deadlineMs == Follower.NEVER ? null : schedule(Math.max(1, deadlineMs - network.clockMs().getAsLong()));
+    }
+
+    private Future<?> schedule(long delayMs) {
+        try {
+            return network.timer().schedule(() -> {
+                synchronized (this) {
+                    alarmMs = Follower.NEVER;
+                    step(new Event.Tick());
+                }
+            }, delayMs, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException closing) {
+            return null;
+        }
+    }
+
+    /** Follows nobody any more. */
+    public synchronized void close() {
+        disconnect();
+        closed = true;
+        setAlarm();
+    }
+}

@@ -1,0 +1,119 @@
+package dev.understudy.relay.replication;
+
+import dev.understudy.data.monitor.MonitorMethod;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.TableSchema;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a copy is to be to the database that it is a copy of. */
+public sealed interface CopyTerms {
+    /** Whether a table is copied. */
+    boolean wants(String table);
+
+    /** What keeps contents of a schema from being copied; null for nothing. */
+    String obstacle(DatabaseSchema source);
+
+    /** The schema of a copy of contents of a schema. */
+    DatabaseSchema schemaOfCopy(DatabaseSchema source);
+
+    /** The best monitor for it. */
+    MonitorMethod method();
+
+    /** The copy has whatever schema the source has, and all that it holds (ovsdb(7), "Relay"). */
+    record Relay() implements CopyTerms {
+        @Override
+        public boolean wants(String table) {
+            return true;
+        }
+
+        @Override
+        public String obstacle(DatabaseSchema source) {
+            return null;
+        }
+
+        @Override
+        public DatabaseSchema schemaOfCopy(DatabaseSchema source) {
+            return source;
+        }
+
+        @Override
+        public MonitorMethod method() {
+            return MonitorMethod.MONITOR_COND_SINCE;
+        }
+    }
+
+    /**
+     * The copy has a schema of its own, which may have more than that of the source, and some tables of its own (ovsdb(7), "Active-Backup").
+     *
+     * @param serverId what the server that keeps the copy answers to "get_server_id"
+     * @param schema the schema of the copy
+     * @param excludedTables tables that are not copied
+     */
+    record Backup(String serverId, DatabaseSchema schema, Set<String> excludedTables) implements CopyTerms {
+        private static final Logger LOG = LoggerFactory.getLogger("replication");
+
+        public Backup {
+            excludedTables = Set.copyOf(excludedTables);
+        }
+
+        @Override
+        public boolean wants(String table) {
+            return !excludedTables.contains(table);
+        }
+
+        @Override
+        public DatabaseSchema schemaOfCopy(DatabaseSchema source) {
+            return schema;
+        }
+
+        /** Transactions here have ids of their own, so those of the source are of no use. */
+        @Override
+        public MonitorMethod method() {
+            return MonitorMethod.MONITOR_COND;
+        }
+
+        /** The log says it in the words that scripts look for. */
+        @Override
+        public String obstacle(DatabaseSchema source) {
+            if (source.equals(schema)) {
+                return null;
+            }
+            LOG.info("{}: Schema version mismatch, checking if {} can still be replicated or not.", schema.name(), schema.name());
+            String difference = difference(source);
+            LOG.info("{} {} be replicated.", schema.name(), difference == null ? "can" : "cannot");
+            return difference;
+        }
+
+        private String difference(DatabaseSchema source) {
+            for (TableSchema theirs : source.tables()) {
+                TableSchema ours = schema.table(theirs.name());
+                if (!wants(theirs.name())) {
+                    continue;
+                } else if (ours == null) {
+                    return differs(source, "has no table " + theirs.name());
+                }
+                for (ColumnSchema column : theirs.columns()) {
+                    ColumnSchema here = ours.column(column.name());
+                    if (here == null) {
+                        return differs(source, "has no column " + column.name() + " in table " + theirs.name());
+                    } else if (!isSame(here, column)) {
+                        return differs(source, "defines column " + column.name() + " of table " + theirs.name() + " otherwise");
+                    }
+                }
+            }
+            return null;
+        }
+
+        private static boolean isSame(ColumnSchema here, ColumnSchema there) {
+            return here.type().equals(there.type()) && here.isMutable() == there.isMutable() && here.isEphemeral() == there.isEphemeral();
+        }
+
+        private String differs(DatabaseSchema source, String how) {
+            return "the schema of " + schema.name() + " here, version " + schema.version() + ", does not hold that of the source, version "
+                    + source.version() + ": it " + how;
+        }
+    }
+}

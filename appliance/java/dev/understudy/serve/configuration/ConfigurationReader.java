@@ -1,0 +1,245 @@
+package dev.understudy.serve.configuration;
+
+import dev.understudy.data.json.JsonException;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.schema.JsonMembers;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.serve.configuration.DatabaseSettings.ActiveBackup;
+import dev.understudy.serve.configuration.DatabaseSettings.FileKind;
+import dev.understudy.serve.configuration.DatabaseSettings.InFile;
+import dev.understudy.serve.configuration.DatabaseSettings.Relay;
+import dev.understudy.serve.role.CommitPolicy;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * Reads a configuration from JSON text (ovsdb-server(5) of the peer since its version 3.3, "--config-file"). A mistake in what is said of a remote is
+ * logged and passed over; any other mistake refuses the whole text.
+ */
+public final class ConfigurationReader {
+    /** The member with what only Understudy knows: Open vSwitch's server passes over members that it does not know, but not within those that it does. */
+    static final String EXTENSIONS = "understudy";
+
+    private static final byte[] BYTE_ORDER_MARK = "\ufeff".getBytes(StandardCharsets.UTF_8);
+
+    private final JsonReader reader;
+    private final UnaryOperator<String> fileNames;
+    private final SortedMap<String, RemoteSettings> remotes = new TreeMap<>();
+    private final SortedMap<String, DatabaseSettings> databases = new TreeMap<>();
+    private final SortedMap<String, PairOptions> pairs = new TreeMap<>();
+    private SyncSettings sync = SyncSettings.NONE;
+
+    private ConfigurationReader(byte[] text, UnaryOperator<String> fileNames) {
+        this.reader = new JsonReader(withoutByteOrderMark(text));
+        this.fileNames = fileNames;
+    }
+
+    /** Some editors begin a file with a mark that says that it is UTF-8. */
+    private static byte[] withoutByteOrderMark(byte[] text) {
+        int length = BYTE_ORDER_MARK.length;
+        return Arrays.equals(text, 0, Math.min(length, text.length), BYTE_ORDER_MARK, 0, length) ? Arrays.copyOfRange(text, length, text.length) : text;
+    }
+
+    /**
+     * Reads a configuration.
+     *
+     * @param fileNames turns names of files as they are written into those to be used
+     * @throws AdministrationException saying what is wrong
+     */
+    public static Configuration read(byte[] text, UnaryOperator<String> fileNames) {
+        try {
+            return new ConfigurationReader(text, fileNames).read();
+        } catch (JsonException e) {
+            throw new AdministrationException("not JSON: " + e.getMessage(), e);
+        } catch (OvsdbException e) {
+            throw new AdministrationException(e.getMessage(), e);
+        }
+    }
+
+    private Configuration read() {
+        if (reader.peek() != JsonToken.OBJECT) {
+            throw new AdministrationException("must be a JSON object");
+        }
+        boolean hasRemotes = false;
+        boolean hasDatabases = false;
+        reader.beginObject();
+        while (reader.nextMember()) {
+            switch (reader.name()) {
+                case "remotes" -> {
+                    hasRemotes = true;
+                    readPart("remotes", this::readRemote);
+                }
+                case "databases" -> {
+                    hasDatabases = true;
+                    readPart("databases", this::readDatabase);
+                }
+                case "sync_from" -> sync = sync.withSource(string("sync_from"));
+                case "sync_exclude" -> sync = sync.withExcludedTables(ExcludedTables.parse(string("sync_exclude")));
+                case "sync_probe_interval" -> sync = sync.withProbeInterval(Math.toIntExact(reader.readLong()));
+                case "is_backup" -> sync = sync.withBackup(reader.readBoolean());
+                case "is_replica" -> sync = sync.withReplica(reader.readBoolean());
+                case EXTENSIONS -> readExtensions();
+                default -> reader.skipValue();
+            }
+        }
+        reader.expectEnd();
+        if (!hasRemotes || !hasDatabases) {
+            throw new AdministrationException("\"" + (hasRemotes ? "databases" : "remotes") + "\" is missing: it must be there, if only as null");
+        }
+        checkPairs();
+        sync = sync.withBackup(sync.backup());
+        return new Configuration(remotes, databases, pairs, sync);
+    }
+
+    private String string(String member) {
+        if (reader.peek() != JsonToken.STRING) {
+            throw new AdministrationException("\"" + member + "\" must be a string");
+        }
+        return reader.readString();
+    }
+
+    /** What reads the value of one member whose name is told. */
+    private interface MemberReader {
+        void read(String name);
+    }
+
+    /** A mistake in it is told in words that scripts look for, with ours after them. */
+    private void readPart(String member, MemberReader each) {
+        try {
+            readEach(member, each);
+        } catch (AdministrationException | OvsdbException e) {
+            throw new AdministrationException("failed to parse '" + member + "': " + e.getMessage(), e);
+        }
+    }
+
+    private void readEach(String member, MemberReader each) {
+        switch (reader.peek()) {
+            case NULL -> reader.readNull();
+            case OBJECT -> {
+                reader.beginObject();
+                while (reader.nextMember()) {
+                    each.read(reader.name());
+                }
+            }
+            default -> throw new AdministrationException("\"" + member + "\" must be an object or null");
+        }
+    }
+
+    private void readRemote(String target) {
+        RemoteOptionsReader options = new RemoteOptionsReader("remote \"" + target + "\"", true);
+        options.read(reader);
+        remotes.put(target, new RemoteSettings(options.connection(), options.readOnly(), options.role()));
+    }
+
+    private void readDatabase(String name) {
+        if (reader.peek() == JsonToken.NULL) {
+            reader.readNull();
+            databases.put(fileNames.apply(name), InFile.ANY);
+            return;
+        }
+        JsonMembers members = new JsonMembers(reader, "configuration of database \"" + name + "\"");
+        String model = members.find("service-model", JsonToken.STRING) ? reader.readString() : null;
+        DatabaseSettings settings = switch (model) {
+            case null -> InFile.ANY;
+            case "standalone" -> new InFile(FileKind.STANDALONE);
+            case "clustered" -> new InFile(FileKind.CLUSTERED);
+            case "active-backup" -> readActiveBackup(name, members);
+            case "relay" -> {
+                members.require("source", JsonToken.OBJECT);
+                yield new Relay(readSource(name));
+            }
+            default -> throw new AdministrationException("Unrecognized database service model: \"" + model + "\" of database \"" + name + "\"");
+        };
+        members.finish();
+        databases.put(settings instanceof Relay ? name : fileNames.apply(name), settings);
+    }
+
+    private void readExtensions() {
+        readEach(EXTENSIONS, member -> {
+            if (!member.equals("databases")) {
+                throw new AdministrationException("\"" + EXTENSIONS + "\" has an unknown member \"" + member + "\"");
+            }
+            readEach(EXTENSIONS + "\" member \"databases", this::readPair);
+        });
+    }
+
+    private void readPair(String name) {
+        JsonMembers members = new JsonMembers(reader, "configuration of Understudy for database \"" + name + "\"");
+        Long lag = members.find("maximum-lag", JsonToken.NUMBER) ? (Long) reader.readLong() : null;
+        CommitPolicy policy = members.find("commit-policy", JsonToken.STRING)
+                ? parse("commit-policy", name, reader.readString(), text -> CommitPolicies.parse(text, lag)) : null;
+        if (lag != null && (lag <= 0 || !(policy instanceof CommitPolicy.Async))) {
+            throw new AdministrationException("\"maximum-lag\" of database \"" + name + "\": must be 1 or more, beside \"commit-policy\": \"async\"");
+        }
+        PairModel model = members.find("pair-model", JsonToken.STRING)
+                ? parse("pair-model", name, reader.readString(), PairModel::parse) : null;
+        boolean replica = members.find("replica", JsonToken.BOOLEAN) && reader.readBoolean();
+        members.finish();
+        pairs.put(fileNames.apply(name), new PairOptions(policy, model, replica));
+    }
+
+    private static <T> T parse(String member, String database, String text, Function<String, T> parser) {
+        try {
+            return parser.apply(text);
+        } catch (AdministrationException e) {
+            throw new AdministrationException("\"" + member + "\" of database \"" + database + "\": \"" + text + "\": " + e.getMessage(), e);
+        }
+    }
+
+    /** What is said of a pair must be said of a database in a file that is there. */
+    private void checkPairs() {
+        for (String name : pairs.keySet()) {
+            DatabaseSettings settings = databases.get(name);
+            if (settings == null || settings instanceof Relay) {
+                throw new AdministrationException("\"" + EXTENSIONS + "\" speaks of a database \"" + name + "\" that is not among the databases in files");
+            }
+        }
+    }
+
+    private ActiveBackup readActiveBackup(String name, JsonMembers members) {
+        members.require("backup", JsonToken.BOOLEAN);
+        boolean backup = reader.readBoolean();
+        SourceSettings source = members.find("source", JsonToken.OBJECT) ? readSource(name) : null;
+        if (backup && source == null) {
+            throw members.error("a backup needs a 'source'.");
+        }
+        List<String> excluded = members.find("exclude-tables", JsonToken.ARRAY) ? readStrings(members) : List.of();
+        return new ActiveBackup(source, backup, excluded);
+    }
+
+    private List<String> readStrings(JsonMembers members) {
+        List<String> strings = new ArrayList<>();
+        reader.beginArray();
+        while (reader.nextElement()) {
+            if (reader.peek() != JsonToken.STRING) {
+                throw members.typeMismatch("exclude-tables");
+            }
+            strings.add(reader.readString());
+        }
+        return List.copyOf(strings);
+    }
+
+    private SourceSettings readSource(String database) {
+        SourceSettings source = null;
+        boolean several = false;
+        reader.beginObject();
+        while (reader.nextMember()) {
+            several = source != null;
+            String target = reader.name();
+            RemoteOptionsReader options = new RemoteOptionsReader("source \"" + target + "\" of database \"" + database + "\"", false);
+            options.read(reader);
+            source = new SourceSettings(target, options.connection());
+        }
+        if (source == null || several) {
+            throw new AdministrationException("the \"source\" of database \"" + database + "\" must have one member");
+        }
+        return source;
+    }
+}

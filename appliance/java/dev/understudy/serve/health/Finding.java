@@ -1,0 +1,35 @@
+package dev.understudy.serve.health;
+
+import dev.understudy.net.group.Health;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * Something about a database that an operator should know.
+ *
+ * @param subject what it is about; the same for as long as it lasts, while the reason may change
+ * @param health how bad it is; {@link Health#GOOD} when nothing is the matter any more, and somebody should see what is left of it
+ * @param reason what is so, in words
+ * @param remedy what to do about it, with a command; empty when it needs nobody
+ * @param sinceMs since when it is known, in ms since 1970; 0 when it was not remembered
+ */
+public record Finding(String subject, Health health, String reason, String remedy, long sinceMs) {
+    Finding(String subject, Health health, String reason, String remedy) {
+        this(subject, health, reason, remedy, 0);
+    }
+
+    public Finding since(long ms) {
+        return new Finding(subject, health, reason, remedy, ms);
+    }
+
+    /** The reason, and since when it is so. */
+    public String dated() {
+        return reason + (sinceMs == 0 ? "" : ", since " + Instant.ofEpochMilli(sinceMs).truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    /** All of it in one line. */
+    @Override
+    public String toString() {
+        return dated() + (remedy.isEmpty() ? "" : "; " + remedy);
+    }
+}

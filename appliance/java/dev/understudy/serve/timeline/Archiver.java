@@ -1,0 +1,296 @@
+package dev.understudy.serve.timeline;
+
+import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.monitor.HistoryCursor;
+import dev.understudy.data.monitor.HistorySnapshot;
+import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.transact.ServedDatabase;
+import dev.understudy.serve.transact.ServiceModel;
+import dev.understudy.serve.transact.WorkerThreads;
+import dev.understudy.store.archive.Archive;
+import dev.understudy.store.archive.ArchiveException;
+import dev.understudy.store.archive.ArchiveLimits;
+import dev.understudy.store.archive.ArchiveWriter;
+import dev.understudy.store.disk.FilePaths;
+import dev.understudy.store.disk.IoErrors;
+import dev.understudy.store.record.Pace;
+import dev.understudy.store.record.PastRows;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the archive of one database up to date, on a thread of its own. Thread-safe. */
+public final class Archiver implements AutoCloseable {
+    /** A commit is archived after this time, or as soon as this many wait: long before a restart could not read it from the database's file any more. */
+    private static final int PERIOD_MS = 1_000;
+    private static final int BATCH_TRANSACTIONS = 2_000;
+    /** How much heap the commits may take that a failing archive has not taken, and for how long they may exceed that. Then they become a gap. */
+    private static final long BACKLOG_LIMIT_BYTES = Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 8);
+    private static final int BACKLOG_PATIENCE_PERIODS = 5;
+    /** Each schema that waits holds a whole database in memory. */
+    private static final int BACKLOG_LIMIT_SCHEMAS = 3;
+    private static final long STALL_MS = 10_000;
+    private static final int MOMENT_LIMIT_MS = 2_000;
+    private static final int FLUSH_LIMIT_MS = 5_000;
+    /** On the database's file system, the archive leaves this much free, and room for two more copies of the database. */
+    private static final long RESERVE_BYTES = 64 << 20;
+    private static final int RESERVE_COPIES = 2;
+    private static final Logger LOG = LoggerFactory.getLogger("archive");
+
+    private final Path directory;
+    private final Path file;
+    private final ArchiveLimits limits;
+    private final Executor thread;
+    private final Executor snapshots;
+    private final ScheduledFuture<?> ticking;
+    /** Oldest first. A conversion adds one. */
+    private final Deque<Source> sources = new ConcurrentLinkedDeque<>();
+    private final AtomicBoolean isQueued = new AtomicBoolean();
+    /** When the thread, and the one for periodic snapshots, last made progress; 0 while they are idle. */
+    private final AtomicLong progressMs = new AtomicLong();
+    private final AtomicLong snapshotProgressMs = new AtomicLong();
+    private volatile String failure;
+    private volatile String snapshotFailure;
+    private volatile boolean isLinked;
+    private volatile boolean isClosed;
+    /** Used by the timer. */
+    private int backlogPeriods;
+    /** Used by the thread. Null after a failure. */
+    private ArchiveWriter writer;
+    private boolean hasDirectory;
+    private CompletableFuture<Void> snapshot = CompletableFuture.completedFuture(null);
+
+    private record Source(ServedDatabase database, HistoryCursor cursor) {}
+
+    /** @param file the database's */
+    public Archiver(Path directory, Path file, ArchiveLimits limits, WorkerThreads threads) {
+        this.directory = directory;
+        this.file = file;
+        this.limits = limits;
+        this.thread = threads.database("archive");
+        this.snapshots = threads.database("archive-snapshot");
+        this.ticking = threads.timer().scheduleWithFixedDelay(this::tick, PERIOD_MS, PERIOD_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Archives this database from now on. A conversion brings another one. */
+    public void follow(ServedDatabase database) {
+        sources.add(new Source(database, new HistoryCursor(database.history())));
+        database.observe(changes -> {
+            if (database.history().head().sequence() % BATCH_TRANSACTIONS == 0) {
+                runSoon();
+            }
+        });
+        runSoon();
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    /** Why the archive is not kept as it should be; or null. Does not wait. */
+    public String trouble() {
+        long nowMs = nowMs();
+        boolean isStalled = Stream.of(progressMs.get(), snapshotProgressMs.get()).anyMatch(ms -> ms != 0 && nowMs - ms > STALL_MS);
+        String reason = isStalled ? "its disk does not respond" : failure != null ? failure : snapshotFailure;
+        return reason == null ? null : "the archive " + directory + " is not up to date: " + reason;
+    }
+
+    private static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /** Archives what is committed. Returns why that may not be done when it returns, or null. */
+    public String flush() {
+        // The second round starts a gap that the first has seen coming.
+        boolean isDone = CompletableFuture.runAsync(this::run, thread).thenRunAsync(this::run, thread).thenApply(done -> true)
+                .completeOnTimeout(false, FLUSH_LIMIT_MS, TimeUnit.MILLISECONDS).join();
+        String trouble = trouble();
+        return trouble != null ? trouble : !isDone ? "the archive is busy, and lacks the latest transactions"
+                : isLinked ? null : "this server has not caught up with the others yet, so its archive may lack the latest transactions";
+    }
+
+    /** The archive with all that is committed, and the database. It waits for the disk. */
+    public Timeline timeline() {
+        String lag = flush();
+        return new Timeline(Archive.open(directory), sources.getLast().database(), lag);
+    }
+
+    /** Reads every file. Returns what is damaged or missing. */
+    public List<String> check() {
+        try {
+            return Archive.open(directory).check();
+        } catch (ArchiveException e) {
+            return List.of(e.getMessage());
+        }
+    }
+
+    private void tick() {
+        boolean isFull = sources.size() > BACKLOG_LIMIT_SCHEMAS || sources.stream().mapToLong(each -> each.cursor().lagBytes()).sum() > BACKLOG_LIMIT_BYTES;
+        backlogPeriods = isFull ? backlogPeriods + 1 : 0;
+        if (backlogPeriods > BACKLOG_PATIENCE_PERIODS) {
+            LOG.warn("{}: too many transactions wait for the archive; it will have a gap", directory);
+            Source last = sources.getLast();
+            sources.removeIf(each -> each != last && each != sources.getLast());
+            last.cursor().skipAll();
+        }
+        runSoon();
+    }
+
+    private void runSoon() {
+        if (isQueued.compareAndSet(false, true)) {
+            thread.execute(() -> {
+                isQueued.set(false);
+                run();
+            });
+        }
+    }
+
+    private void run() {
+        if (isClosed || sources.isEmpty()) {
+            return;
+        }
+        progressMs.set(nowMs());
+        try {
+            open();
+            for (Source first = sources.getFirst(); first != sources.getLast() && archive(first); first = sources.getFirst()) {
+                sources.remove(first);
+            }
+            if (sources.size() == 1) {
+                archive(sources.getFirst());
+            }
+            writer.flush();
+            report(writer.isOversized() ? "its last snapshot and the segments after it take more than --archive-max-size" : null);
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("{}: cannot be written", directory, e);
+            report(e instanceof IOException io ? IoErrors.reason(io) : e.toString());
+            closeWriter();
+        } finally {
+            progressMs.set(0);
+        }
+    }
+
+    private void report(String reason) {
+        if (reason != null && !reason.equals(failure)) {
+            LOG.warn("the archive {} is not up to date: {}", directory, reason);
+        } else if (reason == null && failure != null) {
+            LOG.info("the archive {} is written again", directory);
+        }
+        failure = reason;
+    }
+
+    /** A directory that goes away while the server runs may be an unmounted disk, so only a start creates it. */
+    private void open() throws IOException {
+        if (writer != null && !writer.isInPlace()) {
+            LOG.warn("the files of the archive {} were removed or replaced", directory);
+            closeWriter();
+        }
+        if (!hasDirectory) {
+            boolean isShared = Files.exists(file) && Files.getPosixFilePermissions(file).contains(PosixFilePermission.GROUP_READ);
+            Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(isShared ? "rwxr-x---" : "rwx------")));
+            hasDirectory = true;
+        }
+        if (Files.notExists(directory)) {
+            throw new IOException("the directory is missing");
+        }
+        long reserveBytes = RESERVE_BYTES + RESERVE_COPIES * file.toFile().length();
+        if (directory.toFile().getUsableSpace() < reserveBytes
+                && Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(FilePaths.directory(file), "unix:dev"))) {
+            throw new IOException("the disk is nearly full, and the rest is left to the database");
+        }
+        if (writer == null) {
+            // A snapshot of the last writer must not appear among the files of the next.
+            snapshot.join();
+            writer = new ArchiveWriter(directory, limits, System::currentTimeMillis);
+        }
+    }
+
+    /** Returns false if it has to be tried again. */
+    private boolean archive(Source source) throws IOException {
+        ServedDatabase database = source.database();
+        if (!database.model().hasContents()) {
+            return true;
+        }
+        HistoryCursor.Steps steps = source.cursor().peek(database.history().head());
+        boolean isSnapshotDue = snapshot.isDone() && writer.needsSnapshot();
+        DatabaseSnapshot contents = null;
+        boolean isSettled = isSettled(database.model());
+        if (isSnapshotDue || !Continuation.isPlain(writer, steps)) {
+            HistorySnapshot moment = database.awaitMoment(MOMENT_LIMIT_MS);
+            if (moment == null) {
+                return false;
+            }
+            steps = source.cursor().peek(moment.commit());
+            contents = moment.snapshot();
+        }
+        new Continuation(writer, steps, contents, new Pace(() -> noteProgress(progressMs, true))).append(isSettled);
+        writer.flush();
+        source.cursor().pass(steps);
+        isLinked = steps.end().equals(writer.end());
+        if (isSnapshotDue && isLinked && writer.needsSnapshot()) {
+            beginSnapshot(writer.beginSnapshot(new PastRows(contents, List.of(), Pace.full())));
+        }
+        return true;
+    }
+
+    /** Whether the server has everything that was committed before it started. */
+    private static boolean isSettled(ServiceModel model) {
+        return model.service() == null ? model.isAvailable() : model.service() instanceof ClientService.Active && !model.execution().holdsCommits();
+    }
+
+    private static boolean noteProgress(AtomicLong progress, boolean result) {
+        progress.set(nowMs());
+        return result;
+    }
+
+    private void beginSnapshot(ArchiveWriter.PendingSnapshot pending) {
+        snapshot = CompletableFuture.runAsync(() -> {
+            try {
+                snapshotProgressMs.set(nowMs());
+                pending.write(new Pace(() -> noteProgress(snapshotProgressMs, isClosed || failure != null)));
+                snapshotFailure = null;
+            } catch (IOException | RuntimeException e) {
+                snapshotFailure = "a snapshot failed: " + (e instanceof IOException io ? IoErrors.reason(io) : e.toString());
+                LOG.warn("{}: {}", directory, snapshotFailure);
+                snapshotProgressMs.set(0);
+                // The next attempt waits for this one, and closes a segment.
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(STALL_MS));
+            } finally {
+                snapshotProgressMs.set(0);
+            }
+        }, snapshots);
+    }
+
+    private void closeWriter() {
+        try (ArchiveWriter _ = writer) {
+            writer = null;
+        } catch (IOException e) {
+            LOG.debug("{}: cannot be closed", directory, e);
+        }
+    }
+
+    /** Waits a little for what is committed. */
+    @Override
+    public void close() {
+        ticking.cancel(false);
+        CompletableFuture.runAsync(() -> {
+            run();
+            isClosed = true;
+            closeWriter();
+        }, thread).completeOnTimeout(null, FLUSH_LIMIT_MS, TimeUnit.MILLISECONDS).join();
+    }
+}

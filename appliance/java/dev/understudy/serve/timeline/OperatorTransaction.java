@@ -1,0 +1,185 @@
+package dev.understudy.serve.timeline;
+
+import dev.understudy.data.engine.AccessControl;
+import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.EffortLimit;
+import dev.understudy.data.engine.TransactOutcome;
+import dev.understudy.data.engine.TransactRequest;
+import dev.understudy.data.engine.TransactionContext;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.JsonRpcWriter;
+import dev.understudy.serve.transact.Execution;
+import dev.understudy.serve.transact.MessageId;
+import dev.understudy.serve.transact.PendingTransaction;
+import dev.understudy.serve.transact.ServedDatabase;
+import dev.understudy.store.archive.ArchiveException;
+import dev.understudy.store.storage.RowDifference;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** The transaction of an undo or a restore. It takes the way of a client's transaction, so a cluster's follower forwards it. */
+final class OperatorTransaction implements PendingTransaction.Client {
+    private static final int ANSWER_LIMIT_SECONDS = 120;
+    private static final String UNKNOWN = "it is not known whether the change was committed; check with \"understudy log\" on the active server or leader";
+
+    private final ServedDatabase database;
+    private final String origin;
+    private final JsonRpcMessage request;
+    /** Null if the outcome is unknown. */
+    private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+
+    /** The database has refused the transaction, and nothing has changed. */
+    static final class RefusedException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final String tag;
+
+        RefusedException(String tag, String details) {
+            super(details.isEmpty() ? tag : tag + ": " + details);
+            this.tag = tag;
+        }
+
+        /** Whether a guard has failed: a row has changed since the plan was made. */
+        boolean isOutdated() {
+            return tag.equals(ErrorTag.TIMED_OUT.word());
+        }
+
+        boolean isReadOnly() {
+            return tag.equals(ErrorTag.NOT_ALLOWED.word());
+        }
+    }
+
+    /** @param isGuarded whether it fails if the values that it touches have changed meanwhile */
+    OperatorTransaction(ServedDatabase database, List<RowDifference> rows, boolean isGuarded, String comment, String origin) {
+        this.database = database;
+        this.origin = origin;
+        JsonWriter text = new JsonWriter();
+        JsonRpcWriter.beginRequest(text, 0, "transact");
+        text.beginArray().value(database.name());
+        if (isGuarded) {
+            rows.forEach(row -> row.writeGuard(text));
+        }
+        rows.forEach(row -> row.writeOperations(text));
+        text.beginObject().name("op").value("comment").name("comment").value(comment).endObject();
+        text.beginObject().name("op").value("commit").name("durable").value(true).endObject().endArray();
+        JsonRpcWriter.endRequest(text);
+        this.request = JsonRpcMessage.parse(text.toByteArray());
+    }
+
+    /** Executes it on the writer and reverts it, unseen. Returns what it would change, with garbage collection and dropped weak references. */
+    Changes rehearse() throws RefusedException {
+        JsonWriter results = new JsonWriter();
+        Execution execution = database.model().execution();
+        CompletableFuture<Changes> effects = CompletableFuture.supplyAsync(() -> {
+            Database contents = execution.transactor().database();
+            TransactionContext context = new TransactionContext(false, false, lock -> false, AccessControl.NONE, 0, EffortLimit.UNLIMITED);
+            if (!(TransactRequest.execute(contents, context, request.params(), results) instanceof TransactOutcome.Committed committed)) {
+                return Changes.NONE;
+            }
+            contents.revert(committed.changes());
+            return committed.changes();
+        }, execution::executeLong).completeOnTimeout(null, ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS);
+        if (effects.join() == null) {
+            throw new ArchiveException("nothing was changed: the database does not respond; see \"understudy status\"");
+        }
+        requireSuccess(new JsonReader(results.toByteArray()));
+        return effects.join();
+    }
+
+    void commit() throws RefusedException {
+        MessageId id = new MessageId(request.text(), request.idFrom(), request.idTo());
+        database.model().transact(new PendingTransaction(this, database, request, id, System.nanoTime()), null);
+        byte[] text = answer.completeOnTimeout(null, ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS).join();
+        JsonRpcMessage reply = text == null ? null : JsonRpcMessage.parse(text);
+        if (reply != null && !reply.hasResult()) {
+            requireNoError(reply.error());
+        }
+        if (reply == null || !reply.hasResult()) {
+            throw new ArchiveException(UNKNOWN);
+        }
+        requireSuccess(reply.result());
+    }
+
+    private static void requireSuccess(JsonReader results) throws RefusedException {
+        results.beginArray();
+        while (results.nextElement()) {
+            requireNoError(results);
+        }
+    }
+
+    private static void requireNoError(JsonReader result) throws RefusedException {
+        if (result.peek() != JsonToken.OBJECT) {
+            result.skipValue();
+            return;
+        }
+        String tag = null;
+        String details = "";
+        result.beginObject();
+        while (result.nextMember()) {
+            switch (result.name()) {
+                case "error" -> tag = result.readString();
+                case "details" -> details = result.readString();
+                default -> result.skipValue();
+            }
+        }
+        if (tag != null) {
+            throw new RefusedException(tag, details);
+        }
+    }
+
+    @Override
+    public String origin() {
+        return origin;
+    }
+
+    @Override
+    public String description() {
+        return "the control socket";
+    }
+
+    @Override
+    public boolean holdsLock(String lock) {
+        return false;
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return false;
+    }
+
+    @Override
+    public AccessControl accessTo(Database contents) {
+        return AccessControl.NONE;
+    }
+
+    @Override
+    public void answer(PendingTransaction transaction, byte[] text, int from, int to) {
+        answer.complete(Arrays.copyOfRange(text, from, to));
+    }
+
+    @Override
+    public void canceled(PendingTransaction transaction) {
+        answer.complete(null);
+    }
+
+    @Override
+    public void outcomeUnknown(PendingTransaction transaction) {
+        answer.complete(null);
+    }
+
+    /** It brings only this one transaction. */
+    @Override
+    public void stopReading() {
+    }
+
+    @Override
+    public void goOnReading() {
+    }
+}

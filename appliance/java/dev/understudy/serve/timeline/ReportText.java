@@ -1,0 +1,120 @@
+package dev.understudy.serve.timeline;
+
+import dev.understudy.data.engine.ClientIdentity;
+import dev.understudy.data.engine.Provenance;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.BaseType;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.ColumnType;
+import dev.understudy.data.schema.DatumText;
+import dev.understudy.data.value.Atom;
+import dev.understudy.data.value.AtomMap;
+import dev.understudy.data.value.AtomSet;
+import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.archive.RowDelta;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats a {@link Report} for people. Clients choose most of the text, so no line holds a control character. */
+public record ReportText(Report report) {
+    private static final String INDENT = "    ";
+
+    public String text() {
+        List<String> lines = new ArrayList<>();
+        for (Report.Item item : report.items()) {
+            switch (item) {
+                case Report.Notice notice -> lines.add("-- " + notice.text());
+                case Report.Entry entry when entry.id() == null -> lines.addAll(body(entry));
+                case Report.Entry entry -> {
+                    lines.add(heading(entry.id(), entry.provenance(), report.times()));
+                    body(entry).forEach(line -> lines.add(INDENT + line));
+                }
+            }
+        }
+        return lines.stream().map(line -> ClientIdentity.printable(line) + "\n").collect(Collectors.joining());
+    }
+
+    static String heading(String id, Provenance provenance, TimeText times) {
+        return times.format(provenance.dateMs()) + "  " + id + "  " + client(provenance);
+    }
+
+    public static String client(Provenance provenance) {
+        return provenance.client().isEmpty() ? "(client not recorded)" : provenance.client();
+    }
+
+    /** The comment, the summary and the rows. */
+    public List<String> body(Report.Entry entry) {
+        List<String> lines = new ArrayList<>();
+        if (entry.provenance() != null && !entry.provenance().comment().isEmpty()) {
+            lines.add("comment: " + new JsonWriter().value(entry.provenance().comment()));
+        }
+        if (entry.rows().size() != 1 || entry.rowCount() != 1) {
+            entry.counts().forEach(count -> lines.add(summary(count)));
+        }
+        entry.rows().forEach(row -> addRow(row, lines));
+        if (!entry.rows().isEmpty() && entry.rows().size() < entry.rowCount()) {
+            lines.add("and " + (entry.rowCount() - entry.rows().size()) + " more rows; raise --limit to see them");
+        }
+        return lines.stream().map(ClientIdentity::printable).toList();
+    }
+
+    private String summary(Report.Count count) {
+        String examples = count.examples().stream().map(row -> name(row.uuid())).collect(Collectors.joining(", "));
+        return count.table() + ": " + count.rows() + " " + count.action() + " (" + examples + (count.rows() > count.examples().size() ? ", ...)" : ")");
+    }
+
+    private String name(UuidAtom row) {
+        return Objects.requireNonNullElseGet(report.names().of(row), row::toString);
+    }
+
+    static String row(String table, UuidAtom uuid, Names names) {
+        return table + " " + (names.of(uuid) == null ? uuid.toString() : names.of(uuid) + " (" + uuid + ")");
+    }
+
+    private void addRow(RowDelta row, List<String> lines) {
+        lines.add(row.action() + " " + row(row.table().name(), row.uuid(), report.names()));
+        for (ColumnSchema column : row.table().columns()) {
+            if (row.concerns(column)) {
+                lines.add(INDENT + column.name() + ": " + change(row, column));
+            }
+        }
+    }
+
+    private String change(RowDelta row, ColumnSchema column) {
+        ColumnType type = column.type();
+        if (row.isInsert() || row.isDelete()) {
+            return value(type, (row.isInsert() ? row.added() : row.removed())[column.index()]);
+        }
+        Datum removed = row.removed()[column.index()];
+        Datum added = row.added()[column.index()];
+        if (type.max() == 1 || !removed.isEmpty() && !added.isEmpty() && type.isMap()) {
+            return value(type, removed) + " -> " + value(type, added);
+        }
+        return Stream.of(removed.isEmpty() ? null : "removed " + value(type, removed), added.isEmpty() ? null : "added " + value(type, added))
+                .filter(Objects::nonNull).collect(Collectors.joining(", "));
+    }
+
+    private String value(ColumnType type, Datum value) {
+        List<String> elements = new ArrayList<>();
+        if (value instanceof AtomMap map) {
+            for (int i = 0; i < Math.min(map.size(), Names.ELEMENTS_LIMIT); i++) {
+                elements.add(atom(type.key(), map.key(i)) + "=" + atom(type.value(), map.value(i)));
+            }
+        } else {
+            for (Iterator<Atom> atoms = AtomSet.iterator(value); atoms.hasNext() && elements.size() < Names.ELEMENTS_LIMIT; ) {
+                elements.add(atom(type.key(), atoms.next()));
+            }
+        }
+        String text = String.join(", ", elements) + (elements.size() < value.size() ? ", and " + (value.size() - elements.size()) + " more" : "");
+        return type.isMap() ? "{" + text + "}" : type.max() == 1 && value.size() == 1 ? text : "[" + text + "]";
+    }
+
+    private String atom(BaseType type, Atom atom) {
+        return type.reference() != null ? name((UuidAtom) atom) : DatumText.of(ColumnType.scalar(type), atom);
+    }
+}

@@ -1,0 +1,133 @@
+package dev.understudy.serve.timeline;
+
+import dev.understudy.data.engine.ClientIdentity;
+import dev.understudy.data.engine.Provenance;
+import dev.understudy.store.archive.ArchiveException;
+import dev.understudy.store.archive.RowDelta;
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** The arguments of a command about the past. A wrong one is an {@link ArchiveException}. */
+public final class Request {
+    static final int DEFAULT_LIMIT = 100;
+    /** The answer is one message in memory. */
+    private static final int LIMIT_MAX = 1_000_000;
+    /** Every command takes these. The last three are for the program that passes a user's command on. */
+    private static final List<String> COMMON = List.of("db", "limit", "json", "zone", "now", "user");
+    private static final List<String> FLAGS = List.of("json", "yes");
+
+    private final Kind kind;
+    private final Map<String, String> options = new HashMap<>();
+    private final List<String> operands = new ArrayList<>();
+    private final TimeText times;
+    private final int limit;
+
+    public enum Kind {
+        LOG("[TABLE/ROW] [--since=TIME] [--until=TIME] [--table=TABLE] [--client=NAME]", 0, 1, "since until table client"),
+        SHOW("ID [--table=TABLE]", 1, 1, "table"),
+        DIFF("FROM [TO] [--table=TABLE]", 1, 2, "table"),
+        UNDO("ID[..ID]... [--client=NAME] [--yes]", 1, Integer.MAX_VALUE, "client yes"),
+        RESTORE("--to=TIME|ID [--yes]", 0, 0, "to yes");
+
+        private final String usage;
+        private final int fewest;
+        private final int most;
+        private final String options;
+
+        Kind(String usage, int fewest, int most, String options) {
+            this.usage = usage;
+            this.fewest = fewest;
+            this.most = most;
+            this.options = options;
+        }
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        public String usage() {
+            return usage + " [--db=DB] [--limit=N] [--json]";
+        }
+
+        /** The names of its own options. */
+        public List<String> options() {
+            return List.of(options.split(" "));
+        }
+
+        public boolean writes() {
+            return this == UNDO || this == RESTORE;
+        }
+    }
+
+    public Request(Kind kind, List<String> arguments) {
+        this.kind = kind;
+        arguments.forEach(this::read);
+        if (operands.size() < kind.fewest || operands.size() > kind.most || kind == Kind.RESTORE && option("to") == null) {
+            throw new ArchiveException("usage: " + kind.word() + " " + kind.usage());
+        }
+        limit = (int) number("limit", DEFAULT_LIMIT, LIMIT_MAX);
+        try {
+            ZoneId zone = option("zone") == null ? ZoneId.systemDefault() : ZoneId.of(option("zone"));
+            times = new TimeText(zone, number("now", System.currentTimeMillis(), Long.MAX_VALUE));
+        } catch (DateTimeException e) {
+            throw new ArchiveException("--zone: " + e.getMessage(), e);
+        }
+    }
+
+    private void read(String argument) {
+        if (!argument.startsWith("--")) {
+            operands.add(argument);
+            return;
+        }
+        String[] parts = argument.substring(2).split("=", 2);
+        if (!COMMON.contains(parts[0]) && !kind.options().contains(parts[0]) || FLAGS.contains(parts[0]) == (parts.length == 2)) {
+            throw new ArchiveException(kind.word() + " does not take " + argument + "; usage: " + kind.word() + " " + kind.usage());
+        }
+        options.put(parts[0], parts[parts.length - 1]);
+    }
+
+    private long number(String name, long absent, long most) {
+        String text = option(name);
+        if (text != null && !(text.matches("[1-9][0-9]{0,17}") && Long.parseLong(text) <= most)) {
+            throw new ArchiveException("--" + name + " must be a number from 1 to " + most);
+        }
+        return text == null ? absent : Long.parseLong(text);
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    /** Null if it is not given. */
+    public String option(String name) {
+        return options.get(name);
+    }
+
+    List<String> operands() {
+        return operands;
+    }
+
+    TimeText times() {
+        return times;
+    }
+
+    /** How many transactions, or how many rows, are shown. */
+    int limit() {
+        return limit;
+    }
+
+    boolean isOfClient(Provenance provenance) {
+        return option("client") == null || ClientIdentity.matches(provenance.client(), option("client"));
+    }
+
+    /** The rows of the table that was asked for, or all. */
+    List<RowDelta> ofTable(Collection<RowDelta> rows) {
+        return rows.stream().filter(row -> option("table") == null || row.table().name().equalsIgnoreCase(option("table"))).toList();
+    }
+}

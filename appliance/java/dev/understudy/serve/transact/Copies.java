@@ -1,0 +1,24 @@
+package dev.understudy.serve.transact;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** The other servers with which one database compares its contents. Thread-safe. */
+public interface Copies {
+    /** Carries a JSON object to another server's verifier, and its answer back. */
+    interface Channel {
+        /** Does not block. The result fails, with a reason for operators, if that server cannot answer. */
+        CompletableFuture<byte[]> ask(byte[] question);
+    }
+
+    /** By the names that operators know. */
+    Map<String, Channel> others();
+
+    /** Whether this copy is wrong whenever it differs from another one. Otherwise that takes a majority. */
+    default boolean isCache() {
+        return false;
+    }
+
+    /** This copy is wrong. The server stops counting on it, and takes a fresh one if it may. Does not block. */
+    void discard(String reason);
+}

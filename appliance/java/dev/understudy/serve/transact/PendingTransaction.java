@@ -1,0 +1,218 @@
+package dev.understudy.serve.transact;
+
+import dev.understudy.data.engine.AccessControl;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.EffortLimit;
+import dev.understudy.data.engine.TransactionContext;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.JsonRpcWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** A "transact" request that has not been answered yet. */
+public final class PendingTransaction {
+    /**
+     * By what another server judges a client in the place of this one.
+     *
+     * @param role the role by which access control judges it; empty for none
+     * @param name the common name in its certificate, or null
+     * @param locks those that it holds, with the numbers of its requests for them
+     */
+    public record Identity(String role, String name, Map<String, Long> locks) {
+        static final Identity NONE = new Identity("", null, Map.of());
+    }
+
+    /** Who asked for a transaction and gets the answer. */
+    public interface Client {
+        /** Whether the client holds a lock. */
+        boolean holdsLock(String lock);
+
+        /** Whether the client may change nothing. */
+        boolean isReadOnly();
+
+        /** What the client may change in a database. */
+        AccessControl accessTo(Database database);
+
+        /** What another server must know of the client that decides on its transactions. */
+        default Identity identity() {
+            return Identity.NONE;
+        }
+
+        /** Counts time that was spent on one of its transactions. Any thread may call. */
+        default void addWork(long durationNs) { }
+
+        /** Who the client is, in the form of {@link dev.understudy.data.engine.ClientIdentity}. Any thread may call. */
+        default String origin() {
+            return "";
+        }
+
+        /** What the log calls the client. */
+        default String description() {
+            return "a client";
+        }
+
+        /** Takes the answer: one message in {@code text[from, to)}, which may be used for something else afterwards. Any thread may call. */
+        void answer(PendingTransaction transaction, byte[] text, int from, int to);
+
+        /** Takes an answer that is long and still to be made for the most part. Any thread may call. */
+        default void answer(PendingTransaction transaction, LongAnswer answer) {
+            byte[] text = answer.whole();
+            answer(transaction, text, 0, text.length);
+        }
+
+        /** The transaction was withdrawn while it waited; there is no answer. Any thread may call. */
+        void canceled(PendingTransaction transaction);
+
+        /** Nobody knows whether the transaction outlives a failover, so nothing can be answered any more. Any thread may call. */
+        void outcomeUnknown(PendingTransaction transaction);
+
+        /** Replies to later requests may leave before the answer of a transaction, which waits for something that may take long. Any thread may call. */
+        default void othersMayPass() {
+        }
+
+        /** Brings no more transactions until {@link #goOnReading}, apart from those that are on their way. Any thread may call. */
+        void stopReading();
+
+        /** Brings transactions again. Any thread may call. */
+        void goOnReading();
+    }
+
+    /** What became of a transaction, beyond its answer. */
+    public enum Fate {
+        /** Nothing that anybody but its client must know. */
+        PLAIN,
+        /** It changed something. */
+        CHANGED,
+        /** It was refused because it would change something, which another server may do now. */
+        FOR_ANOTHER_SERVER,
+        /** The same at a server that does not know whether it is still the active one. */
+        PERHAPS_FOR_ANOTHER_SERVER
+    }
+
+    /** A request longer than this is not executed on an I/O loop. */
+    private static final int LONG_REQUEST_BYTES = 64 << 10;
+
+    /** How every answer with results ends. */
+    private static final byte[] RESULTS_END = "],\"error\":null}".getBytes(StandardCharsets.US_ASCII);
+
+    private final Client client;
+    private final ServedDatabase database;
+    private final JsonRpcMessage request;
+    private final MessageId id;
+    private final long startNs;
+    private volatile boolean passable;
+    private boolean takesLong;
+    private Fate fate = Fate.PLAIN;
+    /** Null unless it differs from that of the client. */
+    private String origin;
+
+    /** @param startNs when the request came in, on the clock of the database */
+    public PendingTransaction(Client client, ServedDatabase database, JsonRpcMessage request, MessageId id, long startNs) {
+        this.client = client;
+        this.database = database;
+        this.request = request;
+        this.id = id;
+        this.startNs = startNs;
+    }
+
+    public Client client() {
+        return client;
+    }
+
+    /** Who has requested this, for its record. */
+    public String origin() {
+        return origin == null ? client.origin() : origin;
+    }
+
+    /** For a transaction that another server has forwarded. Call before submitting it. */
+    public void setOrigin(String forwarded) {
+        origin = forwarded;
+    }
+
+    public ServedDatabase database() {
+        return database;
+    }
+
+    public JsonRpcMessage request() {
+        return request;
+    }
+
+    public MessageId id() {
+        return id;
+    }
+
+    /** When the request came in, on the clock of the database in nanoseconds. */
+    public long startNs() {
+        return startNs;
+    }
+
+    /** Has replies to later requests not wait for the answer, because that waits for something that may take long. */
+    void letOthersPass() {
+        passable = true;
+        client.othersMayPass();
+    }
+
+    /** Whether replies to later requests need not wait for the answer. Any thread may ask. */
+    public boolean isPassable() {
+        return passable;
+    }
+
+    boolean isLong() {
+        return takesLong || request.text().length > LONG_REQUEST_BYTES;
+    }
+
+    /** Notes that the execution has to look at many rows, or returns much. */
+    void setTakesLong() {
+        takesLong = true;
+    }
+
+    /** Known when it is answered. */
+    public Fate fate() {
+        return fate;
+    }
+
+    public void setFate(Fate known) {
+        fate = known;
+    }
+
+    public JsonReader params() {
+        return request.params();
+    }
+
+    TransactionContext context(Database database, boolean databaseReadOnly, boolean reserved, long nowMs, EffortLimit effort) {
+        return new TransactionContext(databaseReadOnly || client.isReadOnly(), reserved, client::holdsLock, client.accessTo(database),
+                nowMs - TimeUnit.NANOSECONDS.toMillis(startNs), effort);
+    }
+
+    /** Tells the client that nobody knows what became of this. */
+    public void giveUp() {
+        JsonWriter writer = new JsonWriter(64);
+        JsonRpcWriter.beginError(writer, request);
+        writer.value("canceled");
+        JsonRpcWriter.endError(writer);
+        client.answer(this, writer.array(), 0, writer.length());
+    }
+
+    /** Tells the client that this is refused, and why. */
+    public void refuse(OvsdbException error) {
+        JsonWriter writer = new JsonWriter(128);
+        JsonRpcWriter.beginError(writer, request);
+        error.write(writer);
+        JsonRpcWriter.endError(writer);
+        client.answer(this, writer.array(), 0, writer.length());
+    }
+
+    /** An answer with one more result, the error. */
+    static byte[] withError(byte[] answer, OvsdbException error) {
+        JsonWriter writer = new JsonWriter(answer.length + 256);
+        writer.raw(answer, 0, answer.length - RESULTS_END.length);
+        error.write(writer);
+        writer.endArray();
+        JsonRpcWriter.endReply(writer);
+        return writer.toByteArray();
+    }
+}

@@ -1,0 +1,453 @@
+package dev.understudy.serve.transact;
+
+import dev.understudy.base.vlog.Level;
+import dev.understudy.base.vlog.RateLimit;
+import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.EffortLimit;
+import dev.understudy.data.engine.OperationSurvey;
+import dev.understudy.data.engine.TransactOutcome;
+import dev.understudy.data.engine.TransactRequest;
+import dev.understudy.data.engine.TransactionContext;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.net.wire.JsonRpcWriter;
+import dev.understudy.serve.role.ClientService;
+import dev.understudy.store.record.HistoryEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes the transactions of one database in batches: all of a batch are executed, then written to the journal in one piece, then shown to monitors
+ * and answered, or held until they are committed. When the writing fails, the whole batch is undone, and its transactions are executed and written one
+ * by one, so that each is answered with what became of it.
+ */
+public final class Transactor {
+    /** What a transaction may take on an I/O loop. */
+    private static final EffortLimit ON_LOOP = new EffortLimit(4096, 1 << 20);
+    /** What one may take on a thread of its own that not only reads: its results are held, a few times over, until its changes are written. */
+    private static final EffortLimit ON_THREAD = new EffortLimit(Integer.MAX_VALUE, Math.clamp(Runtime.getRuntime().maxMemory() / 8, 1 << 20, 1 << 30));
+    private static final Logger LOG = LoggerFactory.getLogger("transaction");
+    private static final RateLimit FAILED_WRITES = new RateLimit(5, 5);
+
+    private final boolean reserved;
+    private final Journal journal;
+    private final CommitListener listener;
+    private final Execution.Means means;
+    private final Consumer<PendingTransaction> retry;
+
+    private final ReleaseGate gate = new ReleaseGate();
+    private final List<Runnable> afterBatch = new ArrayList<>();
+    private final WaitingTransactions waiting;
+    private final Admission admission = new Admission(gate);
+    /** Who decides on what may change something, or null when that is decided here. */
+    private Execution.Elsewhere elsewhere;
+    private Database database;
+    private Batch batch;
+    /** Told when something is in the journal, before it is released. */
+    private Consumer<Batch> written = executed -> { };
+    /** The index in the journal of the last change that the database holds and that is not in the batch. */
+    private long index;
+    /** Whether something is to be done before anything else is executed. */
+    private boolean batchIsOver;
+    /** Whether something was shown since those who watch were told. */
+    private boolean shown;
+
+    /**
+     * @param reserved whether the database is one of the server's own, which clients may not change
+     * @param alwaysDurable whether every transaction is answered only when it is on stable storage
+     * @param elsewhere who gets the transactions that may change something, or null when they are committed here
+     * @param retry has a transaction executed again; any thread may call
+     */
+    Transactor(Database database, Journal journal, CommitListener listener, boolean reserved, boolean alwaysDurable, Execution.Means means,
+            Execution.Elsewhere elsewhere, Consumer<PendingTransaction> retry) {
+        this.database = database;
+        this.journal = journal;
+        this.listener = listener;
+        this.reserved = reserved;
+        this.batch = new Batch(journal, alwaysDurable);
+        this.means = means;
+        this.elsewhere = elsewhere;
+        this.retry = retry;
+        this.waiting = new WaitingTransactions(means.timer(), retry);
+    }
+
+    public Database database() {
+        return database;
+    }
+
+    public ReleaseGate gate() {
+        return gate;
+    }
+
+    WaitingTransactions waiting() {
+        return waiting;
+    }
+
+    Admission admission() {
+        return admission;
+    }
+
+    /** Serves clients so from now on. */
+    public void serve(ClientService service) {
+        admission.serve(service);
+    }
+
+    /** Has writers wait, whatever the service, or not any more. */
+    public void setPaused(boolean now) {
+        admission.setPaused(now);
+    }
+
+    /** Whether operations that change something are refused. */
+    public boolean refusesWriters() {
+        return admission.refusesWriters();
+    }
+
+    /** The index in the journal up to which the database holds everything; with nothing half done. */
+    public long index() {
+        return index;
+    }
+
+    /** Whether the batch should end, however much there is to do. */
+    boolean isBatchOver() {
+        return batch.isFull() || batchIsOver;
+    }
+
+    /** Runs something with nothing half done. */
+    void afterBatch(Runnable action) {
+        afterBatch.add(action);
+    }
+
+    /** Runs something with nothing half done, and before anything else. */
+    void endBatchWith(Runnable action) {
+        afterBatch.add(action);
+        batchIsOver = true;
+    }
+
+    /** Executes some of the transactions that were not to be executed; returns false when that would take too long here. */
+    boolean executeDeferred(boolean mayTakeLong) {
+        for (PendingTransaction next = admission.due(); next != null && !batch.isFull(); next = admission.due()) {
+            if (next.isLong() && !mayTakeLong || !executeGuarded(next, mayTakeLong)) {
+                return false;
+            }
+            admission.removeFirst();
+        }
+        return true;
+    }
+
+    /** From now on others decide on what may change something; or this server, if null. With nothing half done. */
+    public void decideElsewhere(Execution.Elsewhere others) {
+        elsewhere = others;
+        waiting.all().forEach(retry);
+    }
+
+    /** Executes a transaction as part of the batch; returns false when that would take too long here. */
+    boolean execute(PendingTransaction transaction, boolean mayTakeLong) {
+        if (elsewhere != null && elsewhere.takesUnseen(transaction)) {
+            forward(transaction, elsewhere);
+            return true;
+        } else if (admission.defers(transaction)) {
+            waiting.remove(transaction);
+            transaction.letOthersPass();
+            return true;
+        } else if (!gate.isEmpty() && admission.readsPast(transaction, means.nowMs())) {
+            afterBatch.add(() -> read(transaction));
+            return true;
+        }
+        return executeGuarded(transaction, mayTakeLong);
+    }
+
+    private boolean executeGuarded(PendingTransaction transaction, boolean mayTakeLong) {
+        JsonWriter answers = batch.answers();
+        int from = answers.length();
+        JsonRpcWriter.beginReply(answers, transaction.request());
+        int resultsFrom = answers.length();
+        try {
+            return execute(transaction, mayTakeLong ? ON_THREAD : ON_LOOP, from);
+        } catch (RuntimeException | Error bug) {
+            answers.truncate(resultsFrom);
+            LongRead.writeBug(database, bug, answers);
+            finish(transaction, new TransactOutcome.Failed(), null, from);
+            return true;
+        }
+    }
+
+    private boolean execute(PendingTransaction transaction, EffortLimit effort, int answerFrom) {
+        TransactionContext context = context(transaction, effort);
+        TransactOutcome outcome = TransactRequest.execute(database, context, transaction.params(), batch.answers());
+        switch (outcome) {
+            case TransactOutcome.TooLong() -> {
+                batch.answers().truncate(answerFrom);
+                transaction.setTakesLong();
+                if (OperationSurvey.onlyReads(transaction.params())) {
+                    waiting.remove(transaction);
+                    afterBatch.add(() -> readInTurn(transaction));
+                } else if (effort == ON_THREAD) {
+                    refuseResults(transaction, answerFrom);
+                } else {
+                    return false;
+                }
+            }
+            case TransactOutcome.Waiting(long timeoutMillis) -> {
+                batch.answers().truncate(answerFrom);
+                waiting.add(transaction, timeoutMillis, context.elapsedMillis());
+                transaction.letOthersPass();
+            }
+            case TransactOutcome.Failed() -> {
+                transaction.setFate(admission.fateOfFailed(transaction));
+                finish(transaction, outcome, null, answerFrom);
+            }
+            case TransactOutcome.Committed(Changes changes, String comment, boolean durable) -> {
+                if (elsewhere == null || OperationSurvey.changesNothing(transaction.params())) {
+                    String client = journal.namesClients() && !changes.isEmpty() ? transaction.origin() : "";
+                    finish(transaction, outcome, changes.isEmpty() ? null : append(changes, comment, client), answerFrom);
+                } else {
+                    forward(transaction, changes, answerFrom);
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Starts a transaction that only reads, beside the writer, on what everybody may see. With nothing half done. */
+    private void read(PendingTransaction transaction) {
+        new LongRead(transaction, database, releasedContents(), reserved, means).start();
+    }
+
+    /** The same, but when something of its own client is held, as soon as that is released. */
+    private void readInTurn(PendingTransaction transaction) {
+        if (!gate.isEmpty() && gate.holdsChangesOf(transaction.client())) {
+            gate.afterwards(() -> read(transaction));
+        } else {
+            read(transaction);
+        }
+    }
+
+    /** Starts the transactions that only read and have waited for too long for what others wrote. With nothing half done. */
+    public void startPatientReads() {
+        if (gate.isStuck(means.nowMs())) {
+            gate.takeReads().forEach(this::read);
+        }
+    }
+
+    private void refuseResults(PendingTransaction transaction, int answerFrom) {
+        JsonWriter answers = batch.answers();
+        JsonRpcWriter.beginReply(answers, transaction.request());
+        answers.beginArray();
+        new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "a transaction that not only reads may select " + ON_THREAD.selectedBytes() + " bytes")
+                .write(answers);
+        answers.endArray();
+        finish(transaction, new TransactOutcome.Failed(), null, answerFrom);
+    }
+
+    private TransactionContext context(PendingTransaction transaction, EffortLimit effort) {
+        return transaction.context(database, admission.refusesWriters(), reserved, means.nowMs(), effort);
+    }
+
+    /** The contents as everybody may see them; with nothing half done. */
+    public DatabaseSnapshot releasedContents() {
+        return gate.releasedContents(database);
+    }
+
+    private void forward(PendingTransaction transaction, Changes changes, int answerFrom) {
+        database.revert(changes);
+        batch.answers().truncate(answerFrom);
+        forward(transaction, elsewhere);
+    }
+
+    private void forward(PendingTransaction transaction, Execution.Elsewhere others) {
+        waiting.remove(transaction);
+        transaction.letOthersPass();
+        afterBatch.add(() -> others.forward(transaction));
+    }
+
+    private void finish(PendingTransaction transaction, TransactOutcome outcome, Journal.Entry entry, int answerFrom) {
+        waiting.remove(transaction);
+        JsonRpcWriter.endReply(batch.answers());
+        batch.add(transaction, outcome, entry, answerFrom);
+    }
+
+    /** Appends a transaction to the journal, or undoes it. */
+    private Journal.Entry append(Changes changes, String comment, String client) {
+        try {
+            return journal.append(changes, comment, client);
+        } catch (RuntimeException | Error e) {
+            database.revert(changes);
+            throw e;
+        }
+    }
+
+    /** Makes a change of the server's own, if it is for this server to make; when it fails the log says so. */
+    void change(ServiceModel.Edit edit, String comment) {
+        if (admission.admitsOwnChanges()) {
+            try {
+                Changes changes = edit.commit(database);
+                if (!changes.isEmpty()) {
+                    batch.add(new TransactOutcome.Committed(changes, comment, false), append(changes, comment, ""));
+                }
+            } catch (RuntimeException | Error e) {
+                LOG.warn("{}: a change by the server failed: {}", database.schema().name(), e.getMessage());
+            }
+        }
+    }
+
+    /** Makes a change that was decided elsewhere, as part of the batch. */
+    void apply(Execution.Foreign change) {
+        Execution.Identified done = change.apply(database);
+        if (done != null) {
+            batch.add(new TransactOutcome.Committed(done.changes(), "", false), done.entry());
+        }
+    }
+
+    /** Replaces the contents by those up to an index of the journal, of the same schema; with nothing half done or held. The caller tells those who watch. */
+    public void replace(Database next, long nextIndex) {
+        database = next;
+        index = nextIndex;
+        gate.pass(nextIndex);
+        waiting.all().forEach(retry);
+    }
+
+    /** Ends the batch, and does what was to be done then. */
+    void endBatch() {
+        try {
+            finishBatches();
+        } finally {
+            for (int i = 0; i < afterBatch.size(); i++) {
+                Writer.guarded(afterBatch.get(i));
+            }
+            afterBatch.clear();
+            batchIsOver = false;
+            batch.shrink();
+        }
+    }
+
+    /** Ends the batch, and those that come of the transactions that waited for it. */
+    private void finishBatches() {
+        while (finishBatch()) {
+            for (PendingTransaction transaction : waiting.all()) {
+                if (!execute(transaction, false)) {
+                    retry.accept(transaction);
+                }
+            }
+        }
+    }
+
+    /** Writes what the batch changed, shows it and answers, or holds it; returns whether anything changed. */
+    private boolean finishBatch() {
+        List<Batch.Executed> failed = List.of();
+        try {
+            journal.flush();
+        } catch (RuntimeException | Error e) {
+            if (FAILED_WRITES.allows(LOG, Level.ERR)) {
+                LOG.error("{}", e.getMessage());
+            }
+            failed = batch.undo(database);
+        }
+        boolean changed = settle();
+        for (Batch.Executed executed : failed) {
+            changed |= repeat(executed);
+        }
+        tellShown();
+        return changed;
+    }
+
+    /** Shows and answers what was executed and is in the journal, or holds it; returns whether it changed anything. */
+    private boolean settle() {
+        if (gate.isOpen() && gate.isEmpty()) {
+            boolean changed = batch.publish(listener);
+            shown |= changed;
+            return changed;
+        }
+        Batch.Executed last = batch.lastChange();
+        if (last != null) {
+            index = last.entry().index();
+            Writer.guarded(() -> written.accept(batch));
+        }
+        if (gate.lets(index)) {
+            gate.pass(index);
+            shown |= batch.publish(listener);
+        } else if (!batch.isEmpty()) {
+            batch.letOthersPass();
+            batch = gate.hold(batch, index, means.nowMs());
+        }
+        shown |= gate.publish(listener);
+        return last != null;
+    }
+
+    private void tellShown() {
+        if (shown) {
+            shown = false;
+            Writer.guarded(listener::batchEnded);
+        }
+    }
+
+    /** Executes and writes one transaction of a batch that could not be written as a whole; returns whether it changed anything. */
+    private boolean repeat(Batch.Executed executed) {
+        PendingTransaction transaction = executed.transaction();
+        if (transaction == null) {
+            LOG.warn("{}: a change by the server could not be written", database.schema().name());
+            return false;
+        }
+        execute(transaction, true);
+        try {
+            journal.flush();
+        } catch (RuntimeException | Error e) {
+            batch.undo(database);
+            refuse(transaction, e instanceof OvsdbException error ? error : new OvsdbException(ErrorTag.INTERNAL_ERROR, e.toString()));
+        }
+        return settle();
+    }
+
+    /** Answers with the results of a transaction that is undone, and the error that undid it. */
+    private void refuse(PendingTransaction transaction, OvsdbException error) {
+        JsonWriter answers = batch.answers();
+        JsonRpcWriter.beginReply(answers, transaction.request());
+        TransactOutcome outcome = TransactRequest.execute(database, context(transaction, EffortLimit.UNLIMITED), transaction.params(), answers);
+        if (outcome instanceof TransactOutcome.Committed committed && !committed.changes().isEmpty()) {
+            database.revert(committed.changes());
+            answers.truncate(answers.length() - 1);
+            error.write(answers);
+            answers.endArray();
+        }
+        finish(transaction, new TransactOutcome.Failed(), null, 0);
+    }
+
+    /**
+     * From now on only what is released is shown; all that was executed until now is.
+     *
+     * @param executedIndex the index in the journal of what was executed last
+     * @param wasWritten given a batch when that is in the journal, before it is released
+     */
+    public void closeGate(long executedIndex, Consumer<Batch> wasWritten) {
+        index = executedIndex;
+        written = wasWritten;
+        gate.close(executedIndex);
+    }
+
+    /** Tells of records that the database was brought up to, and shows what is released of them. */
+    public void applied(List<HistoryEntry> records) {
+        for (HistoryEntry record : records) {
+            batch.add(new TransactOutcome.Committed(record.changes(), "", false),
+                    new Journal.Entry(record.position().index(), record.position().id(), true, record.provenance()));
+        }
+        finishBatches();
+    }
+
+    /** Shows what has been released. */
+    public void publishReleased() {
+        shown |= gate.publish(listener);
+        tellShown();
+    }
+
+    /** Takes back what is not released; returns it, oldest first. The journal keeps it. */
+    public List<Batch.Executed> takeBack() {
+        List<Batch.Executed> undone = gate.undo(database, listener);
+        index = gate.shown();
+        return undone;
+    }
+}

@@ -1,0 +1,121 @@
+package dev.understudy.server.assembly;
+
+import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.configuration.ArchiveSettings;
+import dev.understudy.serve.health.HealthFacts;
+import dev.understudy.serve.timeline.Archiver;
+import dev.understudy.serve.transact.Copies;
+import dev.understudy.serve.transact.ServedDatabase;
+import dev.understudy.serve.transact.WorkerThreads;
+import dev.understudy.serve.verify.Check;
+import dev.understudy.serve.verify.Verifier;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+
+/** The archives and the verifiers of a server's databases. Thread-safe. */
+public final class Audits implements AutoCloseable {
+    private final ArchiveSettings settings;
+    private final WorkerThreads threads;
+    private final Map<String, Archiver> archivers = new ConcurrentSkipListMap<>();
+    private final Map<String, Verifier> verifiers = new ConcurrentSkipListMap<>();
+
+    /** @param settings null if nothing is archived */
+    Audits(ArchiveSettings settings, WorkerThreads threads) {
+        this.settings = settings;
+        this.threads = threads;
+    }
+
+    /**
+     * Takes a database that is served from now on, perhaps in the place of one with another schema.
+     *
+     * @param file null for a relay
+     */
+    synchronized void follow(ServedDatabase database, Path file, Copies copies) {
+        verifiers.computeIfAbsent(database.name(), name -> new Verifier(copies, file != null, threads)).follow(database);
+        if (settings != null && file != null) {
+            archivers.computeIfAbsent(database.name(), name -> new Archiver(settings.directoryOf(name, file), file, settings.limits(), threads))
+                    .follow(database);
+        }
+    }
+
+    /** Null if the database has no archive. */
+    public Archiver archiver(String database) {
+        return archivers.get(database);
+    }
+
+    /**
+     * The archiver of the database that a command is about.
+     *
+     * @param database may be null if there is only one
+     * @throws AdministrationException when there is none
+     */
+    public Archiver choose(String database) {
+        if (archivers.isEmpty()) {
+            throw new AdministrationException(settings == null ? "this server keeps no archive; start it with --archive"
+                    : "this server has no database in a file, and so no archive");
+        }
+        Archiver chosen = database != null ? archivers.get(database) : archivers.size() == 1 ? archivers.values().iterator().next() : null;
+        if (chosen == null) {
+            throw new AdministrationException("name the database with --db: " + String.join(", ", archivers.keySet()));
+        }
+        return chosen;
+    }
+
+    /**
+     * Compares the contents of a database with its file and the other servers, and reads its archive. Blocks.
+     *
+     * @param database null for all
+     */
+    public SortedMap<String, List<Check>> verify(String database) {
+        if (database != null && !verifiers.containsKey(database)) {
+            throw new AdministrationException(database + ": there is no such database here");
+        }
+        SortedMap<String, List<Check>> checks = new TreeMap<>();
+        verifiers.forEach((name, verifier) -> {
+            if (database == null || database.equals(name)) {
+                checks.put(name, Stream.concat(verifier.verify().stream(), checkArchive(archivers.get(name))).toList());
+            }
+        });
+        return checks;
+    }
+
+    private static Stream<Check> checkArchive(Archiver archiver) {
+        if (archiver == null) {
+            return Stream.empty();
+        }
+        String lag = archiver.flush();
+        List<String> faults = archiver.check();
+        return !faults.isEmpty() ? faults.stream().map(fault -> new Check("archive", Check.Outcome.DIFFERENT, "is not whole: " + fault))
+                : Stream.of(new Check("archive", lag == null ? Check.Outcome.SAME : Check.Outcome.UNKNOWN, lag == null ? "is intact" : "lags: " + lag));
+    }
+
+    /** Does not wait. */
+    HealthFacts.Audit facts(String database) {
+        Archiver archiver = archivers.get(database);
+        Verifier verifier = verifiers.get(database);
+        return verifier == null ? HealthFacts.Audit.CLEAN : new HealthFacts.Audit(archiver == null ? null : archiver.trouble(), verifier.findings());
+    }
+
+    /** After an operator's compaction, which may leave no transactions in the file for an archive to continue from. */
+    void compacted() {
+        verifiers.values().forEach(Verifier::fileRewritten);
+        archivers.values().stream().filter(archiver -> archiver.trouble() == null).forEach(Archiver::flush);
+    }
+
+    /** The archive stays on the disk. */
+    void remove(String database) {
+        Optional.ofNullable(verifiers.remove(database)).ifPresent(Verifier::close);
+        Optional.ofNullable(archivers.remove(database)).ifPresent(Archiver::close);
+    }
+
+    @Override
+    public void close() {
+        verifiers.keySet().forEach(this::remove);
+    }
+}

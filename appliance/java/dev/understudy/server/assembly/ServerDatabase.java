@@ -1,0 +1,103 @@
+package dev.understudy.server.assembly;
+
+import dev.understudy.base.replay.Tape;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.UuidSource;
+import dev.understudy.data.monitor.History;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.SchemaReader;
+import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.AtomSet;
+import dev.understudy.data.value.BooleanAtom;
+import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.IntegerAtom;
+import dev.understudy.data.value.StringAtom;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.serve.transact.Execution;
+import dev.understudy.serve.transact.Journal;
+import dev.understudy.serve.transact.MemoryOnlyModel;
+import dev.understudy.serve.transact.RandomUuids;
+import dev.understudy.serve.transact.ServedDatabase;
+import dev.understudy.serve.transact.WorkerThreads;
+import dev.understudy.serve.transact.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** The database "_Server", which tells clients what else is served (ovsdb-server(5)). Any thread may call. */
+final class ServerDatabase {
+    private static final String SCHEMA = """
+            {"name":"_Server","version":"1.2.0","cksum":"3009684573 744","tables":{"Database":{"columns":{
+            "name":{"type":"string"},
+            "model":{"type":{"key":{"type":"string","enum":["set",["clustered","relay","standalone"]]}}},
+            "connected":{"type":"boolean"},
+            "leader":{"type":"boolean"},
+            "schema":{"type":{"key":"string","min":0,"max":1}},
+            "cid":{"type":{"key":"uuid","min":0,"max":1}},
+            "sid":{"type":{"key":"uuid","min":0,"max":1}},
+            "index":{"type":{"key":"integer","min":0,"max":1}}}}}}
+            """;
+
+    private final ServedDatabase served;
+    private final MemoryOnlyModel model;
+    private final TableSchema table;
+    private final UuidSource uuids;
+    private final Map<String, UuidAtom> rows = new HashMap<>();
+
+    ServerDatabase(Tape tape, WorkerThreads threads, LongSupplier clockMs) {
+        uuids = new RandomUuids(tape);
+        DatabaseSchema schema = SchemaReader.read(SCHEMA.getBytes(StandardCharsets.UTF_8));
+        table = schema.table("Database");
+        served = new ServedDatabase(schema, new History(UuidAtom.ZERO));
+        model = new MemoryOnlyModel(new Database(schema, new RandomUuids(tape)), new Journal.InMemory(new RandomUuids(tape)), served, true, false,
+                new Execution.Means(new Writer(threads.database("server")), threads.encoders(), threads.timer(), clockMs));
+        served.serve(model);
+        add(served);
+    }
+
+    ServedDatabase served() {
+        return served;
+    }
+
+    /** Tells of a database that is served from now on. */
+    synchronized void add(ServedDatabase database) {
+        UuidAtom row = UuidAtom.of(uuids.nextHigh(), uuids.nextLow());
+        rows.put(database.name(), row);
+        Datum[] columns = columns(database);
+        model.change((contents, transaction) -> transaction.insert(table, row, columns), "database added");
+    }
+
+    /** Tells of what is otherwise now with a database that is told of already. */
+    synchronized void update(ServedDatabase database) {
+        UuidAtom row = rows.get(database.name());
+        if (row != null) {
+            Datum[] columns = columns(database);
+            model.change((contents, transaction) -> transaction.modify(table, row, columns), "database changed");
+        }
+    }
+
+    /** Tells that a database is not served any more. */
+    synchronized void remove(ServedDatabase database) {
+        UuidAtom row = rows.remove(database.name());
+        model.change((contents, transaction) -> transaction.delete(table, row), "database removed");
+    }
+
+    private Datum[] columns(ServedDatabase database) {
+        return table.columns().stream().map(column -> switch (column.name()) {
+            case "name" -> StringAtom.of(database.name());
+            case "model" -> StringAtom.of(database.model().word());
+            case "connected" -> BooleanAtom.of(database.model().isConnected());
+            case "leader" -> BooleanAtom.of(database.model().isLeader());
+            case "schema" -> database.model().isAvailable() ? StringAtom.of(new String(database.schema().text(), StandardCharsets.UTF_8)) : AtomSet.EMPTY;
+            case "cid" -> optional(database.model().clusterId());
+            case "sid" -> optional(database.model().serverId());
+            case "index" -> database.model().index() == 0 ? AtomSet.EMPTY : IntegerAtom.of(database.model().index());
+            default -> throw new IllegalStateException("nobody knows what column " + column.name() + " says");
+        }).toArray(Datum[]::new);
+    }
+
+    private static Datum optional(UuidAtom id) {
+        return id == null ? AtomSet.EMPTY : id;
+    }
+}

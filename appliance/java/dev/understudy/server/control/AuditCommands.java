@@ -1,0 +1,66 @@
+package dev.understudy.server.control;
+
+import dev.understudy.base.vlog.LongWork;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.serve.timeline.Archiver;
+import dev.understudy.serve.timeline.Request;
+import dev.understudy.serve.verify.Check;
+import dev.understudy.server.assembly.Audits;
+import dev.understudy.store.archive.ArchiveException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Commands about the past of a database, and the comparison of its copies. */
+public final class AuditCommands {
+    private AuditCommands() {
+    }
+
+    public static void register(CommandTable commands, Supplier<Audits> audits) {
+        for (Request.Kind kind : Request.Kind.values()) {
+            commands.add(new Command("understudy/" + kind.word(), kind.usage(), 0, Command.ANY_NUMBER, (options, arguments) -> {
+                try {
+                    Request request = new Request(kind, arguments);
+                    return CommandReply.text(audits.get().choose(request.option("db")).timeline().answer(request));
+                } catch (ArchiveException e) {
+                    throw new CommandException(e.getMessage());
+                }
+            }));
+        }
+        commands.add(new Command("understudy/archive", "[DB]", 0, 1, (options, arguments) -> {
+            Archiver archiver = audits.get().choose(arguments.isEmpty() ? null : arguments.getFirst());
+            return CommandReply.lines(Stream.of(archiver.directory().toString(), archiver.flush()).filter(Objects::nonNull).toList());
+        }));
+        commands.add(new Command("understudy/verify", "[--json] [DB]", 0, 2, (options, arguments) -> verify(audits.get(), arguments)));
+        commands.add(new Command("understudy/progress", "", 0, 0,
+                (options, arguments) -> CommandReply.lines(LongWork.all().stream().map(LongWork.Progress::toString).toList())));
+    }
+
+    private static CommandReply verify(Audits audits, List<String> arguments) {
+        List<String> names = arguments.stream().filter(argument -> !argument.equals("--json")).toList();
+        if (names.size() > 1) {
+            throw new CommandException("usage: understudy/verify [--json] [DB]");
+        }
+        SortedMap<String, List<Check>> checks = audits.verify(names.isEmpty() ? null : names.getFirst());
+        String result = word(checks.values().stream().flatMap(List::stream).map(Check::outcome).max(Comparator.naturalOrder()).orElse(Check.Outcome.SAME));
+        if (!arguments.contains("--json")) {
+            List<String> lines = new ArrayList<>();
+            checks.forEach((database, all) -> all.forEach(check -> lines.add(database + ": " + check.subject() + " " + check.text())));
+            lines.add("result: " + result);
+            return CommandReply.lines(lines);
+        }
+        JsonWriter out = new JsonWriter().beginObject().name("checks").beginArray();
+        checks.forEach((database, all) -> all.forEach(check -> out.beginObject().name("database").value(database).name("subject").value(check.subject())
+                .name("result").value(word(check.outcome())).name("text").value(check.text()).endObject()));
+        return CommandReply.text(out.endArray().name("result").value(result).endObject().toString());
+    }
+
+    private static String word(Check.Outcome outcome) {
+        return outcome.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,27 @@
+package dev.understudy.server.control;
+
+import java.util.List;
+
+/**
+ * What a command answers.
+ *
+ * @param text the answer as text; a final newline is added for those who asked for text when it is missing
+ * @param json the answer as JSON text for those who asked for JSON, or null when this command has only text
+ * @param afterwards what is to be done once the answer is on its way
+ */
+public record CommandReply(String text, byte[] json, Runnable afterwards) {
+    /** An answer that is done with saying it. */
+    public static CommandReply text(String text) {
+        return new CommandReply(text, null, () -> { });
+    }
+
+    /** An answer of some lines, or none. */
+    public static CommandReply lines(List<String> lines) {
+        return text(String.join("", lines.stream().map(line -> line + "\n").toList()));
+    }
+
+    /** The answer of a command that has nothing to say. */
+    public static CommandReply empty() {
+        return text("");
+    }
+}

@@ -1,0 +1,248 @@
+package dev.understudy.server.control;
+
+import dev.understudy.base.vlog.LongWork;
+import dev.understudy.net.group.Health;
+import dev.understudy.pair.peering.PairAdministration;
+import dev.understudy.pair.peering.RequestOutcome;
+import dev.understudy.serve.health.HealthJudgement;
+import dev.understudy.serve.role.DatabaseStatus;
+import dev.understudy.serve.role.RoleChange;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Commands about databases of which several servers hold copies: who is active, and who shall be. Without the name of a database they concern all that take
+ * part. A refusal, of one of them at least, is an error reply with all that there is to say.
+ */
+public final class PairingCommands {
+    /** How long a command may take; what it began goes on. */
+    private static final long ANSWER_LIMIT_MS = 15_000;
+    private static final String JSON = "--json";
+    private static final String CHECK = "--check";
+    private static final String REASON = "operator";
+    /** What is said of a database that is still being promoted when another one is refused: who asks for all, as Pacemaker does, knows enough then. */
+    private static final RequestOutcome UNFINISHED = new RequestOutcome(false, "not waited for, as another database was refused; see understudy/status");
+
+    private final Supplier<PairAdministration> pairing;
+    private final Supplier<List<DatabaseStatus>> clusters;
+    private final Supplier<SortedMap<String, HealthJudgement>> health;
+    private final Function<String, List<RoleChange>> history;
+
+    private PairingCommands(Supplier<PairAdministration> pairing, Supplier<List<DatabaseStatus>> clusters, Supplier<SortedMap<String, HealthJudgement>> health,
+            Function<String, List<RoleChange>> history) {
+        this.health = health;
+        this.pairing = pairing;
+        this.clusters = clusters;
+        this.history = history;
+    }
+
+    /**
+     * Adds the commands.
+     *
+     * @param clusters the databases that are kept by a cluster; the status shows them, too
+     * @param health how this server fares with each database
+     * @param history what became of this server's part in a database, oldest first
+     */
+    public static void register(CommandTable commands, Supplier<PairAdministration> pairing, Supplier<List<DatabaseStatus>> clusters,
+            Supplier<SortedMap<String, HealthJudgement>> health, Function<String, List<RoleChange>> history) {
+        PairingCommands self = new PairingCommands(pairing, clusters, health, history);
+        commands.add(new Command("understudy/status", "[--check] [--json] [DB]", 0, 3, self::status));
+        commands.add(new Command("understudy/health", "[DB]", 0, 1, self::health));
+        commands.add(new Command("understudy/history", "[DB]", 0, 1, self::history));
+        commands.add(new Command("understudy/promote", "[--force] [DB]", 0, 2, self::promote));
+        commands.add(new Command("understudy/demote", "[DB]", 0, 1, self::demote));
+        commands.add(new Command("understudy/switchover", "[DB] [TARGET]", 0, 2, self::switchOver));
+        commands.add(new Command("understudy/rejoin", "[--dry-run|--replace] [DB]", 0, 2, self::rejoin));
+    }
+
+    private CommandReply status(ReplyOptions options, List<String> arguments) {
+        Words words = new Words(arguments, List.of(CHECK, JSON));
+        List<DatabaseStatus> all = withClusters(pairing.get().overview());
+        SortedMap<String, HealthJudgement> judgements = judgements(words.word());
+        List<DatabaseStatus> databases = words.word() != null && judgements.containsKey(words.word())
+                ? all.stream().filter(status -> status.database().equals(words.word())).toList() : meant(words.word(), all);
+        PairingReport report = new PairingReport(pairing.get().server(), databases, judgements);
+        if (words.has(CHECK)) {
+            return CommandReply.text(worst(judgements) + "\n" + (words.has(JSON) ? report.json() : report.text() + underWay()));
+        }
+        if (words.has(JSON)) {
+            return CommandReply.text(report.json());
+        }
+        return options.isJson() ? new CommandReply("", report.json().getBytes(StandardCharsets.UTF_8), () -> { })
+                : CommandReply.text(report.text() + underWay());
+    }
+
+    private List<DatabaseStatus> withClusters(List<DatabaseStatus> databases) {
+        return Stream.concat(databases.stream(), clusters.get().stream()).sorted(Comparator.comparing(DatabaseStatus::database)).toList();
+    }
+
+    private SortedMap<String, HealthJudgement> judgements(String name) {
+        SortedMap<String, HealthJudgement> all = new TreeMap<>(health.get());
+        all.keySet().removeIf(database -> name != null && !database.equals(name));
+        return all;
+    }
+
+    /** One word for several databases. */
+    private static String worst(SortedMap<String, HealthJudgement> judgements) {
+        return judgements.values().stream().map(HealthJudgement::health).max(Comparator.naturalOrder()).orElse(Health.GOOD).word();
+    }
+
+    /** One word for all databases that are meant, and a line for each thing that is the matter. */
+    private CommandReply health(ReplyOptions options, List<String> arguments) {
+        SortedMap<String, HealthJudgement> judgements = judgements(arguments.isEmpty() ? null : arguments.getFirst());
+        if (judgements.isEmpty() && !arguments.isEmpty()) {
+            throw new CommandException(arguments.getFirst() + ": there is no such database here");
+        }
+        StringBuilder out = new StringBuilder(worst(judgements));
+        judgements.forEach((database, judgement) -> judgement.findings().forEach(finding -> out.append('\n').append(database).append(": ").append(finding)));
+        return CommandReply.text(out.append('\n').toString());
+    }
+
+    /** What takes long and is not done yet, a line for each. */
+    private static String underWay() {
+        return String.join("", LongWork.all().stream().map(work -> work + "\n").toList());
+    }
+
+    private CommandReply history(ReplyOptions options, List<String> arguments) {
+        StringBuilder out = new StringBuilder();
+        for (DatabaseStatus database : meant(arguments.isEmpty() ? null : arguments.getFirst(), withClusters(pairing.get().status()))) {
+            out.append("database ").append(database.database()).append(" on ").append(pairing.get().server()).append('\n');
+            List<RoleChange> changes = history.apply(database.database());
+            for (int i = 0; i < changes.size(); i++) {
+                RoleChange change = changes.get(i);
+                if (i < changes.size() - 1 && change.role().equals("promoting")) {
+                    continue;
+                }
+                out.append("  ").append(Instant.ofEpochMilli(change.timeMs()).truncatedTo(ChronoUnit.MILLIS)).append("  ").append(change.role())
+                        .append("  epoch ").append(PairingReport.epoch(change.epoch())).append("  ").append(change.reason()).append('\n');
+            }
+        }
+        return CommandReply.text(out.toString());
+    }
+
+    private CommandReply promote(ReplyOptions options, List<String> arguments) {
+        Words words = new Words(arguments, List.of("--force"));
+        CompletableFuture<Void> refusal = new CompletableFuture<>();
+        return each(words.word(), (group, database) -> {
+            CompletableFuture<RequestOutcome> promotion = group.promote(database, words.has("--force"), REASON);
+            promotion.thenAccept(outcome -> {
+                if (!outcome.done()) {
+                    refusal.complete(null);
+                }
+            });
+            return CompletableFuture.anyOf(promotion, refusal).thenApply(any -> promotion.getNow(UNFINISHED));
+        });
+    }
+
+    private CommandReply demote(ReplyOptions options, List<String> arguments) {
+        return each(arguments.isEmpty() ? null : arguments.getFirst(), PairAdministration::demote);
+    }
+
+    /** One word is a database's name if there is one of that name, and else that of a server. */
+    private CommandReply switchOver(ReplyOptions options, List<String> arguments) {
+        boolean isDatabase = arguments.size() > 1 || arguments.size() == 1
+                && pairing.get().status().stream().anyMatch(status -> status.database().equals(arguments.getFirst()));
+        String database = isDatabase ? arguments.getFirst() : null;
+        String target = isDatabase && arguments.size() < 2 || arguments.isEmpty() ? null : arguments.getLast();
+        return each(database, (group, name) -> group.switchOver(name, target));
+    }
+
+    private CommandReply rejoin(ReplyOptions options, List<String> arguments) {
+        Words words = new Words(arguments, List.of("--dry-run", "--replace"));
+        if (words.has("--dry-run") && words.has("--replace")) {
+            throw new CommandException("not together: --dry-run and --replace");
+        }
+        PairAdministration.Rejoin how = words.has("--dry-run") ? PairAdministration.Rejoin.DRY_RUN : words.has("--replace") ? PairAdministration.Rejoin.REPLACE
+                : PairAdministration.Rejoin.KEEP;
+        return each(words.word(), (group, database) -> group.rejoin(database, how));
+    }
+
+    /** The databases that a command is about, of some. */
+    private static List<DatabaseStatus> meant(String name, List<DatabaseStatus> all) {
+        if (name == null) {
+            return all;
+        }
+        List<DatabaseStatus> meant = all.stream().filter(status -> status.database().equals(name)).toList();
+        if (meant.isEmpty()) {
+            throw new CommandException(name + ": there is no such database here, or no other server has to do with it");
+        }
+        return meant;
+    }
+
+    private CommandReply each(String name, BiFunction<PairAdministration, String, CompletableFuture<RequestOutcome>> order) {
+        PairAdministration group = pairing.get();
+        List<String> databases = name != null ? List.of(name) : group.status().stream().map(DatabaseStatus::database).toList();
+        if (databases.isEmpty()) {
+            throw new CommandException("no other server has a copy of a database of this one");
+        }
+        List<CompletableFuture<RequestOutcome>> futures = databases.stream().map(database -> order.apply(group, database)).toList();
+        List<String> lines = new ArrayList<>();
+        boolean done = true;
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ANSWER_LIMIT_MS);
+        for (int i = 0; i < futures.size(); i++) {
+            RequestOutcome outcome = await(futures.get(i), endNs - System.nanoTime());
+            done &= outcome.done();
+            lines.add(databases.get(i) + ": " + outcome.text());
+        }
+        String text = String.join("\n", lines);
+        if (!done) {
+            throw new CommandException(text);
+        }
+        return CommandReply.text(text);
+    }
+
+    private static RequestOutcome await(CompletableFuture<RequestOutcome> future, long limitNs) {
+        try {
+            return future.get(Math.max(0, limitNs), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            return new RequestOutcome(false, "not done within " + ANSWER_LIMIT_MS / 1_000 + " s; it may still be: see understudy/status");
+        } catch (ExecutionException e) {
+            return new RequestOutcome(false, String.valueOf(e.getCause().getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new RequestOutcome(false, "interrupted");
+        }
+    }
+
+    /** The arguments of a command: some flags, and at most one other word. */
+    private static final class Words {
+        private final List<String> flags = new ArrayList<>();
+        private String word;
+
+        Words(List<String> arguments, List<String> known) {
+            for (String argument : arguments) {
+                if (known.contains(argument)) {
+                    flags.add(argument);
+                } else if (argument.startsWith("-")) {
+                    throw new CommandException("unknown option " + argument);
+                } else if (word != null) {
+                    throw new CommandException("more than one database: " + word + " and " + argument);
+                } else {
+                    word = argument;
+                }
+            }
+        }
+
+        boolean has(String flag) {
+            return flags.contains(flag);
+        }
+
+        String word() {
+            return word;
+        }
+    }
+}

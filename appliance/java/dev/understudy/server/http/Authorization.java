@@ -1,0 +1,107 @@
+package dev.understudy.server.http;
+
+import java.io.IOException;
+import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Base64;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides who may see what. Authorized is who shows a client certificate that the authority of the server vouches for, or the token: as bearer token, or as
+ * password with any user name, which is how browsers ask for it.
+ */
+final class Authorization {
+    private static final Logger LOG = LoggerFactory.getLogger("http");
+    /** What is shorter can be guessed. */
+    static final int TOKEN_MIN_BYTES = 16;
+    private static final String BEARER = "Bearer ";
+    private static final String BASIC = "Basic ";
+
+    /** For whom an answer is. */
+    enum Audience {
+        /** Whoever can connect. */
+        EVERYBODY,
+        /** Whoever is on this host, unless there is a token; from elsewhere, who is authorized. */
+        OPERATORS,
+        /** Only who is authorized: the answer has contents of databases. */
+        AUTHORIZED
+    }
+
+    /**
+     * What a request shows of who sends it.
+     *
+     * @param authorization the header of that name, or null
+     * @param host the header of that name, or null
+     * @param hasCertificate whether the connection has a client certificate that is good
+     */
+    record Credentials(String authorization, String host, boolean hasCertificate) implements Serializable {}
+
+    private final boolean isLocal;
+    private final Path token;
+
+    Authorization(HttpSettings settings) {
+        isLocal = settings.isLocal();
+        token = settings.token();
+    }
+
+    /** Whether this request may have an answer that is meant for an audience. Reads the file of the token. */
+    boolean allows(Audience audience, Credentials credentials) {
+        return switch (audience) {
+            case EVERYBODY -> true;
+            case OPERATORS -> isLocal && token == null && isAddress(credentials.host()) || isAuthorized(credentials);
+            case AUTHORIZED -> isAuthorized(credentials);
+        };
+    }
+
+    /**
+     * Whether the client asked for this host by its address. A page from elsewhere in a browser on this host can have its own name lead here, and would then
+     * be let read the answer.
+     */
+    private static boolean isAddress(String host) {
+        return host == null || host.matches("localhost(:\\d+)?|[0-9.]+(:\\d+)?|\\[[0-9a-fA-F:.]+](:\\d+)?");
+    }
+
+    private boolean isAuthorized(Credentials credentials) {
+        return credentials.hasCertificate() || token != null && credentials.authorization() != null && isToken(shown(credentials.authorization()));
+    }
+
+    /** Whether credentials are of a scheme, whose name may be written in any case (RFC 9110, section 11.1). */
+    private static boolean isOf(String scheme, String authorization) {
+        return authorization.regionMatches(true, 0, scheme, 0, scheme.length());
+    }
+
+    private static byte[] shown(String authorization) {
+        if (isOf(BEARER, authorization)) {
+            return authorization.substring(BEARER.length()).strip().getBytes(StandardCharsets.UTF_8);
+        } else if (isOf(BASIC, authorization)) {
+            try {
+                String pair = new String(Base64.getDecoder().decode(authorization.substring(BASIC.length()).strip()), StandardCharsets.UTF_8);
+                return pair.substring(pair.indexOf(':') + 1).getBytes(StandardCharsets.UTF_8);
+            } catch (IllegalArgumentException e) {
+                return new byte[0];
+            }
+        }
+        return new byte[0];
+    }
+
+    /** Read anew each time, so that a token can be changed while the server runs. */
+    private boolean isToken(byte[] shown) {
+        try {
+            byte[] wanted = Files.readString(token).strip().getBytes(StandardCharsets.UTF_8);
+            return wanted.length >= TOKEN_MIN_BYTES && MessageDigest.isEqual(wanted, shown);
+        } catch (IOException e) {
+            LOG.warn("nobody can show the token, since its file cannot be read: {}", e.toString());
+            return false;
+        }
+    }
+
+    /** The answer for whom an answer is not meant. */
+    HttpAnswer refusal() {
+        return token != null ? HttpAnswer.text(HttpAnswer.UNAUTHORIZED, "this needs the token")
+                : HttpAnswer.text(HttpAnswer.FORBIDDEN, "this needs authorization: a client certificate over TLS, or the token of --http-token");
+    }
+}

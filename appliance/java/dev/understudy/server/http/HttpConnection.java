@@ -1,0 +1,174 @@
+package dev.understudy.server.http;
+
+import dev.understudy.net.wire.HalfCloseWriter;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.handler.ssl.SslHandler;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A client of the endpoint: its requests are answered one after the other, and the next is read only when the client has taken the answer. On the I/O thread.
+ */
+final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
+    /** How long a client may take to send a request, or to take an answer. */
+    static final int PATIENCE_SECONDS = 30;
+    /** Pages use what comes from this server, and nothing else. */
+    private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; base-uri 'none'; "
+            + "form-action 'self'; frame-ancestors 'none'";
+    private static final Set<HttpMethod> METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
+    private static final Logger LOG = LoggerFactory.getLogger("http");
+
+    private final HttpConnections connections;
+    private final BiConsumer<EndpointRequest, Consumer<HttpAnswer>> answers;
+    private ChannelHandlerContext context;
+    private long sinceNs;
+    /** Whether the client will ask for nothing more. */
+    private boolean inputEnded;
+
+    /** @param answers is told what is asked and who takes the answer; both on the I/O thread */
+    HttpConnection(HttpConnections connections, BiConsumer<EndpointRequest, Consumer<HttpAnswer>> answers) {
+        this.connections = connections;
+        this.answers = answers;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+        sinceNs = System.nanoTime();
+        if (!connections.admit(this)) {
+            close();
+        }
+    }
+
+    void close() {
+        connections.remove(this);
+        context.close();
+    }
+
+    boolean isLate(long nowNs) {
+        return nowNs - sinceNs > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    }
+
+    /** A client that has shut down its half of the connection still gets the answers. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext told, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            HalfCloseWriter.takeOver(context.channel());
+        } else if (!(event instanceof SslCloseCompletionEvent)) {
+            return;
+        }
+        inputEnded = true;
+        closeIfAnswered();
+    }
+
+    /** Closes when the client has asked for nothing that is not answered, and never will. */
+    private void closeIfAnswered() {
+        if (inputEnded && context.channel().config().isAutoRead()) {
+            close();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext closed) {
+        connections.remove(this);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext failed, Throwable cause) {
+        LOG.debug("{}: {}", context.channel().remoteAddress(), cause.toString());
+        close();
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext read, HttpObject part) {
+        if (!(part instanceof HttpRequest request)) {
+            return;
+        }
+        sinceNs = System.nanoTime();
+        connections.setBusy(this);
+        context.channel().config().setAutoRead(false);
+        if (request.decoderResult().isFailure()) {
+            send(HttpAnswer.text(HttpAnswer.BAD_REQUEST, "bad request"), false);
+        } else if (!METHODS.contains(request.method())) {
+            send(HttpAnswer.text(HttpAnswer.METHOD_NOT_ALLOWED, "nothing can be changed here: GET, HEAD and OPTIONS are understood"), false);
+        } else if (HttpUtil.isTransferEncodingChunked(request) || HttpUtil.isContentLengthSet(request) && HttpUtil.getContentLength(request) > 0) {
+            send(HttpAnswer.text(HttpAnswer.TOO_LARGE, "a request has no contents here"), false);
+        } else {
+            answer(request);
+        }
+    }
+
+    private void answer(HttpRequest request) {
+        boolean staysOpen = HttpUtil.isKeepAlive(request);
+        QueryStringDecoder uri = new QueryStringDecoder(request.uri());
+        Map<String, List<String>> parameters;
+        try {
+            parameters = uri.parameters();
+        } catch (IllegalArgumentException malformed) {
+            send(HttpAnswer.text(HttpAnswer.BAD_REQUEST, "two hexadecimal digits must follow each % of a query"), staysOpen);
+            return;
+        }
+        Authorization.Credentials credentials = new Authorization.Credentials(request.headers().get(HttpHeaderNames.AUTHORIZATION),
+                request.headers().get(HttpHeaderNames.HOST), hasCertificate());
+        answers.accept(new EndpointRequest(uri.rawPath(), parameters, credentials), answer -> send(answer, staysOpen));
+    }
+
+    private boolean hasCertificate() {
+        SslHandler tls = context.pipeline().get(SslHandler.class);
+        try {
+            return tls != null && tls.engine().getSession().getPeerCertificates().length > 0;
+        } catch (SSLPeerUnverifiedException none) {
+            return false;
+        }
+    }
+
+    private void send(HttpAnswer answer, boolean staysOpen) {
+        DefaultFullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()),
+                Unpooled.wrappedBuffer(answer.body()));
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.type()).set(HttpHeaderNames.CONTENT_LENGTH, answer.body().length)
+                .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE).set("x-content-type-options", "nosniff")
+                .set("content-security-policy", POLICY);
+        if (answer.status() == HttpAnswer.UNAUTHORIZED) {
+            response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"Understudy\", charset=\"UTF-8\"");
+        }
+        if (answer.status() == HttpAnswer.METHOD_NOT_ALLOWED) {
+            response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD, OPTIONS");
+        }
+        if (!staysOpen) {
+            response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        }
+        sinceNs = System.nanoTime();
+        context.writeAndFlush(response).addListener((ChannelFutureListener) written -> {
+            if (!staysOpen || !written.isSuccess()) {
+                close();
+                return;
+            }
+            sinceNs = System.nanoTime();
+            connections.setIdle(this);
+            context.channel().config().setAutoRead(true); // What has come already is read at once.
+            closeIfAnswered();
+        });
+    }
+}

@@ -1,0 +1,57 @@
+package dev.understudy.server.http;
+
+import dev.understudy.serve.configuration.AdministrationException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+
+/**
+ * Where the endpoint listens, and who may see more than whether the server is up.
+ *
+ * @param address where to listen
+ * @param token the file of the token that authorizes, or null when there is none
+ */
+public record HttpSettings(InetSocketAddress address, Path token) {
+    private static final int PORT_LIMIT = 0xffff;
+
+    /**
+     * Reads an address: {@code [IP:]PORT}, on the loopback without an IP; one of IPv6 stands in brackets.
+     *
+     * @throws AdministrationException when it is none
+     */
+    public static InetSocketAddress address(String text) {
+        int colon = text.lastIndexOf(':');
+        String host = text.substring(0, Math.max(0, colon));
+        if (host.startsWith("[") && host.endsWith("]")) {
+            host = host.substring(1, host.length() - 1);
+        } else if (host.contains(":")) {
+            throw new AdministrationException("an IPv6 address must stand in brackets");
+        }
+        return new InetSocketAddress(colon < 0 ? InetAddress.getLoopbackAddress() : ip(host), port(text.substring(colon + 1)));
+    }
+
+    private static InetAddress ip(String host) {
+        try {
+            return InetAddress.ofLiteral(host);
+        } catch (IllegalArgumentException e) {
+            throw new AdministrationException("\"" + host + "\" is no IP address");
+        }
+    }
+
+    private static int port(String text) {
+        try {
+            int port = Integer.parseInt(text);
+            if (port >= 0 && port <= PORT_LIMIT) {
+                return port;
+            }
+        } catch (NumberFormatException e) {
+            // Said below.
+        }
+        throw new AdministrationException("\"" + text + "\" is no port");
+    }
+
+    /** Whether only programs on this host can connect. */
+    public boolean isLocal() {
+        return address.getAddress().isLoopbackAddress();
+    }
+}

@@ -1,0 +1,393 @@
+package dev.understudy.server.session;
+
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonText;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.net.wire.CloseReason;
+import dev.understudy.net.wire.Connection;
+import dev.understudy.net.wire.ConnectionHandler;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.JsonRpcWriter;
+import dev.understudy.pair.peering.PeerLink;
+import dev.understudy.pair.peering.PeerMethod;
+import dev.understudy.relay.replication.Follower;
+import dev.understudy.serve.role.ServerId;
+import dev.understudy.serve.transact.ServedDatabase;
+import dev.understudy.serve.transact.Watcher;
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What one client asked for and may do (RFC 7047 section 4.1). Lives on the I/O loop of its connection; what others may call says so. */
+final class Session implements ConnectionHandler, Watcher {
+    private static final Logger LOG = LoggerFactory.getLogger("ovsdb_jsonrpc_server");
+
+    /** Requests whose answers do not depend on when they are made, between others. */
+    private static final Set<String> READING = Set.of("list_dbs", "get_schema", "get_server_id");
+    /** How many requests may wait for their turn before the client's next requests are not looked at. */
+    private static final int PASSING_LIMIT_REQUESTS = 10_000;
+    /** The load of a client that has just connected is spread over this time. */
+    private static final long SAMPLE_MIN_NS = 1_000_000_000;
+
+    private final Sessions all;
+    private final Connection connection;
+    private final SessionOptions options;
+    private final SessionLocks locks;
+    private final SessionMonitors monitors;
+    private final SessionTransactions transactions;
+    private final ReplyOrder order = new ReplyOrder();
+    private final JsonWriter out = new JsonWriter(128);
+    private volatile boolean databaseChangeAware;
+    private volatile boolean isBackup;
+    /** What the client says as another server; null as long as it has not said that it is one. */
+    private volatile PeerLink peer;
+    /** How many have reason to take no further requests. */
+    private int pauses;
+    // The load at the last sample.
+    private long sampledAtNs = System.nanoTime();
+    private long sampledWorkNs;
+    private volatile double cpuShare;
+
+    Session(Sessions all, Connection connection, SessionOptions options) {
+        this.all = all;
+        this.connection = connection;
+        this.options = options;
+        this.locks = new SessionLocks(connection, all.means().locks());
+        this.monitors = new SessionMonitors(this, order, connection, all);
+        this.transactions = new SessionTransactions(this, order, connection, options, locks, monitors);
+    }
+
+    @Override
+    public String name() {
+        return connection.name();
+    }
+
+    /** How the client fares. Any thread may call; numbers may be a moment old. */
+    ObservedSession observed() {
+        return new ObservedSession(name(), connection.clientName(), connection.ageMs(), monitors.count(), connection.queuedBytes(), connection.sentBytes(),
+                connection.receivedBytes(), connection.workNs(), cpuShare, transactions.count(), monitors.conditionChanges());
+    }
+
+    /** Any thread may call. */
+    long queuedBytes() {
+        return connection.queuedBytes();
+    }
+
+    /** As {@link Sessions#sampleLoad}. */
+    void sampleLoad(long nowNs) {
+        long workNs = connection.workNs();
+        cpuShare = (double) (workNs - sampledWorkNs) / Math.max(nowNs - sampledAtNs, SAMPLE_MIN_NS);
+        sampledWorkNs = workNs;
+        sampledAtNs = nowNs;
+    }
+
+    @Override
+    public Executor loop() {
+        return connection.loopExecutor();
+    }
+
+    /** Whether the client said that it can live with databases that come, go or change. Any thread may call. */
+    boolean isDatabaseChangeAware() {
+        return databaseChangeAware;
+    }
+
+    @Override
+    public boolean isBackup() {
+        return isBackup;
+    }
+
+    @Override
+    public ServerId serverId() {
+        return peer == null ? null : peer.server();
+    }
+
+    @Override
+    public long unsent(ServedDatabase database) {
+        return monitors.unsent(database);
+    }
+
+    /** Any thread may call. */
+    void close(CloseReason reason) {
+        connection.close(reason);
+    }
+
+    /** A database is not served any more, or no longer the one that it was. Any thread may call. */
+    void forget(ServedDatabase database) {
+        connection.execute(() -> monitors.cancel(database));
+    }
+
+    /** Ends this because the server ends; the client hears first that the databases are gone, as from Open vSwitch's server. */
+    void dismiss(Collection<ServedDatabase> databases) {
+        connection.execute(() -> {
+            databases.forEach(monitors::cancel);
+            connection.closeWhenSent(CloseReason.local("server exits"));
+        });
+    }
+
+    @Override
+    public void onMessage(Connection from, JsonRpcMessage message) {
+        switch (message.kind()) {
+            case REQUEST -> {
+                if (message.method().equals("transact")) {
+                    transact(message);
+                } else if (!order.isEmpty()) {
+                    inTurn(message);
+                } else {
+                    answer(message);
+                }
+            }
+            case NOTIFICATION -> {
+                switch (message.method()) {
+                    case "cancel" -> transactions.cancel(message.params());
+                    case Follower.EACH_TRANSACTION -> monitors.tellEachTransaction();
+                    case Follower.CLIENT -> transactions.claimOrigin(message.params());
+                    case String ours when peer != null && PeerMethod.isOurs(ours) -> peer.heard(message);
+                    default -> LOG.debug("{}: received unexpected notification", name());
+                }
+            }
+            case REPLY, ERROR -> {
+                LOG.warn("{}: received unexpected {} message", name(), message.kind().word());
+                connection.close(CloseReason.PROTOCOL_ERROR);
+            }
+        }
+    }
+
+    /** Has a transaction executed; that it is answered in its turn is seen to there. */
+    private void transact(JsonRpcMessage request) {
+        try {
+            ServedDatabase database = database(request.params(), request.method());
+            if (!transactions.transact(request, database, System.nanoTime())) {
+                inTurn(() -> transact(request), true);
+            }
+        } catch (OvsdbException e) {
+            inTurn(() -> refuse(request, e), false);
+        }
+    }
+
+    /** Does what a request asks when what the client asked before is answered. */
+    private void inTurn(JsonRpcMessage request) {
+        inTurn(() -> answer(request), !READING.contains(request.method()));
+    }
+
+    /** @param othersWait whether the client's next requests wait for this */
+    private void inTurn(Runnable action, boolean othersWait) {
+        if (order.isEmpty()) {
+            action.run();
+        } else if (othersWait || order.size() > PASSING_LIMIT_REQUESTS) {
+            pause();
+            order.add(() -> {
+                action.run();
+                resume();
+            });
+        } else {
+            order.add(action);
+        }
+    }
+
+    private void answer(JsonRpcMessage message) {
+        try {
+            request(message);
+        } catch (OvsdbException e) {
+            refuse(message, e);
+        }
+    }
+
+    private void request(JsonRpcMessage request) {
+        switch (request.method()) {
+            case "monitor", "monitor_cond", "monitor_cond_since", "monitor_cond_change", "monitor_cancel" -> {
+                if (!monitors.request(request)) {
+                    refuse(request, "unknown method");
+                }
+            }
+            case "list_dbs" -> listDatabases(request);
+            case "get_schema" -> {
+                byte[] schema = database(request.params(), request.method()).schema().text();
+                reply(request, writer -> writer.raw(schema));
+            }
+            case "get_server_id" -> {
+                isBackup = true;
+                reply(request, writer -> writer.value(all.means().serverId().toString()));
+            }
+            case "lock" -> lock(request, false);
+            case "steal" -> lock(request, true);
+            case "unlock" -> unlock(request);
+            case "set_db_change_aware" -> setDatabaseChangeAware(request);
+            case "convert" -> new SchemaConversion(all, this, connection).run(request, options);
+            case PeerMethod.HELLO -> meet(request);
+            case Follower.VERIFY -> verify(request);
+            default -> refuse(request, "unknown method");
+        }
+    }
+
+    /** Writes a result. */
+    interface ResultWriter {
+        void write(JsonWriter writer);
+    }
+
+    void reply(JsonRpcMessage request, ResultWriter result) {
+        out.truncate(0);
+        JsonRpcWriter.beginReply(out, request);
+        result.write(out);
+        JsonRpcWriter.endReply(out);
+        connection.sendCopy(out);
+    }
+
+    void replyEmpty(JsonRpcMessage request) {
+        reply(request, writer -> writer.beginObject().endObject());
+    }
+
+    void refuse(JsonRpcMessage request, OvsdbException error) {
+        out.truncate(0);
+        JsonRpcWriter.beginError(out, request);
+        error.write(out);
+        JsonRpcWriter.endError(out);
+        connection.sendCopy(out);
+    }
+
+    void refuse(JsonRpcMessage request, String error) {
+        out.truncate(0);
+        JsonRpcWriter.beginError(out, request);
+        out.value(error);
+        JsonRpcWriter.endError(out);
+        connection.sendCopy(out);
+    }
+
+    private void listDatabases(JsonRpcMessage request) {
+        reply(request, writer -> {
+            writer.beginArray();
+            all.means().databases().all().forEach(database -> writer.value(database.name()));
+            writer.endArray();
+        });
+    }
+
+    /** The database that the first parameter names; the reader is left behind that. */
+    ServedDatabase database(JsonReader params, String method) {
+        int start = params.position();
+        params.beginArray();
+        if (!params.nextElement() || params.peek() != JsonToken.STRING) {
+            throw OvsdbException.syntax(params, start, method + " request params must begin with <db-name>");
+        }
+        ServedDatabase database = params.readStringIn(all.means().databases().table());
+        if (database == null) {
+            String unknown = params.spanText();
+            throw OvsdbException.about(ErrorTag.UNKNOWN_DATABASE, params, start,
+                    method + " request specifies unknown database " + unknown);
+        }
+        if (!database.model().isAvailable()) {
+            throw new OvsdbException(ErrorTag.DATABASE_NOT_AVAILABLE, method + " request specifies database " + database.name()
+                    + " which is not yet available because it has not completed joining its cluster");
+        }
+        return database;
+    }
+
+    /** Takes no further requests until {@link #resume} was called as often as this. */
+    void pause() {
+        if (pauses++ == 0) {
+            connection.pause();
+        }
+    }
+
+    void resume() {
+        if (--pauses == 0) {
+            connection.resume();
+        }
+    }
+
+    private boolean refusesLocks(JsonRpcMessage request) {
+        if (options.readOnly()) {
+            refuse(request, "lock and unlock methods not allowed, DB server is read only.");
+        }
+        return options.readOnly();
+    }
+
+    private void lock(JsonRpcMessage request, boolean steal) {
+        if (refusesLocks(request)) {
+            return;
+        }
+        boolean locked = locks.lock(request, steal);
+        reply(request, writer -> writer.beginObject().name("locked").value(locked).endObject());
+    }
+
+    private void unlock(JsonRpcMessage request) {
+        if (refusesLocks(request)) {
+            return;
+        }
+        locks.unlock(request);
+        replyEmpty(request);
+    }
+
+    /** The locks as they are now. Any thread may call. */
+    LockState lockState() {
+        return locks.state();
+    }
+
+    private void setDatabaseChangeAware(JsonRpcMessage request) {
+        JsonReader params = request.params();
+        params.beginArray();
+        boolean wellFormed = params.nextElement() && params.peek() == JsonToken.BOOLEAN;
+        boolean aware = wellFormed && params.readBoolean();
+        if (!wellFormed || params.nextElement()) {
+            throw OvsdbException.syntax(request.params(), request.paramsFrom(), "set_db_change_aware: true or false parameter expected");
+        }
+        databaseChangeAware = aware;
+        replyEmpty(request);
+        if (aware) {
+            // The library that needs this says so after its monitor began; programs that print what they are told say so before.
+            monitors.repeatLastIds();
+        }
+    }
+
+    /** A relay compares its contents with those here. That can cost a scan of the database, so restricted clients may not ask. */
+    private void verify(JsonRpcMessage request) {
+        JsonReader params = request.params();
+        ServedDatabase database = database(params, request.method());
+        if (options.readOnly() || !options.role().isEmpty() || !params.nextElement()) {
+            refuse(request, "not allowed");
+            return;
+        }
+        database.answerVerification(JsonText.canonical(params)).whenComplete((answer, failure) -> connection.execute(() ->
+                inTurn(failure == null ? () -> reply(request, writer -> writer.raw(answer)) : () -> refuse(request, "syntax error"), false)));
+    }
+
+    /** The client is another Understudy server, with copies of our databases. */
+    private void meet(JsonRpcMessage hello) {
+        if (peer != null) {
+            refuse(hello, "duplicate hello");
+            return;
+        }
+        databaseChangeAware = true;
+        peer = all.means().peers().accept(connection, options.readOnly() || !options.role().isEmpty(), hello);
+    }
+
+    @Override
+    public void onEcho(Connection from, Runnable reply) {
+        inTurn(reply, false);
+    }
+
+    @Override
+    public void onInputEnd(Connection from) {
+        transactions.endInput();
+    }
+
+    @Override
+    public void onWritable(Connection from) {
+        transactions.onWritable();
+        monitors.onWritable();
+    }
+
+    @Override
+    public void onClosed(Connection from, CloseReason reason) {
+        all.remove(this);
+        if (peer != null) {
+            peer.onClosed(from, reason);
+        }
+        monitors.close();
+        locks.release();
+        transactions.close();
+    }
+}

@@ -1,0 +1,402 @@
+package dev.understudy.server.session;
+
+import dev.understudy.data.engine.AccessControl;
+import dev.understudy.data.engine.ClientIdentity;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.RoleBasedAccess;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.monitor.DumpSink;
+import dev.understudy.data.monitor.PacedWork;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.net.wire.CloseReason;
+import dev.understudy.net.wire.Connection;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.WireLimits;
+import dev.understudy.serve.transact.LongAnswer;
+import dev.understudy.serve.transact.MessageId;
+import dev.understudy.serve.transact.PendingTransaction;
+import dev.understudy.serve.transact.ServedDatabase;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The transactions of one session that are not answered yet. Lives on the session's I/O loop; what others may call says so. */
+final class SessionTransactions implements PendingTransaction.Client {
+    private static final Logger LOG = LoggerFactory.getLogger("transaction");
+
+    /** How many transactions of one client may be unanswered; one more is refused. */
+    static final int PENDING_TRANSACTIONS_LIMIT = 100_000;
+
+    /** When the answers that wait for their turn are this long together, the client's next requests wait too. */
+    private static final long KEPT_HIGH_BYTES = WireLimits.SEND_QUEUE_HIGH_BYTES;
+    /** When they are this long, as the client had asked for much before, it is disconnected. */
+    private static final long KEPT_LIMIT_BYTES = WireLimits.SEND_QUEUE_LIMIT_BYTES;
+    /** How long a client that says nothing more is kept for answers that wait for others: it may have gone altogether, and hold locks. */
+    private static final int END_PATIENCE_MS = 5_000;
+
+    private static final int CLAIM_LIMIT_CHARACTERS = 1_024;
+    private static final CloseReason ELSEWHERE = CloseReason.local("its writes are for another server now");
+    private static final CloseReason TOO_MUCH = CloseReason.local("too many answers wait for their turn");
+    private static final CloseReason UNKNOWN = CloseReason.local("not active any more, and whether a write was made is unknown");
+
+    private final Session session;
+    private final Connection connection;
+    private final SessionOptions options;
+    private final SessionLocks locks;
+    private final SessionMonitors monitors;
+    private final Map<MessageId, ReplyOrder.Place> pending = new HashMap<>();
+    private final ReplyOrder order;
+    private final long openedNs = System.nanoTime();
+    /** The places of requests to withdraw transactions that are not answered yet. */
+    private final Map<PendingTransaction, ReplyOrder.Place> withdrawals = new HashMap<>(0);
+    private final AtomicLong count = new AtomicLong();
+    private long keptBytes;
+    private boolean keepsMuch;
+    /** What makes the answer that is being sent, or null. Meanwhile no requests are taken, and whatever else is sent waits for the end of the answer. */
+    private PacedWork sending;
+    /** Whether the client has changed something here. */
+    private boolean hasWritten;
+    /** Whether the client is to find another server once it has its answers. */
+    private boolean goesElsewhere;
+    /** Whether the client will ask for nothing more. */
+    private boolean inputEnded;
+    /** The origin of the next transactions, if the client is a relay that has named its own client; else null. */
+    private String relayedOrigin;
+
+    SessionTransactions(Session session, ReplyOrder order, Connection connection, SessionOptions options, SessionLocks locks, SessionMonitors monitors) {
+        this.session = session;
+        this.order = order;
+        this.connection = connection;
+        this.options = options;
+        this.locks = locks;
+        this.monitors = monitors;
+    }
+
+    /** Has a transaction executed that came in just now; returns false when one of the same id is about to be answered, for which it has to wait. */
+    boolean transact(JsonRpcMessage request, ServedDatabase database, long nowNs) {
+        MessageId id = new MessageId(request.text(), request.idFrom(), request.idTo());
+        PendingTransaction transaction = new PendingTransaction(this, database, request, id, nowNs);
+        transaction.setOrigin(relayedOrigin);
+        ReplyOrder.Place place = new ReplyOrder.Place(transaction);
+        if (pending.size() >= PENDING_TRANSACTIONS_LIMIT) {
+            throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED,
+                    "more than " + PENDING_TRANSACTIONS_LIMIT + " transactions of this client are unanswered");
+        }
+        if (pending.putIfAbsent(id, place) != null) {
+            if (!order.isEmpty()) {
+                return false;
+            }
+            throw OvsdbException.syntax(request.params(), request.paramsFrom(), "transact: duplicate request ID");
+        }
+        order.add(place);
+        count.incrementAndGet();
+        database.model().transact(transaction, session.loop());
+        return true;
+    }
+
+    /** How many transactions the client has asked for. Any thread may call. */
+    long count() {
+        return count.get();
+    }
+
+    @Override
+    public void addWork(long durationNs) {
+        connection.addWork(durationNs);
+    }
+
+    @Override
+    public String description() {
+        String name = connection.clientName();
+        return name.isEmpty() ? connection.name() : connection.name() + " (" + name + ")";
+    }
+
+    @Override
+    public String origin() {
+        return connection.clientIdentity();
+    }
+
+    /** A relay names the client whose transactions follow. Any client can send this, so it is recorded as a claim. */
+    void claimOrigin(JsonReader params) {
+        params.beginArray();
+        String claim = params.nextElement() && params.peek() == JsonToken.STRING ? params.readString() : "";
+        relayedOrigin = claim.length() > CLAIM_LIMIT_CHARACTERS ? null : ClientIdentity.withClaim(origin(), claim);
+    }
+
+    /** Does "cancel". */
+    void cancel(JsonReader params) {
+        params.beginArray();
+        if (!params.nextElement()) {
+            return;
+        }
+        int from = params.position();
+        params.skipValue();
+        ReplyOrder.Place asked = pending.get(new MessageId(params.text(), from, params.position()));
+        if (asked != null && !withdrawals.containsKey(asked.transaction())) {
+            PendingTransaction transaction = asked.transaction();
+            ReplyOrder.Place place = new ReplyOrder.Place(null);
+            withdrawals.put(transaction, place);
+            order.add(place);
+            cancel(transaction);
+            // When that is done and the transaction is not answered, it is too late to withdraw it, and too early for an answer.
+            transaction.database().model().execute(() -> connection.execute(() -> endWithdrawal(transaction)), session.loop());
+        }
+    }
+
+    private void endWithdrawal(PendingTransaction transaction) {
+        ReplyOrder.Place place = withdrawals.remove(transaction);
+        if (place != null) {
+            place.letPass();
+            goOn();
+        }
+    }
+
+    private void cancel(PendingTransaction transaction) {
+        transaction.database().model().cancel(transaction, session.loop());
+    }
+
+    @Override
+    public void canceled(PendingTransaction transaction) {
+        connection.execute(() -> {
+            ReplyOrder.Place place = pending.get(transaction.id());
+            if (place != null && place.transaction() == transaction) {
+                pending.remove(transaction.id());
+                place.letPass();
+                ReplyOrder.Place asked = withdrawals.get(transaction);
+                order.reply(asked == null ? place : asked, () -> tellCanceled(transaction, asked != null));
+                leaveIfDone();
+            }
+        });
+    }
+
+    private void tellCanceled(PendingTransaction transaction, boolean isAskedFor) {
+        if (session.isDatabaseChangeAware() && (isAskedFor || !inputEnded)) {
+            session.refuse(transaction.request(), "canceled");
+        }
+    }
+
+    @Override
+    public void outcomeUnknown(PendingTransaction transaction) {
+        connection.execute(() -> connection.closeWhenSent(UNKNOWN));
+    }
+
+    @Override
+    public void stopReading() {
+        connection.execute(session::pause);
+    }
+
+    @Override
+    public void goOnReading() {
+        connection.execute(session::resume);
+    }
+
+    @Override
+    public boolean holdsLock(String lock) {
+        return locks.holds(lock);
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return options.readOnly();
+    }
+
+    @Override
+    public PendingTransaction.Identity identity() {
+        return new PendingTransaction.Identity(options.role(), connection.peerCommonName(), locks.held());
+    }
+
+    @Override
+    public AccessControl accessTo(Database database) {
+        return options.role().isEmpty() ? AccessControl.NONE : RoleBasedAccess.of(database, options.role(), connection.peerCommonName());
+    }
+
+    @Override
+    public void answer(PendingTransaction transaction, byte[] text, int from, int to) {
+        if (!connection.isOnLoop()) {
+            byte[] copy = Arrays.copyOfRange(text, from, to);
+            connection.execute(() -> answer(transaction, copy, 0, copy.length));
+            return;
+        }
+        ReplyOrder.Place place = pending.remove(transaction.id());
+        if (place == null) {
+            return;
+        }
+        note(transaction);
+        if (isMisled(transaction)) {
+            goesElsewhere = true;
+            place.letPass();
+            goOn();
+        } else if (order.isTurnOf(place)) {
+            monitors.flushAll();
+            connection.sendCopy(text, from, to);
+            goOn();
+        } else {
+            keep(place, Arrays.copyOfRange(text, from, to));
+        }
+    }
+
+    /** Keeps an answer until it is its turn. */
+    private void keep(ReplyOrder.Place place, byte[] answer) {
+        keptBytes += answer.length;
+        if (keptBytes > KEPT_LIMIT_BYTES) {
+            connection.close(TOO_MUCH);
+            return;
+        } else if (keptBytes > KEPT_HIGH_BYTES && !keepsMuch) {
+            keepsMuch = true;
+            session.pause();
+        }
+        order.reply(place, () -> {
+            keptBytes -= answer.length;
+            monitors.flushAll();
+            connection.send(answer);
+            if (keepsMuch && keptBytes <= KEPT_HIGH_BYTES) {
+                keepsMuch = false;
+                session.resume();
+            }
+        });
+    }
+
+    @Override
+    public void othersMayPass() {
+        if (order.blocks()) {
+            connection.execute(this::goOn);
+        }
+    }
+
+    /** Sends what waited for what was sent just now, or does not wait for it any more. */
+    private void goOn() {
+        order.advance();
+        leaveIfDone();
+    }
+
+    @Override
+    public void answer(PendingTransaction transaction, LongAnswer answer) {
+        connection.execute(() -> {
+            ReplyOrder.Place place = pending.remove(transaction.id());
+            if (place == null) {
+                return;
+            } else if (order.isTurnOf(place)) {
+                send(answer);
+            } else {
+                order.reply(place, () -> send(answer));
+            }
+        });
+    }
+
+    /** Begins to send an answer that is made meanwhile, and whose turn it is. */
+    private void send(LongAnswer answer) {
+        order.hold();
+        session.pause();
+        monitors.flushAll();
+        connection.beginParts();
+        sending = answer.parts(new DumpSink() {
+            @Override
+            public boolean accept(ByteBuffer part) {
+                connection.sendPart(part);
+                return connection.isWritable();
+            }
+
+            @Override
+            public void end() {
+                connection.execute(() -> sent());
+            }
+
+            @Override
+            public void fail(RuntimeException reason) {
+                LOG.error("{}: internal error in a transaction, disconnecting", connection.name(), reason);
+                connection.close(CloseReason.local("internal error"));
+            }
+        });
+        sending.start();
+    }
+
+    private void sent() {
+        connection.endParts();
+        sending = null;
+        order.release();
+        session.resume();
+        leaveIfDone();
+    }
+
+    /** The client takes more again. */
+    void onWritable() {
+        if (sending != null) {
+            sending.resume();
+        }
+    }
+
+    private void note(PendingTransaction transaction) {
+        switch (transaction.fate()) {
+            case PLAIN -> { }
+            case CHANGED -> hasWritten = true;
+            // Clients such as ovn-controller expect every member of a cluster to take writes, and would try here for ever.
+            case FOR_ANOTHER_SERVER -> goesElsewhere |= hasWritten || !transaction.database().model().isLeader();
+            // A client that is not told who leads has perhaps no other server to try, and this one may be confirmed again.
+            case PERHAPS_FOR_ANOTHER_SERVER -> goesElsewhere |= !transaction.database().model().isLeader();
+        }
+    }
+
+    /**
+     * Whether a write was refused that came here because this server called itself the leader. Such a client takes a refusal as final, but after a lost
+     * connection it tries again at the next leader, so it gets no answer.
+     */
+    private boolean isMisled(PendingTransaction transaction) {
+        return switch (transaction.fate()) {
+            case PLAIN, CHANGED -> false;
+            case FOR_ANOTHER_SERVER, PERHAPS_FOR_ANOTHER_SERVER -> transaction.database().model().wasShownAsLeaderSince(openedNs) && monitors.watchesServer();
+        };
+    }
+
+    /** The client will ask for nothing more, but may still listen: it gets its answers, but for those that wait for others to change something. */
+    void endInput() {
+        inputEnded = true;
+        for (ReplyOrder.Place place : List.copyOf(pending.values())) {
+            PendingTransaction transaction = place.transaction();
+            transaction.database().model().execution().cancel(transaction, () -> { }, session.loop());
+        }
+        leaveIfDone();
+        if (!pending.isEmpty()) {
+            connection.executeIn(END_PATIENCE_MS, this::endWaiting);
+        }
+    }
+
+    private void endWaiting() {
+        if (connection.isClosed()) {
+            return;
+        } else if (order.isEmpty() && !pending.isEmpty()) {
+            connection.close(CloseReason.END_OF_FILE);
+        } else {
+            connection.executeIn(END_PATIENCE_MS, this::endWaiting);
+        }
+    }
+
+    /**
+     * Ends the session when all is answered of a client that will ask for nothing more; or that writes, as soon as it knows that it cannot any more: it may
+     * have another server to try. Those who only read stay.
+     */
+    private void leaveIfDone() {
+        if (goesElsewhere && order.isEmpty()) {
+            connection.closeWhenSent(ELSEWHERE);
+        } else if (inputEnded && pending.isEmpty() && order.isEmpty()) {
+            monitors.close();
+            connection.closeWhenSent(CloseReason.END_OF_FILE);
+        }
+    }
+
+    /** The session is over. */
+    void close() {
+        pending.values().forEach(place -> cancel(place.transaction()));
+        pending.clear();
+        withdrawals.clear();
+        order.clear();
+        if (sending != null) {
+            sending.cancel();
+        }
+    }
+}

@@ -1,0 +1,331 @@
+package dev.understudy.store.archive;
+
+import dev.understudy.base.vlog.LongWork;
+import dev.understudy.data.json.JsonException;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.SchemaReader;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.disk.DiskWatch;
+import dev.understudy.store.disk.IoErrors;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** An archive as it was when it was opened for reading. It needs no server, and a server may write to it meanwhile. Used by one thread. */
+public final class Archive {
+    /** How often the directory is listed if the server closes the open segment just then. */
+    private static final int LISTINGS_LIMIT = 5;
+
+    private final ArchiveFiles files;
+    private final List<Segment> segments = new ArrayList<>();
+    /** What is wrong where a {@link Segment.Start#FAULT} stands, by index. */
+    private final Map<Integer, String> faults = new HashMap<>();
+    private final Map<ByteBuffer, RowParser> parsers = new HashMap<>();
+    private NavigableSet<Long> snapshots;
+    /** The text of the open segment; null if there is none. */
+    private byte[] openText;
+    /** The segment that was read last, and its parser. */
+    private int readIndex = -1;
+    private SegmentText readText;
+    private RowParser readParser;
+
+    /** Is shown transactions. */
+    public interface Visitor {
+        /**
+         * Returns whether to continue.
+         *
+         * @param parser reads its rows under the schema that the database had then
+         */
+        boolean transaction(ArchivedTransaction transaction, RowParser parser);
+
+        /** The start of a segment that does not continue the one before it. */
+        default void boundary(int segment) {
+        }
+    }
+
+    /**
+     * Narrows a scan to the transactions that may concern something.
+     *
+     * @param key as in {@link SearchKeys}; null if segments cannot be told by a key
+     * @param text stands in each such transaction
+     */
+    public record Clue(Long key, String text) {
+        public static Clue ofRow(UuidAtom uuid) {
+            return new Clue(SearchKeys.ofRow(uuid), "\"" + uuid + "\":");
+        }
+
+        /** For a row, and for references to it. */
+        public static Clue ofMention(UuidAtom uuid) {
+            return new Clue(null, uuid.toString());
+        }
+
+        public static Clue ofLabel(String label) {
+            byte[] quoted = new JsonWriter().value(label).toByteArray();
+            return new Clue(SearchKeys.ofLabel(label), new String(quoted, 1, quoted.length - 2, StandardCharsets.ISO_8859_1));
+        }
+    }
+
+    private Archive(Path directory) {
+        files = new ArchiveFiles(directory);
+    }
+
+    public static Archive open(Path directory) {
+        for (int listing = 1; ; listing++) {
+            Archive archive = new Archive(directory);
+            try {
+                archive.list();
+            } catch (IOException e) {
+                throw new ArchiveException(directory + ": the archive cannot be read: " + IoErrors.reason(e), e);
+            }
+            if (archive.faults.isEmpty() || listing == LISTINGS_LIMIT) {
+                return archive;
+            }
+        }
+    }
+
+    private void list() throws IOException {
+        Map<ArchiveFiles.Kind, NavigableSet<Long>> numbers = files.list();
+        NavigableSet<Long> closed = numbers.get(ArchiveFiles.Kind.CLOSED);
+        NavigableSet<Long> open = numbers.get(ArchiveFiles.Kind.OPEN);
+        snapshots = numbers.get(ArchiveFiles.Kind.SNAPSHOT);
+        if (closed.isEmpty() && open.isEmpty()) {
+            throw new ArchiveException(files.directory() + ": there is no archive in this directory");
+        }
+        NavigableSet<Long> all = new TreeSet<>(closed);
+        all.addAll(open.isEmpty() ? Set.of() : Set.of(open.last()));
+        // Retention removes a snapshot before its segments, so a segment that has a snapshot must be there.
+        long next = snapshots.isEmpty() ? all.first() : Math.min(all.first(), snapshots.first());
+        for (long number : all) {
+            if (number > next) {
+                String more = number > next + 1 ? ", with the " + (number - next - 1) + " after it" : "";
+                addFault(next, files.path(next, ArchiveFiles.Kind.CLOSED) + " is missing" + more);
+            }
+            add(number, closed.contains(number));
+            next = number + 1;
+        }
+        if (!open.contains(all.last())) {
+            addFault(next, files.path(next, ArchiveFiles.Kind.OPEN) + " is missing, and so are any segments after it");
+        }
+    }
+
+    private void add(long number, boolean isClosed) {
+        Path file = files.path(number, isClosed ? ArchiveFiles.Kind.CLOSED : ArchiveFiles.Kind.OPEN);
+        try {
+            OpenSegment.Stored stored = isClosed ? null : OpenSegment.read(file);
+            Segment segment = isClosed ? ClosedSegment.summary(file) : stored.segment();
+            if (segment.number() != number) {
+                throw new IOException("it holds segment " + segment.number());
+            } else if (!segments.isEmpty() && !follows(segment, segments.getLast())) {
+                addFault(number, file + " does not follow the segment before it: one of the two was altered, or belongs to another archive");
+            }
+            segments.add(segment);
+            openText = isClosed ? null : stored.text();
+            if (!isClosed && stored.isDamaged()) {
+                addFault(number, file + " is damaged after byte " + stored.lengthBytes());
+            }
+        } catch (IOException e) {
+            addFault(number, file + " cannot be used: " + IoErrors.reason(e));
+        }
+    }
+
+    private static boolean follows(Segment segment, Segment previous) {
+        return previous.start() == Segment.Start.FAULT || (segment.previousHash().isEmpty() || segment.previousHash().equals(previous.hash()))
+                && (segment.start() != Segment.Start.CONTINUES || segment.before().equals(previous.after()));
+    }
+
+    /** It starts just after the last transaction before it. */
+    private void addFault(long number, String fault) {
+        faults.put(segments.size(), fault);
+        segments.add(Segment.empty(number, Segment.Start.FAULT, UuidAtom.ZERO, segments.isEmpty() ? 0 : segments.getLast().endMs() + 1, ""));
+    }
+
+    public List<Segment> segments() {
+        return segments;
+    }
+
+    public Point start() {
+        return new Point(0, 0);
+    }
+
+    public Point end() {
+        return new Point(segments.size() - 1, segments.getLast().count());
+    }
+
+    /** The place after the transactions up to a time. A time before the archive's start gives that start, and one in a gap the place before the gap. */
+    public Point upTo(long dateMs) {
+        int index = segments.size() - 1;
+        while (index > 0 && segments.get(index).startMs() > dateMs) {
+            index--;
+        }
+        Segment segment = segments.get(index);
+        if (dateMs >= segment.endMs() || segment.count() == 0) {
+            return new Point(index, segment.count());
+        }
+        SegmentText text = text(index);
+        int count = 0;
+        while (count < text.count() && text.transaction(count).provenance().dateMs() <= dateMs) {
+            count++;
+        }
+        return new Point(index, count);
+    }
+
+    /** @param id as {@link TransactionId#parse} returns it */
+    public ArchivedTransaction find(String id) {
+        List<ArchivedTransaction> found = new ArrayList<>();
+        scan(start(), end(), true, List.of(new Clue(SearchKeys.ofTransaction(id), "[\"" + id)), (transaction, parser) -> {
+            if (transaction.id().startsWith(id)) {
+                found.add(transaction);
+            }
+            return found.isEmpty() || id.length() < TransactionId.DIGITS;
+        });
+        if (found.size() != 1) {
+            throw new ArchiveException(found.isEmpty() ? "the archive has no transaction " + id
+                    : id + " is ambiguous: " + found.stream().map(ArchivedTransaction::id).collect(Collectors.joining(", ")));
+        }
+        return found.getFirst();
+    }
+
+    /**
+     * Visits the transactions between two points.
+     *
+     * @param clues any of which makes a transaction worth visiting; null for all transactions
+     */
+    public void scan(Point from, Point to, boolean isNewestFirst, List<Clue> clues, Visitor visitor) {
+        int count = to.segment() - from.segment() + 1;
+        try (LongWork work = LongWork.begin("reading the archive", count)) {
+            for (int done = 0; done < count; work.reach(++done)) {
+                int index = isNewestFirst ? to.segment() - done : from.segment() + done;
+                boolean isBoundary = index > from.segment() && segments.get(index).start() != Segment.Start.CONTINUES;
+                requireIntact(index);
+                if (isBoundary && !isNewestFirst) {
+                    visitor.boundary(index);
+                }
+                BitSet wanted = new BitSet();
+                wanted.set(0, index == to.segment() ? to.count() : segments.get(index).count());
+                wanted.clear(0, index == from.segment() ? from.count() : 0);
+                if (!visit(index, narrow(index, wanted, clues), isNewestFirst, visitor)) {
+                    return;
+                } else if (isBoundary && isNewestFirst) {
+                    visitor.boundary(index);
+                }
+            }
+        }
+    }
+
+    private BitSet narrow(int index, BitSet wanted, List<Clue> clues) {
+        if (clues == null || wanted.isEmpty()) {
+            return wanted;
+        }
+        Path file = files.path(segments.get(index).number(), ArchiveFiles.Kind.CLOSED);
+        byte[] filter = segments.get(index).isOpen() ? null : read(file, () -> ClosedSegment.filter(file));
+        BitSet found = new BitSet();
+        for (Clue clue : clues) {
+            if (filter == null || clue.key() == null || SearchKeys.mayHold(filter, clue.key())) {
+                found.or(text(index).holding(clue.text()));
+            }
+        }
+        found.and(wanted);
+        return found;
+    }
+
+    private boolean visit(int index, BitSet wanted, boolean isNewestFirst, Visitor visitor) {
+        int[] places = wanted.stream().toArray();
+        for (int i = 0; i < places.length; i++) {
+            if (!visitor.transaction(text(index).transaction(places[isNewestFirst ? places.length - 1 - i : i]), parser(index))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    void requireIntact(int index) {
+        if (faults.containsKey(index)) {
+            throw new ArchiveException(faults.get(index) + afterFault(index));
+        }
+    }
+
+    private String afterFault(int index) {
+        return index + 1 < segments.size() ? "; the next segment starts at " + Instant.ofEpochMilli(segments.get(index + 1).startMs()) : "";
+    }
+
+    private SegmentText text(int index) {
+        if (index != readIndex) {
+            requireIntact(index);
+            Segment segment = segments.get(index);
+            Path file = files.path(segment.number(), ArchiveFiles.Kind.CLOSED);
+            readText = new SegmentText(index, segment.isOpen() ? openText : read(file, () -> ClosedSegment.text(file, segment)));
+            readParser = parsers.computeIfAbsent(ByteBuffer.wrap(readText.schemaText()), schema -> new RowParser(SchemaReader.read(schema.array())));
+            readIndex = index;
+        }
+        return readText;
+    }
+
+    /** Reads rows under the schema that the database had in a segment. */
+    public RowParser parser(int segment) {
+        text(segment);
+        return readParser;
+    }
+
+    /** The snapshot before a segment; null if it has none. */
+    Path snapshot(int index) {
+        Segment segment = segments.get(index);
+        return segment.start() != Segment.Start.FAULT && snapshots.contains(segment.number()) ? files.path(segment.number(), ArchiveFiles.Kind.SNAPSHOT) : null;
+    }
+
+    /** Reads every file. Returns what is damaged or missing. */
+    public List<String> check() {
+        List<String> found = new ArrayList<>();
+        try (LongWork work = LongWork.begin("checking the archive", segments.size())) {
+            for (int index = 0; index < segments.size(); work.reach(++index)) {
+                try {
+                    text(index);
+                    checkSnapshot(index);
+                } catch (ArchiveException e) {
+                    found.add(e.getMessage());
+                }
+            }
+        }
+        return found;
+    }
+
+    private void checkSnapshot(int index) {
+        Segment segment = segments.get(index);
+        if (snapshot(index) != null) {
+            readSnapshot(index, new SnapshotFile.Visitor() { });
+        } else if (segment.start() != Segment.Start.CONTINUES || index == 0) {
+            throw missingSnapshot(index);
+        }
+    }
+
+    ArchiveException missingSnapshot(int index) {
+        return new ArchiveException(files.path(segments.get(index).number(), ArchiveFiles.Kind.SNAPSHOT) + " is missing");
+    }
+
+    void readSnapshot(int index, SnapshotFile.Visitor visitor) {
+        read(snapshot(index), () -> {
+            SnapshotFile.read(snapshot(index), segments.get(index).before(), visitor);
+            return null;
+        });
+    }
+
+    static <T> T read(Path file, DiskWatch.Io<T> reading) {
+        try {
+            return reading.call();
+        } catch (IOException e) {
+            throw new ArchiveException(file + " cannot be used: " + IoErrors.reason(e), e);
+        } catch (JsonException e) {
+            throw new ArchiveException(file + " is damaged: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,241 @@
+package dev.understudy.store.archive;
+
+import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.Provenance;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.SchemaReader;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.disk.DamagedFileException;
+import dev.understudy.store.disk.IoErrors;
+import dev.understudy.store.record.Pace;
+import dev.understudy.store.record.PastRows;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Adds to an archive. After an exception it must be closed; another writer then continues from what has reached the files. Used by one thread. */
+public final class ArchiveWriter implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger("archive");
+
+    private final ArchiveFiles files;
+    private final ArchiveLimits limits;
+    private final Retention retention;
+    private final LongSupplier dateMs;
+    private final FileChannel lock;
+    /** Null if the next segment cannot continue what is there. */
+    private OpenSegment open;
+    /** When the open segment got its first transaction, or was found with one. */
+    private long openedMs;
+    /** The number of the last segment; 0 if there is none. */
+    private long lastNumber;
+    /** The last closed segment that can be read, or null. */
+    private Segment lastClosed;
+
+    /** A snapshot that any thread may write while transactions are added. */
+    public interface PendingSnapshot {
+        void write(Pace pace) throws IOException;
+    }
+
+    /** @param directory must exist */
+    public ArchiveWriter(Path directory, ArchiveLimits limits, LongSupplier dateMs) throws IOException {
+        this.files = new ArchiveFiles(directory);
+        this.limits = limits;
+        this.retention = new Retention(files, limits);
+        this.dateMs = dateMs;
+        this.lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            if (lock.tryLock() == null) {
+                throw new IOException("another server writes to this directory");
+            }
+            recover();
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private void recover() throws IOException {
+        files.deleteUnfinished();
+        Map<ArchiveFiles.Kind, NavigableSet<Long>> numbers = files.list();
+        NavigableSet<Long> closed = numbers.get(ArchiveFiles.Kind.CLOSED);
+        NavigableSet<Long> opened = numbers.get(ArchiveFiles.Kind.OPEN);
+        lastNumber = Math.max(closed.isEmpty() ? 0 : closed.last(), opened.isEmpty() ? 0 : opened.last());
+        for (long number : closed) {
+            recoverClosed(number);
+        }
+        for (long number : numbers.get(ArchiveFiles.Kind.SNAPSHOT)) {
+            if (number > lastNumber) {
+                // Its segment was never created, and the one that gets the number may start elsewhere.
+                Files.delete(files.path(number, ArchiveFiles.Kind.SNAPSHOT));
+            } else {
+                retention.addSnapshot(number);
+            }
+        }
+        if (opened.contains(lastNumber) && !closed.contains(lastNumber)) {
+            recoverOpen();
+        } else if (lastClosed != null && lastClosed.number() == lastNumber) {
+            continueClosed();
+        }
+        for (long number : opened.stream().filter(closed::contains).toList()) {
+            Files.deleteIfExists(files.path(number, ArchiveFiles.Kind.OPEN));
+        }
+    }
+
+    /** Readers report a damaged segment. It must not keep new transactions out of the archive. */
+    private void recoverClosed(long number) throws IOException {
+        Path file = files.path(number, ArchiveFiles.Kind.CLOSED);
+        long textBytes = 0;
+        try {
+            lastClosed = ClosedSegment.summary(file);
+            textBytes = lastClosed.textBytes();
+            retention.started(lastClosed);
+        } catch (IOException e) {
+            LOG.warn("{} cannot be used: {}", file, IoErrors.reason(e));
+        }
+        retention.addSegment(number, textBytes);
+    }
+
+    private void recoverOpen() throws IOException {
+        Path file = files.path(lastNumber, ArchiveFiles.Kind.OPEN);
+        try {
+            OpenSegment.Stored stored = OpenSegment.read(file);
+            if (stored.isDamaged()) {
+                Path copy = Files.copy(file, file.resolveSibling(file.getFileName() + ".damaged"), StandardCopyOption.REPLACE_EXISTING);
+                LOG.warn("{} is damaged after byte {}; continuing from there, and keeping the file as {}", file, stored.lengthBytes(), copy);
+            }
+            use(OpenSegment.resume(files, stored));
+        } catch (DamagedFileException e) {
+            LOG.warn("{}", e.getMessage());
+        }
+    }
+
+    private void continueClosed() throws IOException {
+        Path file = files.path(lastNumber, ArchiveFiles.Kind.CLOSED);
+        DatabaseSchema schema;
+        try {
+            schema = SchemaReader.read(new SegmentText(0, ClosedSegment.text(file, lastClosed)).schemaText());
+        } catch (IOException e) {
+            LOG.warn("{} cannot be used: {}", file, IoErrors.reason(e));
+            return;
+        }
+        next(Segment.Start.CONTINUES, lastClosed.after(), lastClosed.endMs(), schema);
+    }
+
+    private void use(OpenSegment next) {
+        open = next;
+        openedMs = dateMs.getAsLong();
+        lastNumber = next.segment().number();
+        retention.started(next.segment());
+    }
+
+    public boolean isEmpty() {
+        return lastNumber == 0;
+    }
+
+    /** The id of the position that the next transaction must follow; null if {@link #begin} is needed. */
+    public UuidAtom end() {
+        return open == null ? null : open.segment().after();
+    }
+
+    /** No transaction in the archive is later than this, in ms since 1970. */
+    public long endMs() {
+        return open != null ? open.segment().endMs() : lastClosed != null ? lastClosed.endMs() : 0;
+    }
+
+    /** Whether its files are still where they were. */
+    public boolean isInPlace() {
+        return open == null || open.isInPlace();
+    }
+
+    /** Whether the newest snapshot and its segments alone take more than the limit. */
+    public boolean isOversized() {
+        return retention.sizeBytes() > limits.sizeBytes() && !retention.needsSnapshot(dateMs.getAsLong());
+    }
+
+    /** Continues from contents that do not follow from the last transaction. Takes a time that grows with them. */
+    public void begin(Segment.Start start, UuidAtom id, long startMs, DatabaseSchema schema, PastRows rows, Pace pace) throws IOException {
+        snapshot(lastNumber + 1, id, rows).write(pace);
+        next(start, id, Math.max(startMs, endMs()), schema);
+    }
+
+    /**
+     * Adds the transaction that follows {@link #end}.
+     *
+     * @param after the id of the position after it
+     * @param id as in {@link TransactionId}
+     */
+    public void append(UuidAtom after, String id, Provenance provenance, Changes changes) throws IOException {
+        if (open.segment().count() == 0) {
+            openedMs = dateMs.getAsLong();
+        }
+        open.add(after, id, provenance, RowDelta.of(changes));
+        if (limits.isFull(open.segment(), 0, openedMs, openedMs)) {
+            roll();
+        }
+    }
+
+    /** Writes what has been added, and removes what is old. */
+    public void flush() throws IOException {
+        if (open != null) {
+            open.flush();
+            if (limits.isFull(open.segment(), open.sizeBytes(), openedMs, dateMs.getAsLong())) {
+                roll();
+            }
+        }
+        retention.removeOld(dateMs.getAsLong());
+    }
+
+    public boolean needsSnapshot() {
+        return open != null && retention.needsSnapshot(dateMs.getAsLong());
+    }
+
+    /** Starts a segment that gets a snapshot. The rows must be those at {@link #end}. */
+    public PendingSnapshot beginSnapshot(PastRows rows) throws IOException {
+        if (!open.segment().before().equals(end())) {
+            roll();
+        }
+        return snapshot(lastNumber, end(), rows);
+    }
+
+    private PendingSnapshot snapshot(long number, UuidAtom id, PastRows rows) {
+        return pace -> {
+            SnapshotFile.write(files, number, id, rows, pace);
+            retention.addSnapshot(number);
+        };
+    }
+
+    private void roll() throws IOException {
+        next(Segment.Start.CONTINUES, end(), endMs(), open.schema());
+    }
+
+    /** There is an open file at all times, so readers can tell when the last segments are missing. */
+    private void next(Segment.Start start, UuidAtom id, long startMs, DatabaseSchema schema) throws IOException {
+        OpenSegment last = open;
+        if (last != null) {
+            lastClosed = last.seal();
+            retention.addSegment(lastNumber, lastClosed.textBytes());
+        }
+        String previousHash = lastClosed != null && lastClosed.number() == lastNumber ? lastClosed.hash() : "";
+        use(OpenSegment.create(files, Segment.empty(lastNumber + 1, start, id, startMs, previousHash), schema));
+        if (last != null) {
+            last.close();
+            Files.deleteIfExists(files.path(lastClosed.number(), ArchiveFiles.Kind.OPEN));
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (lock; OpenSegment _ = open) {
+            open = null;
+        }
+    }
+}

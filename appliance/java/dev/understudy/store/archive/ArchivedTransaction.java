@@ -1,0 +1,90 @@
+package dev.understudy.store.archive;
+
+import dev.understudy.data.engine.Provenance;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.Datum;
+import dev.understudy.store.record.ExactDatumWriter;
+import java.util.List;
+
+/**
+ * A line of a segment: {@code [ID,DATE,CLIENT,COMMENT,{TABLE:{UUID:[REMOVED,ADDED]}}]}, where the last two are as in {@link RowDelta}. Its rows are parsed on
+ * request.
+ */
+public final class ArchivedTransaction {
+    private final Point after;
+    private final String id;
+    private final Provenance provenance;
+    private final JsonReader reader;
+    private final int rowsFrom;
+
+    ArchivedTransaction(Point after, JsonReader line) {
+        this.after = after;
+        this.reader = line;
+        line.beginArray();
+        line.nextElement();
+        id = line.readString();
+        line.nextElement();
+        long dateMs = line.readLong();
+        line.nextElement();
+        String client = line.readString();
+        line.nextElement();
+        provenance = new Provenance(dateMs, client, line.readString());
+        line.nextElement();
+        rowsFrom = line.position();
+    }
+
+    /** @param rows table by table */
+    static void write(JsonWriter out, String id, Provenance provenance, List<RowDelta> rows) {
+        out.beginArray().value(id).value(provenance.dateMs()).value(provenance.client()).value(provenance.comment()).beginObject();
+        TableSchema table = null;
+        for (RowDelta row : rows) {
+            if (row.table() != table) {
+                (table == null ? out : out.endObject()).name(row.table().encodedName()).beginObject();
+                table = row.table();
+            }
+            out.uuidName(row.uuid().high(), row.uuid().low()).beginArray();
+            write(out, row, row.removed());
+            write(out, row, row.added());
+            out.endArray();
+        }
+        out.endObject().endObject().endArray().put('\n');
+    }
+
+    private static void write(JsonWriter out, RowDelta row, Datum[] columns) {
+        if (columns == null) {
+            out.nullValue();
+            return;
+        }
+        out.beginObject();
+        for (ColumnSchema column : row.table().columns()) {
+            if (row.concerns(column)) {
+                ExactDatumWriter.write(out.name(column.encodedName()), column.type(), columns[column.index()]);
+            }
+        }
+        out.endObject();
+    }
+
+    public Point before() {
+        return new Point(after.segment(), after.count() - 1);
+    }
+
+    public Point after() {
+        return after;
+    }
+
+    public String id() {
+        return id;
+    }
+
+    public Provenance provenance() {
+        return provenance;
+    }
+
+    public List<RowDelta> rows(RowParser parser) {
+        reader.seek(rowsFrom);
+        return parser.deltas(reader);
+    }
+}

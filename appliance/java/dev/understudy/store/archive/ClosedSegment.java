@@ -1,0 +1,88 @@
+package dev.understudy.store.archive;
+
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.store.disk.LogFile;
+import dev.understudy.store.record.Sha1;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.zip.GZIPInputStream;
+
+/** The file of a closed segment: a {@link SummaryLine}, the filter of its {@link SearchKeys}, and its {@link SegmentText} in gzip's format. */
+final class ClosedSegment {
+    private ClosedSegment() {
+    }
+
+    /** Returns the summary of what it has written. */
+    static Segment write(ArchiveFiles files, Segment open, byte[] filter, JsonWriter text) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        body.write(filter);
+        try (OutputStream compressed = ArchiveFiles.compress(body)) {
+            compressed.write(text.array(), 0, text.length());
+        }
+        Segment closed = open.with(open.after(), open.endMs(), open.count(), open.textBytes(), hash(open, body.toByteArray(), 0));
+        JsonWriter summary = closed.writeMembers(new JsonWriter().beginObject());
+        summary.name("filter_bytes").value(filter.length).name("filter_crc").value(SummaryLine.crc(filter, 0, filter.length)).endObject();
+        files.create(open.number(), ArchiveFiles.Kind.CLOSED, out -> {
+            out.write(SummaryLine.encode(summary));
+            body.writeTo(out);
+        });
+        return closed;
+    }
+
+    private static String hash(Segment segment, byte[] bytes, int from) {
+        MessageDigest digest = Sha1.digest();
+        digest.update(segment.previousHash().getBytes(StandardCharsets.US_ASCII));
+        digest.update(bytes, from, bytes.length - from);
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    static Segment summary(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return Segment.of(summaryLine(in.readNBytes(SummaryLine.LIMIT_BYTES)));
+        }
+    }
+
+    private static SummaryLine summaryLine(byte[] bytes) throws IOException {
+        SummaryLine line = SummaryLine.parse(bytes, 0, bodyStart(bytes) - 1);
+        if (line == null) {
+            throw new IOException("its summary is damaged");
+        }
+        return line;
+    }
+
+    private static int bodyStart(byte[] bytes) {
+        return SummaryLine.lineEnd(bytes, 0, Math.min(bytes.length, SummaryLine.LIMIT_BYTES)) + 1;
+    }
+
+    static byte[] filter(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            byte[] head = LogFile.read(channel, 0, (int) Math.min(channel.size(), SummaryLine.LIMIT_BYTES));
+            SummaryLine line = summaryLine(head);
+            byte[] filter = LogFile.read(channel, bodyStart(head), (int) line.number("filter_bytes"));
+            if (SummaryLine.crc(filter, 0, filter.length) != line.number("filter_crc")) {
+                throw new IOException("its search filter is damaged");
+            }
+            return filter;
+        }
+    }
+
+    static byte[] text(Path file, Segment segment) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        if (!hash(segment, bytes, Math.min(bodyStart(bytes), bytes.length)).equals(segment.hash())) {
+            throw new IOException("it is damaged: its contents do not have the hash that it states");
+        }
+        int from = bodyStart(bytes) + (int) summaryLine(bytes).number("filter_bytes");
+        try (InputStream text = new GZIPInputStream(new ByteArrayInputStream(bytes, from, bytes.length - from), ArchiveFiles.BUFFER_BYTES)) {
+            return text.readAllBytes();
+        }
+    }
+}

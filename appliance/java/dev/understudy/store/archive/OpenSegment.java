@@ -1,0 +1,156 @@
+package dev.understudy.store.archive;
+
+import dev.understudy.data.engine.Provenance;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.SchemaReader;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.disk.DamagedFileException;
+import dev.understudy.store.disk.FileIdentity;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The segment that is being written. Its file is not compressed, and not synced: after a power failure, the archive continues from the database's own file.
+ * Each write ends with a {@link SummaryLine} that holds the CRC of the lines before it, and only such lines count.
+ */
+final class OpenSegment implements Closeable {
+    private final ArchiveFiles files;
+    private final DatabaseSchema schema;
+    private final SearchKeys keys;
+    /** All of it as a {@link SegmentText}. */
+    private final JsonWriter text = new JsonWriter();
+    private Segment segment;
+    private int writtenBytes;
+    /** The summary as of the last write. */
+    private Segment written;
+    private FileChannel channel;
+    private FileIdentity identity;
+
+    /**
+     * The part of a file that counts.
+     *
+     * @param text as a {@link SegmentText}
+     * @param isDamaged whether intact lines follow that part, so that it does not just end in a torn write
+     */
+    record Stored(Segment segment, byte[] text, long lengthBytes, boolean isDamaged) {}
+
+    private OpenSegment(ArchiveFiles files, Segment segment, DatabaseSchema schema) {
+        this.files = files;
+        this.segment = segment;
+        this.schema = schema;
+        this.keys = new SearchKeys(schema);
+    }
+
+    static OpenSegment create(ArchiveFiles files, Segment empty, DatabaseSchema schema) throws IOException {
+        OpenSegment open = new OpenSegment(files, empty, schema);
+        open.text.append(schema.text(), 0, schema.text().length).put('\n');
+        byte[] first = open.unwritten();
+        files.create(empty.number(), ArchiveFiles.Kind.OPEN, out -> out.write(first));
+        open.attach(first.length);
+        return open;
+    }
+
+    /** Continues a file behind the part that counts. */
+    static OpenSegment resume(ArchiveFiles files, Stored stored) throws IOException {
+        SegmentText lines = new SegmentText(0, stored.text());
+        OpenSegment open = new OpenSegment(files, stored.segment(), SchemaReader.read(lines.schemaText()));
+        RowParser parser = new RowParser(open.schema);
+        IntStream.range(0, lines.count()).mapToObj(lines::transaction).forEach(transaction -> open.keys.add(transaction.id(), transaction.rows(parser)));
+        open.text.append(stored.text(), 0, stored.text().length);
+        open.attach(stored.lengthBytes());
+        return open;
+    }
+
+    private void attach(long lengthBytes) throws IOException {
+        Path file = files.path(segment.number(), ArchiveFiles.Kind.OPEN);
+        channel = FileChannel.open(file, StandardOpenOption.WRITE);
+        channel.truncate(lengthBytes).position(lengthBytes);
+        identity = FileIdentity.of(file);
+        writtenBytes = text.length();
+        written = segment;
+    }
+
+    static Stored read(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        ByteArrayOutputStream text = new ByteArrayOutputStream(bytes.length);
+        Segment segment = null;
+        int counted = 0;
+        boolean isDamaged = false;
+        for (int start = 0, end; (end = SummaryLine.lineEnd(bytes, start, bytes.length)) < bytes.length && !isDamaged; start = end + 1) {
+            SummaryLine line = SummaryLine.parse(bytes, start, end);
+            isDamaged = line != null && line.number("crc") != SummaryLine.crc(bytes, counted, start);
+            if (line != null && !isDamaged) {
+                text.write(bytes, counted, start - counted);
+                segment = Segment.of(line);
+                counted = end + 1;
+            }
+        }
+        if (segment == null) {
+            throw new DamagedFileException(file, "its first lines are damaged");
+        }
+        return new Stored(segment, text.toByteArray(), counted, isDamaged);
+    }
+
+    Segment segment() {
+        return segment;
+    }
+
+    DatabaseSchema schema() {
+        return schema;
+    }
+
+    /** Whether its file still has its name. */
+    boolean isInPlace() {
+        return identity.isInPlace();
+    }
+
+    /** @param rows empty for a record that only moves the position */
+    void add(UuidAtom after, String id, Provenance provenance, List<RowDelta> rows) {
+        int start = text.length();
+        if (!rows.isEmpty()) {
+            ArchivedTransaction.write(text, id, provenance, rows);
+            keys.add(id, rows);
+        }
+        segment = segment.with(after, Math.max(segment.endMs(), provenance.dateMs()), segment.count() + (rows.isEmpty() ? 0 : 1),
+                segment.textBytes() + text.length() - start, "");
+    }
+
+    private byte[] unwritten() {
+        JsonWriter summary = segment.writeMembers(new JsonWriter().beginObject());
+        byte[] line = SummaryLine.encode(summary.name("crc").value(SummaryLine.crc(text.array(), writtenBytes, text.length())).endObject());
+        return ByteBuffer.allocate(text.length() - writtenBytes + line.length).put(text.array(), writtenBytes, text.length() - writtenBytes).put(line).array();
+    }
+
+    /** Writes what has been added. After a failure, this object is of no more use. */
+    void flush() throws IOException {
+        if (!segment.equals(written)) {
+            Channels.newOutputStream(channel).write(unwritten());
+            writtenBytes = text.length();
+            written = segment;
+        }
+    }
+
+    long sizeBytes() throws IOException {
+        return channel.size();
+    }
+
+    /** Writes the closed segment. The caller deletes the open file once it has created the next one. */
+    Segment seal() throws IOException {
+        return ClosedSegment.write(files, segment, keys.filter(), text);
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

@@ -1,0 +1,180 @@
+package dev.understudy.store.archive;
+
+import dev.understudy.data.engine.Row;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.record.RecordWriter;
+import dev.understudy.store.record.SnapshotWriter;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The database at a point of its archive: the nearest snapshot, and the net changes from there, forward or backward. Only those changes are held in memory.
+ */
+public final class PastContents implements Contents {
+    private final Archive archive;
+    private final RowParser parser;
+    /** The index of the segment before which the snapshot is. */
+    private final int base;
+    private final NetDeltas changes;
+
+    /** @param parser says under which schema the rows are wanted */
+    public PastContents(Archive archive, Point point, RowParser parser) {
+        this.archive = archive;
+        this.parser = parser;
+        this.base = nearestSnapshot(point);
+        this.changes = NetDeltas.between(archive, new Point(base, 0), point, parser);
+    }
+
+    private int nearestSnapshot(Point point) {
+        List<Segment> segments = archive.segments();
+        archive.requireIntact(point.segment());
+        int earlier = point.segment();
+        while (archive.snapshot(earlier) == null && earlier > 0 && segments.get(earlier).start() == Segment.Start.CONTINUES) {
+            earlier--;
+        }
+        int later = point.segment() + 1;
+        while (later < segments.size() && archive.snapshot(later) == null && segments.get(later).start() == Segment.Start.CONTINUES) {
+            later++;
+        }
+        boolean hasLater = later < segments.size() && segments.get(later).start() == Segment.Start.CONTINUES;
+        if (hasLater && (archive.snapshot(earlier) == null || later - point.segment() <= point.segment() - earlier)) {
+            return later;
+        }
+        archive.requireIntact(earlier);
+        if (archive.snapshot(earlier) == null) {
+            throw archive.missingSnapshot(earlier);
+        }
+        return earlier;
+    }
+
+    @Override
+    public DatabaseSchema schema() {
+        return parser.schema();
+    }
+
+    @Override
+    public void forEachRow(Predicate<TableSchema> tables, BiConsumer<TableSchema, Row> consumer) {
+        new Reading(tables) {
+            @Override
+            void unchanged(TableSchema table, UuidAtom uuid, byte[] line, int from, int to) {
+                changed(table, uuid, parse(table, line, from, to));
+            }
+
+            @Override
+            void changed(TableSchema table, UuidAtom uuid, Datum[] columns) {
+                consumer.accept(table, new Row(uuid, 0, 0, columns));
+            }
+        }.run();
+    }
+
+    /**
+     * Writes a standalone database, which starts a history of its own. The parser must be that of the point. Rows that have not changed since the snapshot are
+     * copied without being parsed.
+     */
+    public void write(FileChannel channel, String comment, long dateMs) throws IOException {
+        Path snapshot = archive.snapshot(base);
+        long guessBytes = Archive.read(snapshot, () -> SnapshotFile.textBytes(snapshot));
+        new SnapshotWriter(channel).write(schema(), this::writeTables, null, comment, dateMs, guessBytes);
+    }
+
+    private void writeTables(JsonWriter text, Runnable afterRow) {
+        TableSchema[] open = {null};
+        Consumer<TableSchema> enter = table -> {
+            if (open[0] != table) {
+                (open[0] == null ? text : text.endObject()).name(table.encodedName()).beginObject();
+                open[0] = table;
+            }
+        };
+        new Reading(table -> true) {
+            @Override
+            void unchanged(TableSchema table, UuidAtom uuid, byte[] line, int from, int to) {
+                enter.accept(table);
+                text.raw(line, from, to);
+                afterRow.run();
+            }
+
+            @Override
+            void changed(TableSchema table, UuidAtom uuid, Datum[] columns) {
+                enter.accept(table);
+                RecordWriter.writeRow(text, table, new Row(uuid, 0, 0, columns));
+                afterRow.run();
+            }
+        }.run();
+        if (open[0] != null) {
+            text.endObject();
+        }
+    }
+
+    /** One pass over the rows, table by table. */
+    private abstract class Reading implements SnapshotFile.Visitor {
+        private final Predicate<TableSchema> wanted;
+        /** Null while the rows are skipped. */
+        private TableSchema current;
+        private int appliedCount;
+
+        Reading(Predicate<TableSchema> wanted) {
+            this.wanted = wanted;
+        }
+
+        abstract void unchanged(TableSchema table, UuidAtom uuid, byte[] line, int from, int to);
+
+        abstract void changed(TableSchema table, UuidAtom uuid, Datum[] columns);
+
+        final void run() {
+            archive.readSnapshot(base, this);
+            if (appliedCount != changes.rows().stream().filter(delta -> wanted.test(delta.table())).count()) {
+                throw misfit("it lacks rows that they change");
+            }
+        }
+
+        @Override
+        public final void table(String name) {
+            TableSchema table = schema().table(name);
+            current = table != null && wanted.test(table) ? table : null;
+            for (RowDelta delta : changes.rows()) {
+                if (delta.table() == current && delta.isInsert()) {
+                    appliedCount++;
+                    changed(current, delta.uuid(), delta.added());
+                }
+            }
+        }
+
+        @Override
+        public final void row(UuidAtom uuid, byte[] line, int from, int to) {
+            if (current == null) {
+                return;
+            }
+            RowDelta delta = changes.get(new RowKey(current, uuid));
+            if (delta == null) {
+                unchanged(current, uuid, line, from, to);
+                return;
+            }
+            Datum[] before = parse(current, line, from, to);
+            if (delta.obstacle(before) != null) {
+                throw misfit("row " + uuid + " of " + current.name() + " differs in " + delta.obstacle(before).name());
+            }
+            appliedCount++;
+            if (!delta.isDelete()) {
+                changed(current, uuid, delta.apply(before));
+            }
+        }
+
+        final Datum[] parse(TableSchema table, byte[] line, int from, int to) {
+            return parser.row(table, new JsonReader(line, from + SnapshotFile.VALUES_OFFSET_BYTES, to));
+        }
+
+        private ArchiveException misfit(String how) {
+            return new ArchiveException(archive.snapshot(base) + " does not fit the transactions in the archive: " + how);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package dev.understudy.store.archive;
+
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.ColumnType;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.DatumReader;
+import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.Interner;
+import dev.understudy.data.value.UuidAtom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Reads archived rows under a schema, which may be a later one than they were written under. As in a conversion, it drops the tables and columns that the
+ * schema lacks. Used by one thread.
+ */
+public final class RowParser {
+    private static final int INTERNED_VALUES = 1 << 12;
+
+    private final DatabaseSchema schema;
+    private final Interner interner = new Interner(INTERNED_VALUES);
+    /** By table and column index. The types are without their size limits, which a delta need not keep. */
+    private final List<ColumnType[]> types;
+    private final List<Datum[]> defaults;
+
+    public RowParser(DatabaseSchema schema) {
+        this.schema = schema;
+        types = schema.tables().stream()
+                .map(table -> table.columns().stream().map(column -> column.type().withLimits(0, ColumnType.UNLIMITED)).toArray(ColumnType[]::new)).toList();
+        defaults = schema.tables().stream().map(table -> table.columns().stream().map(ColumnSchema::defaultDatum).toArray(Datum[]::new)).toList();
+    }
+
+    public DatabaseSchema schema() {
+        return schema;
+    }
+
+    List<RowDelta> deltas(JsonReader reader) {
+        List<RowDelta> deltas = new ArrayList<>();
+        reader.beginObject();
+        while (reader.nextMember()) {
+            TableSchema table = reader.nameIn(schema.tablesByName());
+            if (table == null) {
+                reader.skipValue();
+                continue;
+            }
+            reader.beginObject();
+            while (reader.nextMember()) {
+                deltas.add(delta(table, UuidAtom.parse(reader.text(), reader.spanStart(), reader.spanEnd()), reader));
+            }
+        }
+        return deltas;
+    }
+
+    private RowDelta delta(TableSchema table, UuidAtom uuid, JsonReader reader) {
+        reader.beginArray();
+        reader.nextElement();
+        Datum[] removed = values(table, reader);
+        reader.nextElement();
+        Datum[] added = values(table, reader);
+        reader.nextElement();
+        return new RowDelta(table, uuid, added == null ? complete(table, removed) : removed, removed == null ? complete(table, added) : added);
+    }
+
+    /** Reads an object that holds the values other than defaults. */
+    Datum[] row(TableSchema table, JsonReader reader) {
+        return complete(table, values(table, reader));
+    }
+
+    private Datum[] complete(TableSchema table, Datum[] values) {
+        Datum[] ofTable = defaults.get(table.index());
+        Arrays.setAll(values, i -> values[i] == null ? ofTable[i] : values[i]);
+        return values;
+    }
+
+    private Datum[] values(TableSchema table, JsonReader reader) {
+        if (reader.peek() == JsonToken.NULL) {
+            reader.readNull();
+            return null;
+        }
+        Datum[] values = new Datum[table.columns().size()];
+        DatumReader datums = new DatumReader(reader, null, interner);
+        reader.beginObject();
+        while (reader.nextMember()) {
+            ColumnSchema column = reader.nameIn(table.columnsByName());
+            if (column == null) {
+                reader.skipValue();
+            } else {
+                values[column.index()] = datums.read(types.get(table.index())[column.index()]);
+            }
+        }
+        return values;
+    }
+}

@@ -1,0 +1,29 @@
+package dev.understudy.store.disk;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.util.Set;
+
+/** What is asked of the file system, so that a test can let any single step fail. */
+public interface Disk {
+    FileChannel open(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes) throws IOException;
+
+    /** Replaces what {@code to} names by what {@code from} names, in one step. */
+    void rename(Path from, Path to) throws IOException;
+
+    /**
+     * Gives a file a second name; on a file system without such names, makes a durable copy.
+     *
+     * @throws java.nio.file.FileAlreadyExistsException when the name is taken
+     */
+    void link(Path existing, Path name) throws IOException;
+
+    /** Deletes a file if it is there. */
+    void delete(Path path) throws IOException;
+
+    /** Makes the names in a directory outlive a power failure. */
+    void syncDirectory(Path directory) throws IOException;
+}

@@ -1,0 +1,19 @@
+package dev.understudy.store.record;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** The hash that guards each record. */
+public final class Sha1 {
+    static final int LENGTH_BYTES = 20;
+
+    private Sha1() {}
+
+    public static MessageDigest digest() {
+        try {
+            return MessageDigest.getInstance("SHA-1");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has SHA-1", e);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package dev.understudy.store.storage;
+
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.monitor.HistoryStore;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.record.UndoRecords;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * The format of a history file: blocks, each with its length, its CRC-32C and entries. An entry has the id before a transaction, the transaction's id, and
+ * the length and text of its undo record. The file is never synced, so it may end in a torn block.
+ */
+final class HistoryBlocks {
+    private static final int MAGIC = 0x55484931;
+    private static final int HEADER_BYTES = 3 * Integer.BYTES;
+    private static final int ENTRY_BYTES = 4 * Long.BYTES + Integer.BYTES;
+    private static final byte[] ROOM = new byte[ENTRY_BYTES];
+
+    private JsonWriter block = begin();
+
+    /** Where a block's entries lie. */
+    record Extent(long offset, int length, int checksum) {}
+
+    record Entry(UuidAtom parent, UuidAtom id, byte[] block, int from, int to) {
+        JsonReader record() {
+            return new JsonReader(block, from, to);
+        }
+    }
+
+    private static JsonWriter begin() {
+        return new JsonWriter().append(ROOM, 0, HEADER_BYTES);
+    }
+
+    /** Adds an entry to the block that is being made; returns the block's size. */
+    int add(HistoryStore.Step step) {
+        int start = block.length();
+        UndoRecords.write(block.append(ROOM, 0, ENTRY_BYTES), step.changes());
+        ByteBuffer.wrap(block.array(), start, ENTRY_BYTES).putLong(step.parent().high()).putLong(step.parent().low())
+                .putLong(step.id().high()).putLong(step.id().low()).putInt(block.length() - start - ENTRY_BYTES);
+        return block.length();
+    }
+
+    /** Returns the block, and begins the next. */
+    ByteBuffer take() {
+        int length = block.length() - HEADER_BYTES;
+        ByteBuffer bytes = ByteBuffer.wrap(block.array(), 0, block.length());
+        bytes.putInt(MAGIC).putInt(length).putInt(checksum(block.array(), HEADER_BYTES, length)).rewind();
+        block = begin();
+        return bytes;
+    }
+
+    private static int checksum(byte[] bytes, int from, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, from, length);
+        return (int) crc.getValue();
+    }
+
+    /** The blocks of a file, up to the first that is not whole. */
+    static List<Extent> extents(FileChannel file) throws IOException {
+        List<Extent> extents = new ArrayList<>();
+        long size = file.size();
+        for (long offset = HEADER_BYTES; offset <= size; offset += extents.getLast().length() + HEADER_BYTES) {
+            ByteBuffer header = read(file, offset - HEADER_BYTES, HEADER_BYTES);
+            int length = header.getInt() == MAGIC ? header.getInt() : -1;
+            if (length < 0 || length > size - offset) {
+                break;
+            }
+            extents.add(new Extent(offset, length, header.getInt()));
+        }
+        return extents;
+    }
+
+    /** The entries of a block, oldest first; none if it is damaged. */
+    static List<Entry> entries(FileChannel file, Extent extent) throws IOException {
+        ByteBuffer bytes = read(file, extent.offset(), extent.length());
+        List<Entry> entries = new ArrayList<>();
+        boolean isSound = checksum(bytes.array(), 0, extent.length()) == extent.checksum();
+        while (isSound && bytes.hasRemaining()) {
+            UuidAtom parent = UuidAtom.of(bytes.getLong(), bytes.getLong());
+            UuidAtom id = UuidAtom.of(bytes.getLong(), bytes.getLong());
+            int length = bytes.getInt();
+            entries.add(new Entry(parent, id, bytes.array(), bytes.position(), bytes.position() + length));
+            bytes.position(bytes.position() + length);
+        }
+        return entries;
+    }
+
+    private static ByteBuffer read(FileChannel file, long offset, int length) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        while (bytes.hasRemaining()) {
+            if (file.read(bytes, offset + bytes.position()) < 0) {
+                throw new EOFException();
+            }
+        }
+        return bytes.flip();
+    }
+}

@@ -1,0 +1,131 @@
+package dev.understudy.store.storage;
+
+import dev.understudy.store.disk.Disk;
+import dev.understudy.store.disk.FilePaths;
+import dev.understudy.store.disk.IoErrors;
+import dev.understudy.store.disk.LogFile;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files beside a database file that keep what another server did not have ({@link Truncation}) and what a copy took the place of ({@link
+ * SnapshotInstallation}). People may want them back, so each stays for some time whatever happens, and the newest stay for good.
+ */
+final class KeptFiles {
+    /** For how long each file stays, however many there are. */
+    static final int LEAST_AGE_DAYS = 7;
+    /** How many stay that are older. */
+    static final int FILES_LIMIT = 10;
+    /** How long the files may be together, with one that is older. */
+    static final long SIZE_LIMIT_BYTES = 1L << 30;
+
+    /** How many names for a file are tried. */
+    static final int NAMES_LIMIT = 1000;
+
+    /** What the names of such files go on with after that of the database file. */
+    static final String DISCARDED = ".discarded-";
+    private static final String REPLACED = ".replaced-";
+    private static final DateTimeFormatter NAME_TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+    private static final Logger LOG = LoggerFactory.getLogger("storage");
+
+    /** @param keptMs when it got its name, in ms since 1970 */
+    private record Kept(Path path, long keptMs, long bytes) {}
+
+    private KeptFiles() {}
+
+    /**
+     * A name for what the file of a database was before something else took its place.
+     *
+     * @param attempt 1 for the first, and so on while they are taken
+     */
+    static Path replaced(Path database, long dateMs, int attempt) {
+        String name = database.getFileName() + REPLACED + NAME_TIME.format(Instant.ofEpochMilli(dateMs));
+        return database.resolveSibling(name + (attempt == 1 ? "" : "-" + attempt));
+    }
+
+    /** Makes a durable copy of a file as it is now, while it goes on being written to. */
+    static Path copy(LogFile log, Disk disk, long dateMs) throws IOException {
+        int attempt = 1;
+        while (Files.exists(replaced(log.path(), dateMs, attempt)) && attempt < NAMES_LIMIT) {
+            attempt++;
+        }
+        Path target = replaced(log.path(), dateMs, attempt);
+        try (FileChannel out = disk.open(target, EnumSet.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")))) {
+            LogFile.transfer(log.channel(), 0, log.length(), out, 0);
+            out.force(true);
+        } catch (IOException e) {
+            disk.delete(target);
+            throw e;
+        }
+        disk.syncDirectory(FilePaths.directory(target));
+        return target;
+    }
+
+    /**
+     * Removes those that are old and too many, or too long, and logs each. What cannot be removed stays, and is tried again the next time.
+     *
+     * @param dateMs the present time, in ms since 1970
+     */
+    static void tidy(Path database, Disk disk, long dateMs) {
+        try {
+            int files = 0;
+            long bytes = 0;
+            for (Kept kept : newestFirst(database)) {
+                files++;
+                bytes += kept.bytes();
+                boolean isOld = dateMs - kept.keptMs() > TimeUnit.DAYS.toMillis(LEAST_AGE_DAYS);
+                if (isOld && (files > FILES_LIMIT || bytes > SIZE_LIMIT_BYTES)) {
+                    disk.delete(kept.path());
+                    LOG.info("{}: removed, kept for more than {} days, and there are {} newer ones", kept.path(), LEAST_AGE_DAYS, files - 1);
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("{}: old files beside it cannot be removed: {}", database, IoErrors.reason(e));
+        }
+    }
+
+    /** The files that keep what another server did not have, oldest first; none when the directory cannot be read. */
+    static List<Path> discarded(Path database) {
+        try {
+            String beginning = database.getFileName() + DISCARDED;
+            return newestFirst(database).reversed().stream().map(Kept::path).filter(path -> path.getFileName().toString().startsWith(beginning)).toList();
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    private static List<Kept> newestFirst(Path database) throws IOException {
+        List<Kept> all = new ArrayList<>();
+        String name = database.getFileName().toString();
+        try (Stream<Path> files = Files.list(FilePaths.directory(database))) {
+            for (Path path : (Iterable<Path>) files::iterator) {
+                String other = path.getFileName().toString();
+                if (other.startsWith(name + DISCARDED) || other.startsWith(name + REPLACED)) {
+                    // The time of the last write is that of the database that the file was.
+                    FileTime kept = (FileTime) Files.getAttribute(path, "unix:ctime");
+                    all.add(new Kept(path, kept.toMillis(), Files.size(path)));
+                }
+            }
+        }
+        all.sort(Comparator.comparingLong(Kept::keptMs).reversed());
+        return all;
+    }
+}

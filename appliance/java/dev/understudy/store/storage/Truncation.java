@@ -1,0 +1,223 @@
+package dev.understudy.store.storage;
+
+import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.json.JsonException;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.disk.FilePaths;
+import dev.understudy.store.disk.IoErrors;
+import dev.understudy.store.disk.LogFile;
+import dev.understudy.store.record.AppendBuffer;
+import dev.understudy.store.record.LogRecord;
+import dev.understudy.store.record.LogView;
+import dev.understudy.store.record.Position;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Puts the last records of a file aside and then removes them. Two steps: {@link #save}, which may be long, on any thread; {@link #finish}, short, on the
+ * writer. Nothing is removed before it is durable elsewhere; when anything fails, or the power goes, there is one copy or two. Must be closed.
+ */
+public final class Truncation implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("storage");
+    /** How many digits of a lineage are enough for a name. */
+    private static final int LINEAGE_DIGITS = 8;
+    /** How many names for the records put aside are tried. */
+    private static final int NAMES_LIMIT = 1000;
+    private static final int READ_BYTES = 1 << 20;
+    /** Stands between the number of records and the name of the database's file. */
+    static final String DISCARDED = " records discarded from ";
+
+    private final FileRewriting file;
+    private final LogView log;
+    /** The database as it was at a position up to the cut. */
+    private final DatabaseSnapshot memory;
+    private final Position applied;
+    private final Position end;
+    private final String reason;
+    private final long dateMs;
+    private boolean saved;
+
+    /**
+     * Records that were put aside, in a file of their own: a schema, a remark with the position before them and the rows that they
+     * touch, and the records as they were. {@link DiscardedFile} reads it.
+     *
+     * @param count how many they are
+     */
+    public record Discarded(Path file, long count) {}
+
+    Truncation(FileRewriting file, DatabaseSnapshot memory, Position applied, Position end, String reason, long dateMs) {
+        this.file = file;
+        this.log = file.view();
+        this.memory = memory;
+        this.applied = applied;
+        this.end = end;
+        this.reason = reason;
+        this.dateMs = dateMs;
+    }
+
+    /**
+     * Makes a durable copy of the records that are to be removed.
+     *
+     * @throws OvsdbException "I/O error" when it cannot be made
+     */
+    public Discarded save() {
+        Path directory = FilePaths.directory(file.path());
+        try {
+            AppendBuffer head = head();
+            Path temporary = file.path().resolveSibling(name(1) + ".tmp");
+            file.disk().delete(temporary);
+            write(temporary, head);
+            Path target = take(temporary);
+            file.disk().syncDirectory(directory);
+            saved = true;
+            LOG.info("{}: put {} records after {} aside in {}", file.name(), count(), end.text(), target);
+            return new Discarded(target, count());
+        } catch (IOException e) {
+            throw IoErrors.of(file.name() + ": putting records aside failed", e);
+        }
+    }
+
+    private long count() {
+        return log.last().index() - end.index();
+    }
+
+    private AppendBuffer head() {
+        AppendBuffer head = new AppendBuffer();
+        head.add(file.schemaText());
+        FollowedRows before = rowsBefore();
+        String comment = count() + DISCARDED + file.path().getFileName() + " after " + end.text() + (reason.isEmpty() ? "" : ": " + reason);
+        if (before == null) {
+            head.add(null, comment, dateMs, rows -> { });
+        } else {
+            head.add(end, comment, dateMs, before::write);
+        }
+        return head;
+    }
+
+    /**
+     * The rows that the records touch, as they were before: without them, a record that holds differences means nothing. Null when the records do not fit the
+     * database: then they are kept for people, and not to be repeated.
+     */
+    private FollowedRows rowsBefore() {
+        try {
+            return followToEnd();
+        } catch (OvsdbException | JsonException e) {
+            LOG.warn("{}: the records after {} will be put aside as they are, but cannot be understood: {}", file.name(), end.text(), e.getMessage());
+            return null;
+        }
+    }
+
+    private FollowedRows followToEnd() {
+        FollowedRows rows = new FollowedRows(memory.schema());
+        Map<TableSchema, Set<UuidAtom>> names = new HashMap<>();
+        forEachRecord(end.index(), log.last().index(), record -> rows.addNames(record.reader(), names));
+        FollowedRows before = FollowedRows.of(memory, names);
+        forEachRecord(applied.index(), end.index(), record -> before.follow(record.reader(), names));
+        return before;
+    }
+
+    private void forEachRecord(long after, long upTo, Consumer<LogRecord> consumer) {
+        for (long at = after; at < upTo; ) {
+            List<LogRecord> records = log.read(at, upTo, READ_BYTES);
+            if (records.isEmpty()) {
+                throw new IllegalStateException(file.name() + ": records went while they were put aside");
+            }
+            records.forEach(consumer);
+            at += records.size();
+        }
+    }
+
+    private String name(int attempt) {
+        return file.path().getFileName() + KeptFiles.DISCARDED + log.last().lineage().toString().substring(0, LINEAGE_DIGITS) + "-" + (end.index() + 1) + "-"
+                + log.last().index() + (attempt == 1 ? "" : "-" + attempt) + ".json";
+    }
+
+    private void write(Path temporary, AppendBuffer head) throws IOException {
+        try (FileChannel out = file.disk().open(temporary, EnumSet.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")))) {
+            new LogFile(file.disk(), temporary, out, 0, null).write(head.bytes(), head.length());
+            LogFile.transfer(file.log().channel(), start(), bytes(), out, head.length());
+            out.force(true);
+        } catch (IOException e) {
+            file.disk().delete(temporary);
+            throw e;
+        }
+    }
+
+    private long start() {
+        return log.end(end.index());
+    }
+
+    private long bytes() {
+        return log.end(log.last().index()) - start();
+    }
+
+    /** Gives what was written a name; if an earlier attempt got as far as this and no further, that of the same records. */
+    private Path take(Path temporary) throws IOException {
+        for (int attempt = 1; attempt <= NAMES_LIMIT; attempt++) {
+            Path target = file.path().resolveSibling(name(attempt));
+            if (!Files.exists(target)) {
+                file.disk().rename(temporary, target);
+                return target;
+            } else if (endsAlike(temporary, target)) {
+                file.disk().delete(temporary);
+                return target;
+            }
+        }
+        throw new IOException("too many files are named like " + name(1));
+    }
+
+    private boolean endsAlike(Path one, Path other) throws IOException {
+        try (FileChannel first = FileChannel.open(one); FileChannel second = FileChannel.open(other)) {
+            return second.size() >= bytes() && FileBlocks.areEqual(first, first.size() - bytes(), second, second.size() - bytes(), bytes());
+        }
+    }
+
+    /**
+     * Removes the records, durably. On the writer; the records must still be the last ones.
+     *
+     * @throws OvsdbException "I/O error" when they could not be removed, or when that may not outlive a power failure, as {@link DatabaseFile#failure} then
+     *     says
+     */
+    public void finish() {
+        if (!saved || !file.position().equals(log.last())) {
+            throw new IllegalStateException(file.name() + ": records after " + end.text() + " are not put aside");
+        }
+        file.cut(end);
+    }
+
+    /** Lets the file be cut or written anew by others. */
+    @Override
+    public void close() {
+        file.endRewriting();
+    }
+
+    /** All steps at once, for when the writer has nothing else to do. */
+    public Discarded run() {
+        try (this) {
+            Discarded discarded = save();
+            finish();
+            return discarded;
+        }
+    }
+
+    static OvsdbException unknown(String name, Position end, LogView log) {
+        return new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": cannot be cut at " + end.text() + ": it has records from " + log.first().text() + " to "
+                + log.last().text());
+    }
+}

@@ -1,4 +1,0 @@
-package dev.understudy.vote;
-
-/** Why the voter of this process cannot be counted on, and what a person does about it. */
-public record VoterTrouble(String reason, String remedy) {}

@@ -1,8 +1,0 @@
-package dev.understudy.wire;
-
-/** Gives every new connection its handler. */
-@FunctionalInterface
-public interface ConnectionAcceptor {
-    /** A connection is open (and its TLS handshake done). Called on its I/O loop; must not block. */
-    ConnectionHandler onConnected(Connection connection);
-}

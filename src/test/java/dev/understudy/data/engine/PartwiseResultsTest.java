@@ -1,0 +1,71 @@
+package dev.understudy.data.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonWriter;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Results that are written in parts are those that are written in one piece. */
+class PartwiseResultsTest {
+    private static final int ROWS = 300;
+    private static final List<String> REQUESTS = List.of(
+            "{'op':'select','table':'Ship','where':[]}",
+            "{'op':'select','table':'Ship','where':[],'columns':['crew']}",
+            "{'op':'select','table':'Ship','where':[['crew','==',3]],'columns':['name','crew'],'sort':['name']},{'op':'select','table':'Ship','where':[]}",
+            "{'op':'comment','comment':'nothing'},{'op':'select','table':'Ship','where':[['name','==','none']]},{'op':'comment','comment':'more'}",
+            "{'op':'select','table':'Ship','where':[]},{'op':'select','table':'None','where':[]},{'op':'comment','comment':'never'}");
+
+    private final Stage stage = Stage.of("'Ship':{'isRoot':true,'columns':{'name':{'type':'string'},'crew':{'type':'integer'}}}");
+
+    private String inParts(String operations, int partBytes) {
+        JsonWriter text = new JsonWriter();
+        TransactionContext context = new TransactionContext(true, false, lock -> false, AccessControl.NONE, 0, EffortLimit.UNLIMITED);
+        TransactRequest request = TransactRequest.read(stage.database, context, new JsonReader(Stage.bytes(Stage.json("['D'," + operations + "]"))), text);
+        StringBuilder all = new StringBuilder();
+        int from = 0;
+        boolean complete;
+        do {
+            complete = request.writePart(partBytes);
+            assertTrue(text.length() < partBytes + 500, () -> "a part of " + text.length() + " bytes");
+            all.append(text.toString().substring(from));
+            text.beginPart(16);
+            from = 1;
+        } while (!complete);
+        return Stage.abbreviated(all.toString());
+    }
+
+    @Test
+    void partsOfAnyLengthMakeTheSameText() {
+        for (int i = 0; i < ROWS; i++) {
+            stage.play(Stage.insert("Ship", i + 1, "'name':'ship " + i + "','crew':" + i % 7));
+        }
+        for (String request : REQUESTS) {
+            String whole = stage.play(request);
+            for (int partBytes : new int[] {2, 50, 333, 4_000, 1 << 20}) {
+                assertEquals(whole, inParts(request, partBytes), () -> request + " in parts of " + partBytes + " bytes");
+            }
+        }
+    }
+
+    @Test
+    void rowsThatSayTheSameAreToldOnce() {
+        for (int i = 0; i < ROWS; i++) {
+            stage.play(Stage.insert("Ship", i + 1, "'name':'ship " + i + "','crew':" + i % 3));
+        }
+        assertEquals("[{'rows':[{'crew':0},{'crew':1},{'crew':2}]}]",
+                stage.play("{'op':'select','table':'Ship','where':[],'columns':['crew'],'sort':['crew']}"));
+    }
+
+    /** What changes something cannot be answered in parts, as nobody knows yet what becomes of it. */
+    @Test
+    void aTransactionMaySelectOnlySoMuchInOnePiece() {
+        stage.play(Stage.insert("Ship", 1, "'name':'" + "a".repeat(500) + "'"), Stage.insert("Ship", 2, "'name':'" + "b".repeat(500) + "'"));
+        stage.effort = new EffortLimit(Integer.MAX_VALUE, 400);
+        assertEquals("", stage.play(Stage.insert("Ship", 3, ""), "{'op':'select','table':'Ship','where':[]}"));
+        assertEquals(new TransactOutcome.TooLong(), stage.outcome);
+        assertEquals(2, stage.database.rowCount(stage.database.schema().table("Ship")));
+    }
+}

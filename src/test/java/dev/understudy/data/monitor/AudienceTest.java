@@ -1,0 +1,77 @@
+package dev.understudy.data.monitor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import dev.understudy.data.value.UuidAtom;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Which monitors a commit touches. */
+class AudienceTest {
+    private final TheatreDatabase db = new TheatreDatabase();
+    private final Audience audience = new Audience(db.monitors);
+    private final List<Integer> woken = new ArrayList<>();
+
+    private Monitor watch(int value) {
+        Monitor monitor = db.open(MonitorMethod.MONITOR_COND_SINCE,
+                "['P','m',{'T':{'columns':['a','b'],'where':[['a','==',%d],['a','==',-1]]}},'%s']".formatted(value, UuidAtom.ZERO));
+        monitor.begin(db.moment());
+        monitor.join(audience, () -> woken.add(value));
+        monitor.keepUp();
+        return monitor;
+    }
+
+    private List<Integer> wake() {
+        woken.clear();
+        audience.takeDue().forEach(Runnable::run);
+        return woken;
+    }
+
+    @Test
+    void aCommitWakesOnlyTheMonitorsThatSeeItsRows() {
+        List<Monitor> monitors = IntStream.range(0, 1_000).mapToObj(this::watch).toList();
+        db.commit(now -> now.insert("T", 1, "a", "7"));
+        assertEquals(List.of(7), wake());
+        monitors.get(7).flush(audience.place());
+        db.commit(now -> now.update("T", 1, "a", "8"));
+        assertEquals(List.of(7, 8), wake());
+        db.commit(now -> now.update("T", 1, "o", "1"));
+        assertEquals(List.of(), wake(), "nobody watches that column");
+    }
+
+    @Test
+    void theRowsOfACommonClauseAreEncodedOnceForDifferentViews() {
+        Monitor one = watch(1);
+        Monitor other = watch(2);
+        db.commit(now -> now.insert("T", 1, "a", "-1", "b", "'" + "x".repeat(100) + "'"));
+        audience.advance();
+        Comparator<byte[]> byLength = Comparator.comparingInt(piece -> piece.length);
+        assertSame(Collections.max(one.flush(audience.place()).pieces(), byLength), Collections.max(other.flush(audience.place()).pieces(), byLength));
+    }
+
+    @Test
+    void aClientWithoutUpdatesGetsTheCurrentIdNowAndThen() {
+        Monitor monitor = watch(1);
+        Commit unseen = db.commit(now -> now.insert("T", 1, "a", "2"));
+        audience.refreshIds();
+        assertEquals(List.of(), wake(), "it has just begun");
+        audience.refreshIds();
+        assertEquals(List.of(1), wake());
+        assertEquals(Update.nothing(unseen.id()), monitor.flush(audience.place()));
+        audience.refreshIds();
+        audience.refreshIds();
+        assertEquals(List.of(), wake(), "nothing has been committed since");
+    }
+
+    @Test
+    void withoutMembersItKeepsNoHistory() {
+        watch(1).close();
+        assertNull(audience.place());
+    }
+}

@@ -1,0 +1,86 @@
+package dev.understudy.endtoend;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.support.Program;
+import dev.understudy.support.ServerKind;
+import dev.understudy.support.pair.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands about the instances of a machine: by their names, or about all of them. */
+class InstanceNamesTest {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final int FAILED = 4;
+
+    @TempDir
+    Path directory;
+
+    private Instance instance;
+
+    @BeforeEach
+    void start() throws IOException {
+        instance = new Instance(directory, "machine");
+        instance.configure();
+        instance.launch();
+        Waiting.until(LIMIT, instance::isUp, instance::toString);
+    }
+
+    @AfterEach
+    void end() {
+        instance.stop();
+    }
+
+    private void assertSays(int status, String text, String... command) {
+        Program.Outcome result = instance.program("understudy", command).run();
+        assertEquals(status, result.status(), result::toString);
+        assertTrue((result.out() + result.err()).contains(text), result::toString);
+    }
+
+    @Test
+    void theOnlyOneIsMeant() {
+        assertSays(0, "database D: ok", "status");
+        assertSays(0, "database D: ok", "status", "-t", "pair");
+        assertSays(0, "pair (Open vSwitch)", "appctl", "-t", "pair", "version");
+    }
+
+    @Test
+    void ofSeveralEachHasItsLine() throws IOException {
+        Files.writeString(directory.resolve("machine/idle.conf"), "--no-dbs");
+        assertSays(0, "idle does not run; start it with: systemctl start understudy@idle\npair: ok (D standalone)\n", "status");
+        assertSays(FAILED, "pair: ok", "status", "--check");
+        assertSays(1, "which server is meant? Name one with -t: idle, pair", "promote");
+        assertSays(1, "idle does not run", "status", "-t", "idle");
+    }
+
+    @Test
+    void whyOneDoesNotRunIsSaid() throws IOException {
+        Path machine = directory.resolve("machine");
+        Files.writeString(machine.resolve("lost.conf"), "");
+        assertSays(1, "lost does not run, and " + machine.resolve("lost.db") + " is missing; make it anew with: understudy setup lost --schema=FILE\n",
+                "status", "-t", "lost");
+        Files.writeString(machine.resolve("lost.db"), "nothing");
+        assertEquals(1, instance.program("instance.sh", "lost").run().status());
+        assertSays(1, "lost does not run, because its last start failed: failed to open database", "status", "-t", "lost");
+    }
+
+    /** Open vSwitch's server for its own database, which hypervisors have, too. */
+    @Test
+    void anotherServerThanOursIsNotMeant() throws IOException {
+        Path machine = directory.resolve("machine");
+        String database = machine.resolve("other.db").toString();
+        Program.of(ServerKind.PEER.tool(), "create", database, machine.resolve("schema").toString()).output();
+        try (Program.Running other = Program.of(ServerKind.PEER.server(), database, "--pidfile=" + machine.resolve("ovsdb-server.pid"), "--no-chdir",
+                "--remote=punix:" + machine.resolve("other.sock")).environment("OVS_RUNDIR", machine.toString()).start()) {
+            Waiting.until(LIMIT, () -> Files.exists(machine.resolve("other.sock")), other::errSoFar);
+            assertSays(0, "database D: ok", "status");
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package dev.understudy.endtoend;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.support.Program;
+import dev.understudy.support.Program.Outcome;
+import dev.understudy.support.ServerKind;
+import dev.understudy.support.pair.Ports;
+import dev.understudy.support.pair.Waiting;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** "understudy setup" makes what was asked for, and says what stands in the way before it makes anything; "understudy remove" takes it away. */
+class InstanceSetupTest {
+    @TempDir
+    Path directory;
+
+    private Path schema;
+
+    @BeforeEach
+    void write() throws IOException {
+        schema = Files.writeString(directory.resolve("d.ovsschema"), "{\"name\":\"D\",\"version\":\"1.0.0\",\"tables\":{}}");
+    }
+
+    /** Not as root, who would give the files to a user that only the package makes. */
+    private Program understudy(String... words) {
+        return here(Program.of("unshare", "--user", Path.of(ServerKind.OURS.server()).resolveSibling("understudy").toString()).with(words));
+    }
+
+    private Program here(Program program) {
+        for (String variable : List.of("UNDERSTUDY_CONFDIR", "OVS_RUNDIR", "OVS_LOGDIR", "OVS_DBDIR", "OVS_PKGDATADIR")) {
+            program.environment(variable, directory.toString());
+        }
+        return program.in(directory);
+    }
+
+    private Outcome setup(String name, String... options) {
+        return understudy("setup", name, "--schema=" + schema).with(options).run();
+    }
+
+    private List<String> options(String name) throws IOException {
+        return Files.readAllLines(directory.resolve(name + ".conf")).stream().filter(line -> !line.startsWith("#")).toList();
+    }
+
+    @Test
+    void aPortHasOneInstance() throws IOException {
+        int port = Ports.free();
+        assertEquals(0, setup("one", "--listen=" + port).status());
+        Outcome second = setup("two", "--listen=" + port);
+        assertTrue(second.err().startsWith("understudy: port " + port + " is that of the instance one; "), second::toString);
+        assertFalse(Files.exists(directory.resolve("two.db")));
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Outcome other = setup("two", "--listen=" + taken.getLocalPort());
+            assertEquals(0, other.status(), other::toString);
+            assertTrue(other.err().startsWith("port " + taken.getLocalPort() + " is in use now; "), other::toString);
+        }
+    }
+
+    @Test
+    void whoIsThereIsAskedUntilTheAnswersWillDo() throws IOException {
+        setup("one", "--listen=6641");
+        List<String> answers = new ArrayList<>(List.of("a/b", "one", "two", "some", "pair", "/nowhere", "d", "6641", "70000"));
+        String port = Integer.toString(Ports.free());
+        int partner = Ports.free();
+        answers.addAll(List.of(port, "", "127.0.0.1:" + partner, "perhaps", "yes"));
+        Path input = Files.write(directory.resolve("answers"), answers);
+        String command = String.join(" ", understudy("setup").words());
+        String said = here(Program.of("script", "-qec", command, "/dev/null")).input(input).output();
+        assertTrue(said.contains("'a/b' is no name") && said.contains("one.conf is there already") && said.contains("'some' is none of alone, pair")
+                && said.contains("'/nowhere': no such file") && said.contains("port 6641 is that of the instance one") && said.contains("'70000' is no port")
+                && said.contains("not reached yet: 127.0.0.1:" + partner + ": Connection refused") && said.contains("yes or no?"), said);
+        assertEquals(List.of("--remote=ptcp:" + port, "--server-name=" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip(),
+                "--sync-from=tcp:127.0.0.1:" + partner, "--active", "--pair-model=clustered"), options("two"));
+    }
+
+    @Test
+    void optionsHaveToFitTogether() {
+        assertTrue(setup("one", "--witness").err().startsWith("understudy: --schema says nothing of the witness"));
+        assertTrue(setup("one", "--join=127.0.0.1", "--partner=127.0.0.1").err().startsWith("understudy: --partner says nothing of three servers"));
+        assertTrue(setup("one", "--active", "--listen=" + Ports.free()).err().contains("a pair needs --partner"));
+        assertTrue(setup("one", "--partner=127.0.0.1").err().contains("a pair needs --listen"));
+        assertFalse(Files.exists(directory.resolve("one.db")) || Files.exists(directory.resolve("one.conf")));
+    }
+
+    @Test
+    void thoseWhoVoteHaveTheSameList() throws IOException {
+        int port = Ports.free();
+        String group = "--group=a=127.0.0.1:" + port + ",b=127.0.0.2:7800,w=127.0.0.3:7800";
+        Path secret = Files.writeString(directory.resolve("group.secret"), "0123456789abcdef");
+        Outcome server = setup("nb", "--listen=" + Ports.free(), "--server-name=a", group, "--group-secret=" + secret);
+        assertEquals(0, server.status(), server::toString);
+        assertTrue(options("nb").contains("--pair-model=clustered"));
+        assertTrue(options("nb").containsAll(List.of("--server-name=a", group, "--group-secret=" + secret, "--sync-from=group", "--failover=vote")));
+        Outcome witness = understudy("setup", "w", "--witness", "--server-name=w", group, "--group-secret=" + secret).run();
+        assertEquals(0, witness.status(), witness::toString);
+        assertEquals(List.of("witness", "--server-name=w", group, "--group-secret=" + secret), options("w"));
+        assertTrue(setup("x", "--listen=" + port).err().contains("is that of the instance nb"), "its port in the group");
+    }
+
+    @Test
+    void whatIsRemovedLeavesItsData() throws IOException {
+        setup("one");
+        setup("two");
+        Files.createDirectories(directory.resolve("one.db.raft/x"));
+        Files.createFile(directory.resolve("one.db2"));
+        assertTrue(understudy("remove", "on").run().err().contains("there is no instance 'on' here, but one, two"));
+        String said = understudy("remove", "one").output();
+        assertTrue(said.startsWith("removed one\nits data stays:\n  " + directory.resolve("one.db") + "\n"), said);
+        assertFalse(Files.exists(directory.resolve("one.conf")));
+        assertTrue(setup("one").out().startsWith("found " + directory.resolve("one.db") + ", which stays as it is\n"));
+        understudy("remove", "one", "--purge").output();
+        assertFalse(Files.exists(directory.resolve("one.db")) || Files.exists(directory.resolve("one.db.raft")));
+        assertTrue(Files.exists(directory.resolve("one.db2")) && Files.exists(directory.resolve("two.db")));
+    }
+
+    @Test
+    void whatRunsIsRemovedOnlyWhenItMayBeStopped() {
+        setup("one");
+        try (Program.Running server = here(Program.of(Path.of(ServerKind.OURS.server()).resolveSibling("instance.sh").toString(), "one")).start()) {
+            Waiting.until(Duration.ofSeconds(30), () -> Files.exists(directory.resolve("one.sock")), server::errSoFar);
+            assertEquals("understudy: one runs; to stop it and then remove it: understudy remove one --stop\n", understudy("remove", "one").run().err());
+            assertTrue(server.process().isAlive());
+            understudy("remove", "one", "--stop").output();
+            assertFalse(server.process().isAlive());
+            assertTrue(Files.exists(directory.resolve("one.db")));
+        }
+    }
+}

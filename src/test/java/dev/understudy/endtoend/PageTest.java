@@ -1,0 +1,75 @@
+package dev.understudy.endtoend;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.support.Browser;
+import dev.understudy.support.pair.ManualPair;
+import dev.understudy.support.pair.Member;
+import dev.understudy.support.pair.Product;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A browser looks at a pair while its active server is killed. It leaves pictures of the pages in target/. */
+class PageTest {
+    private static final String TOKEN = "0123456789abcdef";
+    private static final Path PICTURES = Path.of("target").toAbsolutePath();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aPairIsSeenAsItIs() throws IOException {
+        Path token = Files.writeString(directory.resolve("token"), TOKEN);
+        try (PairStage stage = new PairStage(directory); Browser browser = new Browser(directory)) {
+            ManualPair pair = stage.pair(Product.OURS, "--http=0", "--http-token=" + token);
+            PairStage.write(pair.active(), 1, 3_000);
+
+            browser.open(address(pair.active(), "/"));
+            browser.await("document.querySelectorAll('.node').length == 2");
+            assertEquals("active", browser.ask("document.querySelector('.node.self').dataset.role"));
+            browser.await("document.querySelector('.lag').textContent == 'no lag'");
+            browser.await("document.querySelectorAll('polyline').length == 3");
+            photograph(browser, "overview");
+            assertEquals("390", browser.ask("document.documentElement.scrollWidth"));
+
+            browser.open(address(pair.backup(), "/"));
+            browser.await("document.querySelector('.node.self').dataset.role == 'backup'");
+            browser.await("document.querySelector('.node.active:not(.gone)') != null");
+
+            browser.open(address(pair.backup(), "/rows?db=Ledger&table=Entry&find=987654321"));
+            browser.await("document.querySelector('#rows h2') != null");
+            assertEquals("0", browser.ask("document.querySelectorAll('tbody tr').length"));
+            PairStage.write(pair.active(), 987654321, 987654321);
+            browser.await("document.querySelectorAll('tbody tr').length == 1");
+            assertTrue(browser.ask("document.querySelector('tbody tr').textContent").contains("987654321"));
+            browser.open(address(pair.backup(), "/rows?db=Ledger&table=Entry"));
+            browser.await("document.querySelectorAll('tbody tr').length == 100");
+            photograph(browser, "rows");
+
+            browser.open(address(pair.backup(), "/"));
+            browser.await("document.querySelector('.node.active:not(.gone)') != null");
+            pair.active().kill();
+            browser.await("document.querySelector('.node.active.gone') != null");
+            browser.await("document.querySelector('.finding code')?.textContent.trim() == 'understudy promote Ledger'");
+            assertTrue(browser.ask("document.querySelector('.finding small').textContent").matches("since [-0-9]+ [:0-9]+ UTC, for .*"));
+            photograph(browser, "active-killed");
+            pair.takeOver();
+            browser.await("document.querySelector('.node.self').dataset.role == 'active'");
+            pair.active().kill();
+            browser.await("!document.getElementById('lost').hidden");
+        }
+    }
+
+    static void photograph(Browser browser, String name) {
+        browser.photograph(1280, 800, false, PICTURES.resolve("page-" + name + "-wide.png"));
+        browser.photograph(390, 800, true, PICTURES.resolve("page-" + name + "-phone.png"));
+    }
+
+    private static String address(Member member, String path) {
+        return "http://anybody:" + TOKEN + "@127.0.0.1:" + HealthTest.port(member) + path;
+    }
+}

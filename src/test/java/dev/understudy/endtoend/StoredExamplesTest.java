@@ -1,0 +1,192 @@
+package dev.understudy.endtoend;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.Program;
+import dev.understudy.support.ServerKind;
+import dev.understudy.support.ServerProcess;
+import dev.understudy.support.pair.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * What earlier builds left on disk opens whole, with the roles that the servers had. The examples of each format version are made by
+ * {@code src/test/bin/store-examples}; docs/architecture.md lists the versions.
+ */
+class StoredExamplesTest {
+    private static final Path EXAMPLES = Path.of("src/test/resources/stored").toAbsolutePath();
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final String MEMBERS = "--group=a=127.83.0.1:7800,b=127.83.0.2:7800,w=127.83.0.3:7800";
+
+    @TempDir
+    Path directory;
+
+    static List<Path> versions() throws IOException {
+        try (Stream<Path> versions = Files.list(EXAMPLES)) {
+            return versions.sorted().toList();
+        }
+    }
+
+    private void unpack(Path version, String name) {
+        Program.of("tar", "-xzf", version.resolve(name + ".tgz").toString()).in(directory).run().expectSuccess();
+    }
+
+    private ServerProcess serve(String name, String database, String... options) {
+        return ServerProcess.plan(ServerKind.underTest(), directory).name(name).database(directory.resolve(database)).options(List.of(options)).start();
+    }
+
+    private static JsonNode transact(ServerProcess server, String operation) {
+        try (JsonRpcClient client = server.connect()) {
+            return client.transact("['Theatre'," + operation + "]").get(0);
+        }
+    }
+
+    /** The actors whom a server shows: each names the write that made it. */
+    private static Set<String> actors(ServerProcess server) {
+        Set<String> names = new TreeSet<>();
+        JsonNode rows = transact(server, "{'op':'select','table':'Actor','where':[],'columns':['name']}").get("rows");
+        if (rows != null) {
+            rows.forEach(row -> names.add(row.get("name").asText()));
+        }
+        return names;
+    }
+
+    private static void awaitActors(ServerProcess server, Set<String> wanted) {
+        Waiting.until(LIMIT, () -> actors(server).equals(wanted), () -> actors(server) + " rather than " + wanted + "\n" + server.tail());
+    }
+
+    private static void awaitWrite(ServerProcess server) {
+        Waiting.until(LIMIT, () -> transact(server, "{'op':'insert','table':'Actor','row':{'name':'new'}}").has("uuid"), server::tail);
+    }
+
+    @ParameterizedTest
+    @MethodSource("versions")
+    void aDatabase(Path version) {
+        unpack(version, "standalone");
+        try (ServerProcess server = serve("s", "standalone/theatre.db")) {
+            assertEquals(Set.of("compacted", "last"), actors(server));
+            awaitWrite(server);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("versions")
+    void aConfigurationFile(Path version) throws IOException {
+        unpack(version, "standalone");
+        try (Program.Running server = Program.of(ServerKind.underTest().server(), "--config-file=" + version.resolve("configuration.json"),
+                "--unixctl=" + directory.resolve("ctl")).in(directory).environment("OVS_RUNDIR", directory.toString()).start()) {
+            Waiting.until(LIMIT, () -> appctl("ovsdb-server/reload").run().status() == 0, server::errSoFar);
+            assertEquals("Theatre\nTour\n_Server\n", appctl("ovsdb-server/list-dbs").output());
+            assertTrue(appctl("understudy/status", "--json").output().contains("async"));
+            try (JsonRpcClient writer = JsonRpcClient.connect(directory.resolve("all.sock"));
+                    JsonRpcClient reader = JsonRpcClient.connect(directory.resolve("readers.sock"))) {
+                String insert = "['Theatre',{'op':'insert','table':'Actor','row':{'name':'new'}}]";
+                assertEquals("not allowed", reader.transact(insert).get(0).get("error").asText());
+                assertTrue(writer.transact(insert).get(0).has("uuid"));
+            }
+            assertFalse(server.errSoFar().contains("|WARN|"), server::errSoFar);
+        }
+    }
+
+    private Program appctl(String... command) {
+        return Program.of("/usr/bin/ovs-appctl", "-t", directory.resolve("ctl").toString()).with(command);
+    }
+
+    /** The server that was handed over to is active, although the other one's options name that. */
+    @ParameterizedTest
+    @MethodSource("versions")
+    void aPair(Path version) {
+        unpack(version, "pair");
+        try (ServerProcess first = serve("first", "pair/first/theatre.db", "--server-name=first", "--sync-from=unix:second.sock", "--active");
+                ServerProcess second = serve("second", "pair/second/theatre.db", "--server-name=second", "--sync-from=unix:first.sock")) {
+            awaitActors(second, Set.of("alone", "followed", "last"));
+            awaitWrite(second);
+            awaitActors(first, Set.of("alone", "followed", "last", "new"));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("versions")
+    void aCluster(Path version) {
+        unpack(version, "cluster");
+        Set<String> written = Set.of("first", "member 2", "member 3", "last");
+        try (ServerProcess one = serve("c1", "cluster/1.db"); ServerProcess two = serve("c2", "cluster/2.db");
+                ServerProcess three = serve("c3", "cluster/3.db")) {
+            for (ServerProcess member : List.of(one, two, three)) {
+                awaitActors(member, written);
+            }
+            awaitWrite(two);
+        }
+    }
+
+    /** A power cut leaves the old file with a part of the new one, or the new file with a part of the old directory. */
+    @Test
+    void theConversionOfAMemberCanBeCutOffAtAnyStep() throws IOException {
+        Path version = EXAMPLES.resolve("version-1");
+        unpack(version, "cluster");
+        serve("c2", "cluster/2.db").close();
+        byte[] converted = Files.readAllBytes(directory.resolve("cluster/2.db"));
+        Program.of("rm", "-r", "cluster").in(directory).output();
+        unpack(version, "cluster");
+        Files.write(directory.resolve("cluster/1.db.converted.tmp"), Arrays.copyOf(converted, converted.length / 2));
+        Files.write(directory.resolve("cluster/2.db"), converted);
+        Program.of("find", "cluster/2.db.raft", "-name", "snapshot*", "-delete").in(directory).output();
+        try (ServerProcess one = serve("c1", "cluster/1.db"); ServerProcess two = serve("c2", "cluster/2.db")) {
+            for (ServerProcess member : List.of(one, two)) {
+                awaitActors(member, Set.of("first", "member 2", "member 3", "last"));
+            }
+        }
+        assertEquals("1.db\n2.db\n3.db\n3.db.raft\n", Program.of("ls", "cluster").in(directory).output());
+    }
+
+    @ParameterizedTest
+    @MethodSource("versions")
+    void theToolReadsAMemberThatHasNotBeenStarted(Path version) {
+        unpack(version, "cluster");
+        Program.of(ServerKind.OURS.tool(), "check-cluster", "cluster/1.db", "cluster/2.db", "cluster/3.db").in(directory).output();
+        Program.of(ServerKind.OURS.tool(), "cluster-to-standalone", "saved.db", "cluster/1.db").in(directory).output();
+        try (ServerProcess server = serve("s", "saved.db")) {
+            assertEquals(Set.of("first", "member 2", "member 3", "last"), actors(server));
+        }
+    }
+
+    /** The voters remember who was active. */
+    @ParameterizedTest
+    @MethodSource("versions")
+    void aGroupThatVotes(Path version) throws IOException {
+        unpack(version, "vote");
+        String active = Files.readString(directory.resolve("vote/active")).strip();
+        String secret = "--group-secret=" + directory.resolve("vote/secret");
+        List<String> witness = List.of(Path.of("appliance/bin/understudy").toAbsolutePath().toString(), "witness", "--server-name=w", MEMBERS, secret,
+                "--unixctl=" + directory.resolve("w.ctl"), "-vconsole:off", directory.resolve("vote/w/votes").toString());
+        List<ServerProcess> servers = new ArrayList<>();
+        try (Program.Running voter = Program.of(witness).start()) {
+            for (String name : List.of("a", "b")) {
+                servers.add(serve(name, "vote/" + name + "/theatre.db", "--server-name=" + name, "--failover=vote", MEMBERS, secret, "--sync-from=group",
+                        "--vote-directory=" + directory.resolve("vote/" + name + "/votes"), "--remote=ptcp:6641:127.83.0." + (name.equals("a") ? 1 : 2)));
+            }
+            ServerProcess same = servers.get(active.equals("a") ? 0 : 1);
+            awaitActors(same, Set.of("voted"));
+            awaitWrite(same);
+            awaitActors(servers.get(active.equals("a") ? 1 : 0), Set.of("voted", "new"));
+        } finally {
+            servers.forEach(ServerProcess::close);
+        }
+    }
+}

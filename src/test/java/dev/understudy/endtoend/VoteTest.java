@@ -1,0 +1,227 @@
+package dev.understudy.endtoend;
+
+import static dev.understudy.endtoend.PairStage.awaitSerials;
+import static dev.understudy.endtoend.PairStage.control;
+import static dev.understudy.endtoend.PairStage.numbers;
+import static dev.understudy.endtoend.PairStage.serials;
+import static dev.understudy.endtoend.PairStage.write;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.support.Json;
+import dev.understudy.support.pair.Contents;
+import dev.understudy.support.pair.Fault;
+import dev.understudy.support.pair.LoopbackHost;
+import dev.understudy.support.pair.Member;
+import dev.understudy.support.pair.Product;
+import dev.understudy.support.pair.Round;
+import dev.understudy.support.pair.Shell;
+import dev.understudy.support.pair.VotingPair;
+import dev.understudy.support.pair.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two of our servers and a witness as processes, who decide by themselves who is active. */
+@Tag("long")
+class VoteTest {
+    private static final String SEED = "understudy.vote.seed";
+
+    @TempDir
+    Path directory;
+
+    private PairStage stage;
+    private VotingPair pair;
+
+    @BeforeEach
+    void prepare() throws IOException {
+        stage = new PairStage(directory);
+        pair = new VotingPair(Contents.LEDGER, List.of(stage.member(Product.OURS, "a"), stage.member(Product.OURS, "b")), new LoopbackHost(directory, "w"),
+                List.of());
+        pair.start();
+        pair.awaitReady();
+    }
+
+    @AfterEach
+    void end() {
+        pair.close();
+        stage.close();
+    }
+
+    private void play(Fault fault, int rounds) throws IOException {
+        long seed = Long.getLong(SEED, new Random().nextLong());
+        System.out.printf("seed %d; again: mvn test -Dtest=VoteTest -D%s=%d%n", seed, SEED, seed);
+        Random random = new Random(seed);
+        for (int number = 1; number <= rounds; number++) {
+            Member before = pair.active();
+            Round.Outcome outcome = Round.play(pair, fault, number, random);
+            assertEquals(List.of(), outcome.lost(), () -> fault + " lost some of " + outcome.acknowledged() + "; " + pair);
+            assertTrue(outcome.copiesAreEqual(), () -> "copies differ after " + fault + "; " + pair);
+            assertFalse(Contents.LEDGER.isWritable(before), () -> "takes writes although the other one is active: " + before);
+        }
+    }
+
+    @Test
+    void whoeverIsActiveIsKilledTurnByTurn() throws IOException {
+        play(Fault.KILL, 4);
+    }
+
+    /** The server that was stopped wakes up and believes for a moment that nothing has happened. */
+    @Test
+    void whoeverWasStoppedAcknowledgesNothingThatIsLost() throws IOException {
+        play(Fault.PAUSE, 4);
+    }
+
+    private static Map<String, JsonNode> servers(Member asked) {
+        Map<String, JsonNode> servers = new TreeMap<>();
+        for (JsonNode server : Json.parse(control(asked, "understudy/status", "--json", "Ledger")).get("databases").get(0).get("servers")) {
+            servers.put(server.get("server").asText(), server);
+        }
+        return servers;
+    }
+
+    private static void awaitPresence(Member asked, String name, String presence) {
+        Waiting.until(PairStage.LIMIT, () -> servers(asked).get(name).get("presence").asText().equals(presence), () -> servers(asked) + " at " + asked);
+    }
+
+    @Test
+    void withoutItsWitnessAPairGoesOnButNobodyIsPromoted() throws IOException {
+        Member active = pair.active();
+        Member backup = pair.backup();
+        pair.witness().kill();
+        awaitPresence(active, "w", "suspected");
+        awaitPresence(backup, "w", "suspected");
+        for (Member server : List.of(active, backup)) {
+            String status = control(server, "understudy/status");
+            assertTrue(status.contains("degraded: no word from w,"), status);
+        }
+        write(active, 1, 10);
+        awaitSerials(backup, numbers(1, 10));
+        pair.awaitReady();
+
+        active.kill();
+        awaitPresence(backup, active.name(), "suspected");
+        assertFalse(Contents.LEDGER.isWritable(backup), () -> "promoted by one vote of three: " + backup);
+        pair.witness().start();
+        pair.takeOver();
+        pair.awaitWritable();
+        write(backup, 11, 20);
+        active.start();
+        pair.awaitReady();
+        assertEquals(numbers(1, 20), serials(active));
+    }
+
+    /** Takes its directory away from the voter of a server that runs; returns where that was. */
+    private Path removeVotes(Member server) throws IOException {
+        Path votes = server.host().disk().resolve(server.name() + ".vote");
+        Waiting.until(PairStage.LIMIT, () -> hasJoined(votes), server::toString);
+        Files.move(votes, directory.resolve("removed"));
+        return votes;
+    }
+
+    private static boolean hasJoined(Path votes) {
+        return Files.exists(votes.resolve("member"));
+    }
+
+    private static void awaitJoined(Member server, Path votes) {
+        Waiting.until(PairStage.LIMIT, () -> hasJoined(votes) && control(server, "understudy/status", "--check").startsWith("ok"), server::toString);
+    }
+
+    @Test
+    void aServerWhoseVotesAreRemovedSaysSoUntilItHasJoinedAnew() throws IOException {
+        Member backup = pair.backup();
+        Path votes = removeVotes(backup);
+        // An election may come first, as in the next test.
+        Waiting.until(PairStage.LIMIT, () -> control(backup, "understudy/status").contains("degraded: " + votes + " was removed or emptied")
+                || hasJoined(votes), backup::toString);
+        backup.kill();
+        backup.start();
+        awaitJoined(backup, votes);
+    }
+
+    @Test
+    void aVoterThatCannotSaveItsVoteSaysSoAndJoinsAnewWhenItCan() throws IOException {
+        Member backup = pair.backup();
+        // Only the end of their leader makes the voters vote.
+        String witness = pair.witness().host().runDirectory().resolve("ctl").toString();
+        Waiting.until(PairStage.LIMIT, () -> Shell.run("/usr/bin/ovs-appctl", "-t", witness, "understudy/status").contains("leads the voters"),
+                pair.witness()::toString);
+        Path votes = removeVotes(backup);
+        // Whatever the voter has made there meanwhile, it can make nothing more.
+        Waiting.until(PairStage.LIMIT, () -> {
+            Shell.run("rm", "-rf", votes.toString());
+            return Files.isRegularFile(Files.createFile(votes));
+        }, backup::toString);
+        pair.witness().kill();
+        pair.witness().start();
+        awaitStatus(backup, "degraded: the voter here has ");
+        Files.delete(votes);
+        awaitJoined(backup, votes);
+        pair.active().kill();
+        pair.takeOver();
+        pair.awaitWritable();
+    }
+
+    private static void awaitStatus(Member asked, String text) {
+        Waiting.until(PairStage.LIMIT, () -> control(asked, "understudy/status").contains(text), () -> control(asked, "understudy/status"));
+    }
+
+    @Test
+    void aBackupSaysThatTheActiveServerHasNoAddressForIt() throws IOException {
+        Member active = pair.active();
+        Member backup = pair.backup();
+        backup.kill();
+        control(active, "ovsdb-server/list-remotes").lines().filter(remote -> remote.startsWith("ptcp:"))
+                .forEach(remote -> control(active, "ovsdb-server/remove-remote", remote));
+        backup.start();
+        awaitStatus(backup, "it needs a ptcp: or pssl: remote");
+    }
+
+    @Test
+    void aBackupFollowsWhenTheActiveServerListensElsewhere() throws IOException {
+        Member active = pair.active();
+        control(active, "ovsdb-server/add-remote", "ptcp:0:127.0.0.1");
+        control(active, "ovsdb-server/remove-remote", "ptcp:" + active.host().port() + ":" + active.host().listen());
+        write(active, 1, 10);
+        awaitSerials(pair.backup(), numbers(1, 10));
+    }
+
+    @Test
+    void statusNamesEverybodyWhoHasToDoWithADatabase() throws IOException {
+        Member active = pair.active();
+        Member replica = stage.member(Product.OURS, "r");
+        Member peer = stage.member(Product.PEER, "c");
+        replica.start(List.of("--server-name=r", "--replica", "--sync-from=" + active.remote()));
+        peer.start(List.of("--sync-from=" + active.remote()));
+        write(active, 1, 10);
+        awaitSerials(replica, numbers(1, 10));
+        awaitSerials(peer, numbers(1, 10));
+        Waiting.until(PairStage.LIMIT, () -> servers(active).size() == 4 && servers(active).values().stream()
+                .allMatch(server -> server.get("lag_records").asLong() == (server.get("role").asText().equals("witness") ? -1 : 0)),
+                () -> servers(active) + " at " + active);
+        Map<String, JsonNode> servers = servers(active);
+        assertEquals("backup", servers.get(pair.backup().name()).get("role").asText());
+        assertEquals("replica", servers.get("r").get("role").asText());
+        assertEquals("witness", servers.get("w").get("role").asText());
+        assertTrue(servers.values().stream().anyMatch(server -> server.get("role").asText().equals("plain")), servers::toString);
+
+        Map<String, JsonNode> atBackup = servers(pair.backup());
+        assertEquals("active", atBackup.get(active.name()).get("role").asText(), atBackup::toString);
+        assertEquals("present", atBackup.get("w").get("presence").asText(), atBackup::toString);
+        pair.backup().kill();
+        awaitPresence(active, pair.backup().name(), "suspected");
+        String table = control(active, "understudy/status");
+        assertTrue(table.contains("suspected since 20") && table.contains("row by row"), table);
+    }
+}

@@ -1,0 +1,257 @@
+package dev.understudy.endtoend.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.understudy.support.Endpoint;
+import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.Program;
+import dev.understudy.support.ServerKind;
+import dev.understudy.support.ServerProcess;
+import dev.understudy.support.pair.Ledger;
+import dev.understudy.support.pair.Ports;
+import dev.understudy.support.pair.SickDisk;
+import dev.understudy.support.pair.Waiting;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Servers on the loopback that have one database in common, called by numbers from 0. */
+final class Cluster implements AutoCloseable {
+    static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final int PATIENT_TIMER_MS = 5_000;
+
+    private final Path directory;
+    private final List<Member> members = new ArrayList<>();
+    /** How members reach each other: tcp, ssl, or unix with the beginning of a file name. */
+    private final String scheme;
+    private final List<String> options;
+    /** Whether the members run with disks that a test can make sick. */
+    private boolean hasSickDisks;
+
+    /** @param address where the other members reach it */
+    record Member(Path file, String address, Endpoint.Tcp clients, ServerProcess server) {
+        int port() {
+            return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+        }
+    }
+
+    private Cluster(Path directory, String scheme, List<String> options) {
+        this.directory = directory;
+        this.scheme = scheme;
+        this.options = options;
+    }
+
+    /** Makes the first server, of a schema or a database file, and starts it. */
+    static Cluster begin(Path directory, Path contents) {
+        return begin(directory, contents, "tcp", List.of());
+    }
+
+    /**
+     * The same.
+     *
+     * @param scheme how members reach each other: tcp, ssl, or unix with the beginning of a file name
+     * @param options further options for each server
+     */
+    static Cluster begin(Path directory, Path contents, String scheme, List<String> options) {
+        Cluster cluster = new Cluster(directory, scheme, options);
+        cluster.add(cluster.file(0), "create-cluster", contents.toString());
+        return cluster;
+    }
+
+    /** Makes a cluster of so many servers with an empty ledger. */
+    static Cluster ofLedger(Path directory, int count) {
+        return begin(directory, LedgerSchema.in(directory)).grown(count);
+    }
+
+    /** The same, but nobody takes a leader for dead that is only slow. */
+    static Cluster ofPatientLedger(Path directory, int count) {
+        return ofLedger(directory, count, PATIENT_TIMER_MS);
+    }
+
+    static Cluster ofLedger(Path directory, int count, int electionTimerMs) {
+        Cluster cluster = new Cluster(directory, "tcp", List.of());
+        cluster.add(cluster.file(0), "create-cluster", "--election-timer=" + electionTimerMs, LedgerSchema.in(directory).toString());
+        return cluster.grown(count);
+    }
+
+    /** A cluster with an empty ledger, whose members have a {@link #disk} each. */
+    static Cluster withSickDisks(Path directory, int count, int electionTimerMs) {
+        Cluster cluster = new Cluster(directory, "tcp", List.of());
+        cluster.hasSickDisks = true;
+        cluster.add(cluster.file(0), "create-cluster", "--election-timer=" + electionTimerMs, LedgerSchema.in(directory).toString());
+        return cluster.grown(count);
+    }
+
+    SickDisk disk(int number) {
+        return new SickDisk(directory.resolve("sick-" + number));
+    }
+
+    private Cluster grown(int count) {
+        try {
+            while (members.size() < count) {
+                join();
+            }
+            return this;
+        } catch (RuntimeException | AssertionError e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** A member has a disk of its own if there is one with its number. */
+    private Path file(int number) {
+        Path disk = directory.resolve("disk-" + number);
+        return (Files.isDirectory(disk) ? disk : directory).resolve("member-" + number + ".db");
+    }
+
+    private int add(Path file, String command, String... words) {
+        int number = members.size();
+        String address = scheme + (scheme.startsWith("unix:") ? "member-" + number + ".raft" : ":127.0.0.1:" + Ports.free());
+        Program tool = tool(command, file.toString()).with(words).with(address);
+        if (command.equals("join-cluster")) {
+            members.forEach(member -> tool.with(member.address));
+        }
+        tool.output();
+        Endpoint.Tcp clients = new Endpoint.Tcp(Ports.free());
+        ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).name("member-" + number).database(file).listen(clients).options(options)
+                .environment(hasSickDisks ? disk(number).environment() : Map.of()).start();
+        members.add(new Member(file, address, clients, server));
+        return number;
+    }
+
+    /** Adds a server, and returns its number when it has the database. */
+    int join() {
+        int number = beginToJoin();
+        awaitConnected(number);
+        return number;
+    }
+
+    /** The same, but returns when the server looks for the cluster. */
+    int beginToJoin() {
+        return add(file(members.size()), "join-cluster", "Ledger");
+    }
+
+    static Program tool(String... words) {
+        return Program.of(ServerKind.OURS.tool()).with(words);
+    }
+
+    Member member(int number) {
+        return members.get(number);
+    }
+
+    /** Cuts off the second half of a stopped member's log, as a disk that lies about its syncs would. Returns the file. */
+    Path loseEnd(int number) throws IOException {
+        Path file = members.get(number).file;
+        byte[] whole = Files.readAllBytes(file);
+        int log = new String(whole, StandardCharsets.ISO_8859_1).indexOf("understudy member");
+        return Files.write(file, Arrays.copyOf(whole, (log + whole.length) / 2));
+    }
+
+    /** The first line of a member's file, which changes with each snapshot. */
+    static String snapshotLine(Path file) throws IOException {
+        try (BufferedReader lines = Files.newBufferedReader(file)) {
+            return lines.readLine();
+        }
+    }
+
+    ServerProcess server(int number) {
+        return members.get(number).server;
+    }
+
+    int size() {
+        return members.size();
+    }
+
+    /** Where clients reach the servers, in their order. */
+    List<InetSocketAddress> forClients() {
+        return members.stream().map(member -> new InetSocketAddress("127.0.0.1", member.clients.port())).toList();
+    }
+
+    /** Asks a server by its control socket. */
+    String control(int number, String... words) {
+        return Program.of(ServerKind.OURS.appctl(), "-t", server(number).control().toString()).with(words).output();
+    }
+
+    String status(int number) {
+        return control(number, "cluster/status", "Ledger");
+    }
+
+    /** Returns when a server reports that it is ok. */
+    void awaitOk(int number) {
+        Waiting.until(LIMIT, () -> control(number, "understudy/status", "--check").startsWith("ok"), () -> control(number, "understudy/status"));
+    }
+
+    /** The peer's client for the database of one server, whether that leads or not. */
+    String client(int number, String... words) {
+        return Program.of(ServerKind.PEER.client(), "--no-leader-only", "--timeout=30").with(words).output();
+    }
+
+    /** What "_Server" says of the database; nothing when the server closes connections just then, as it does when a database becomes available. */
+    JsonNode row(int number) {
+        try (JsonRpcClient client = server(number).connect()) {
+            return client.transact("['_Server',{'op':'select','table':'Database','where':[['name','==','Ledger']]}]").path(0).path("rows").path(0);
+        } catch (UncheckedIOException | AssertionError closed) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    void awaitConnected(int number) {
+        Waiting.until(LIMIT, () -> row(number).path("connected").asBoolean() && row(number).path("schema").isTextual(),
+                () -> "server " + number + " has no leader: " + row(number) + server(number).tail());
+    }
+
+    /** The number of the server that leads, as soon as there is one; those that are not alive are not asked. */
+    int leader() {
+        int[] leader = {-1};
+        Waiting.until(LIMIT, () -> {
+            for (int i = 0; i < members.size(); i++) {
+                if (server(i).isAlive() && row(i).path("leader").asBoolean()) {
+                    leader[0] = i;
+                    return true;
+                }
+            }
+            return false;
+        }, () -> "nobody leads");
+        return leader[0];
+    }
+
+    /** All that writers wrote and this server shows. */
+    Set<Ledger.Entry> entries(int number) {
+        Set<Ledger.Entry> entries = new HashSet<>();
+        try (JsonRpcClient client = server(number).connect()) {
+            JsonNode rows = client.transact("['Ledger',{'op':'select','table':'Entry','where':[],'columns':['writer','serial']}]").get(0).get("rows");
+            for (JsonNode row : rows) {
+                if (!entries.add(new Ledger.Entry(row.get("writer").asLong(), row.get("serial").asLong()))) {
+                    throw new AssertionError("twice at server " + number + ": " + row);
+                }
+            }
+        }
+        return entries;
+    }
+
+    /** Adds an entry by a server, which must acknowledge it. */
+    void write(int number, int writer, int serial) {
+        try (JsonRpcClient client = server(number).connect()) {
+            JsonNode result = client.transact("['Ledger',{'op':'insert','table':'Entry','row':{'writer':" + writer + ",'serial':" + serial + "}}]");
+            if (result.toString().contains("error")) {
+                throw new AssertionError("server " + number + ": " + result);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        members.forEach(member -> member.server.close());
+    }
+}

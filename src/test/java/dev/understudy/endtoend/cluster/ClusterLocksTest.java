@@ -1,0 +1,85 @@
+package dev.understudy.endtoend.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.support.Json;
+import dev.understudy.support.JsonRpcClient;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A lock has one holder, whichever servers of a cluster clients ask for it. */
+@Timeout(180)
+class ClusterLocksTest {
+    @TempDir
+    Path directory;
+
+    private static boolean asks(JsonRpcClient client, String method) {
+        return client.call(method, Json.of("['L']")).expectResult().path("locked").asBoolean();
+    }
+
+    private static void awaits(JsonRpcClient client, String method) {
+        assertEquals("{\"id\":null,\"method\":\"" + method + "\",\"params\":[\"L\"]}", client.notification(Cluster.LIMIT).toString());
+    }
+
+    /** What becomes of a write that is to happen only if the client holds the lock. */
+    private static boolean writes(JsonRpcClient client, int serial) {
+        String insert = "{'op':'insert','table':'Entry','row':{'writer':1,'serial':" + serial + "}}";
+        String result = client.transact("['Ledger',{'op':'assert','lock':'L'}," + insert + "]").toString();
+        assertTrue(result.contains("uuid") || result.contains("not owner"), result);
+        return result.contains("uuid");
+    }
+
+    @Test
+    void oneClientOfAllHoldsALock() {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            int leader = cluster.leader();
+            try (JsonRpcClient here = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect();
+                    JsonRpcClient bert = cluster.server((leader + 2) % 3).connect()) {
+                asks(anna, "lock");
+                awaits(anna, "locked");
+                assertFalse(asks(bert, "lock"));
+                assertEquals("true false false", writes(anna, 1) + " " + writes(bert, 2) + " " + writes(here, 3));
+                anna.call("unlock", Json.of("['L']")).expectResult();
+                awaits(bert, "locked");
+                assertEquals("false true false", writes(anna, 4) + " " + writes(bert, 5) + " " + writes(here, 6));
+                assertTrue(asks(anna, "steal"));
+                awaits(bert, "stolen");
+                assertEquals("true false false", writes(anna, 7) + " " + writes(bert, 8) + " " + writes(here, 9));
+                anna.close();
+                awaits(bert, "locked");
+                assertFalse(asks(here, "lock"));
+                bert.call("unlock", Json.of("['L']")).expectResult();
+                awaits(here, "locked");
+                assertTrue(writes(here, 10));
+            }
+        }
+    }
+
+    @Test
+    void aLockOutlivesTheLeaderUnlessItsHolderWasThere() {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            int leader = cluster.leader();
+            try (JsonRpcClient there = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect();
+                    JsonRpcClient bert = cluster.server((leader + 2) % 3).connect()) {
+                assertTrue(asks(there, "lock"));
+                asks(anna, "lock");
+                cluster.server(leader).kill();
+                awaits(anna, "locked");
+                asks(bert, "lock");
+                assertEquals("true false", writes(anna, 1) + " " + writes(bert, 2));
+                cluster.server(leader).start();
+                cluster.awaitConnected(leader);
+                int next = cluster.leader();
+                cluster.control(next, "cluster/transfer-leadership", "Ledger");
+                assertEquals("true false", writes(anna, 3) + " " + writes(bert, 4));
+                anna.call("unlock", Json.of("['L']")).expectResult();
+                awaits(bert, "locked");
+                assertTrue(writes(bert, 5));
+            }
+        }
+    }
+}

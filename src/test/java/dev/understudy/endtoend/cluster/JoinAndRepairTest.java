@@ -1,0 +1,227 @@
+package dev.understudy.endtoend.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.support.Program;
+import dev.understudy.support.ServerKind;
+import dev.understudy.support.pair.Ledger;
+import dev.understudy.support.pair.Waiting;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Servers that join, listen, or have damaged files end up as members, or say why they do not. */
+@Timeout(180)
+@Tag("long")
+class JoinAndRepairTest {
+    private static final Set<Ledger.Entry> WRITTEN = Set.of(new Ledger.Entry(1, 1));
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aListenerOutlivesAPauseOfTheLeader() {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            int leader = cluster.leader();
+            int listener = (leader + 1) % 3;
+            cluster.control(leader, "cluster/add-listener", "Ledger", cluster.member(listener).address());
+            Waiting.until(Cluster.LIMIT, () -> cluster.status(listener).contains("(self) (listener)"), () -> cluster.status(listener));
+            signal(cluster, leader, "-STOP");
+            Waiting.pause(3_000);
+            signal(cluster, leader, "-CONT");
+            cluster.write(cluster.leader(), 1, 1);
+            cluster.awaitConnected(listener);
+            Waiting.until(Cluster.LIMIT, () -> cluster.entries(listener).equals(WRITTEN), () -> cluster.server(listener).tail());
+            cluster.awaitOk(listener);
+        }
+    }
+
+    private static void signal(Cluster cluster, int member, String signal) {
+        Program.of("kill", signal, Long.toString(cluster.server(member).pid())).output();
+    }
+
+    /** Changes the first byte of a text in a file, in place. */
+    private static void flipAByte(Path file, String text) throws IOException {
+        int offset = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
+        try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+            bytes.seek(offset);
+            bytes.write(text.charAt(0) ^ 1);
+        }
+    }
+
+    @Test
+    void aServerJoinsAfterTwoCompactionsWithNoWriteInBetween() {
+        try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
+            cluster.write(0, 1, 1);
+            cluster.control(0, "ovsdb-server/compact", "Ledger");
+            cluster.control(0, "ovsdb-server/compact", "Ledger");
+            assertEquals(WRITTEN, cluster.entries(cluster.join()));
+        }
+    }
+
+    @Test
+    void aLeaderReplacesASnapshotThatHasRottedAndTheJoinerCleansUp() throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
+            cluster.write(0, 1, 1);
+            cluster.control(0, "ovsdb-server/compact", "Ledger");
+            flipAByte(cluster.member(0).file(), "compacting database");
+            int joined = cluster.join();
+            assertEquals(WRITTEN, cluster.entries(joined));
+            cluster.server(0).awaitLog("is damaged; writing another snapshot");
+            assertFalse(Files.exists(Path.of(cluster.member(joined).file() + ".received.tmp")));
+        }
+    }
+
+    @Test
+    void aJoinThatIsStuckNamesItsCause() {
+        try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
+            signal(cluster, 0, "-STOP");
+            int joiner = cluster.beginToJoin();
+            cluster.server(joiner).awaitLog("|WARN|Ledger: cannot find the cluster to join: ");
+            assertTrue(cluster.control(joiner, "understudy/status").contains(cluster.member(0).address() + " does not answer"));
+            signal(cluster, 0, "-CONT");
+            cluster.awaitOk(joiner);
+        }
+    }
+
+    @Test
+    void aMemberThatCannotInstallASnapshotSaysWhyOnBothSidesAndLosesNothing() {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            int leader = cluster.leader();
+            int behind = (leader + 1) % 3;
+            cluster.server(behind).stop();
+            // More than a leader keeps in memory.
+            for (int serial = 1; serial <= 100; serial++) {
+                cluster.write(leader, 1, serial);
+            }
+            cluster.control(leader, "ovsdb-server/compact", "Ledger");
+            // A mount point cannot be replaced.
+            String file = cluster.member(behind).file().toString();
+            Program.of("mount", "--bind", file, file).output();
+            try {
+                cluster.server(behind).start();
+                cluster.server(behind).awaitLog("this server cannot install the leader's snapshot: ");
+                cluster.server(leader).awaitLog(" does not take the snapshot: ");
+            } finally {
+                Program.of("umount", "--lazy", file).output();
+            }
+            cluster.awaitOk(behind);
+            assertEquals(100, cluster.entries(behind).size());
+        }
+    }
+
+    /** What befalls the file of a member that is stopped. */
+    enum Damage { LOG, SNAPSHOT, FIRST_LINE, END, EMPTY, MISSING }
+
+    @ParameterizedTest
+    @EnumSource(Damage.class)
+    void aMemberWithDamagedFilesRepairsItself(Damage damage) throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            int member = (cluster.leader() + 1) % 3;
+            cluster.write(member, 1, 1);
+            String before = cluster.control(member, "cluster/sid", "Ledger").strip();
+            cluster.server(member).stop();
+            Path file = cluster.member(member).file();
+            switch (damage) {
+                case LOG -> flipAByte(file, "serial\":1");
+                case SNAPSHOT -> flipAByte(file, "tables");
+                case FIRST_LINE -> flipAByte(file, "OVSDB");
+                case END -> cluster.loseEnd(member);
+                case EMPTY -> Files.write(file, new byte[0]);
+                case MISSING -> Files.delete(file);
+            }
+            cluster.server(member).start();
+            cluster.awaitOk(member);
+            assertEquals(WRITTEN, cluster.entries(member));
+            cluster.server(member).awaitLog("|WARN|Ledger: repairing itself: ");
+            assertNotEquals(before, cluster.control(member, "cluster/sid", "Ledger").strip());
+            int leader = cluster.leader();
+            Waiting.until(Cluster.LIMIT, () -> cluster.status(leader).lines().filter(line -> line.contains(" at tcp:")).count() == 3,
+                    () -> cluster.status(leader));
+            if (damage != Damage.MISSING) {
+                Waiting.until(Cluster.LIMIT, () -> cluster.control(member, "understudy/status").contains(".damaged-"), () -> cluster.server(member).tail());
+            }
+        }
+    }
+
+    @Test
+    void aDamagedMemberNeitherVotesNorTouchesItsFilesUntilTheOthersHaveALeader() throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            cluster.server(2).stop();
+            cluster.write(0, 1, 1);
+            cluster.server(0).kill();
+            cluster.server(1).kill();
+            Path log = cluster.loseEnd(1);
+            cluster.server(1).start();
+            cluster.server(2).start();
+            // Time for several elections, which member 2 would win with the vote of the damaged one.
+            Waiting.pause(3_000);
+            String status = cluster.control(1, "understudy/status", "--check");
+            assertTrue(status.startsWith("failed") && status.contains(log + ": is damaged: "), status);
+            assertTrue(Files.exists(log));
+            assertFalse(cluster.row(2).path("leader").asBoolean());
+            cluster.server(0).start();
+            cluster.awaitOk(1);
+            assertEquals(WRITTEN, cluster.entries(1));
+        }
+    }
+
+    /** Each is a way to begin another cluster with the database of a stopped member. */
+    @ParameterizedTest
+    @ValueSource(strings = {"recover-cluster", "create-cluster", "cluster-to-standalone", "restore"})
+    void theIndexNeverGoesBack(String way) throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
+            for (int serial = 1; serial <= 20; serial++) {
+                cluster.write(0, 1, serial);
+            }
+            for (int round = 1; round <= 2; round++) {
+                cluster.write(0, 2, round);
+                long seen = cluster.row(0).path("index").asLong();
+                cluster.server(0).stop();
+                recreate(cluster.member(0), way, directory.resolve("old-" + round));
+                cluster.server(0).start();
+                cluster.awaitConnected(0);
+                if (way.equals("restore")) {
+                    Program.of(ServerKind.PEER.client(), "restore", cluster.server(0).remote()).input(directory.resolve("old-" + round)).output();
+                }
+                assertTrue(cluster.row(0).path("index").asLong() > seen, seen + " before " + cluster.row(0));
+            }
+            assertEquals(22, cluster.entries(cluster.join()).size());
+        }
+    }
+
+    private static void recreate(Cluster.Member member, String way, Path scratch) throws IOException {
+        Path file = member.file();
+        if (way.equals("recover-cluster")) {
+            Cluster.tool(way, file.toString()).output();
+            Files.delete(Path.of(file + ".lost"));
+            return;
+        }
+        Path next = Path.of(scratch + ".next");
+        if (way.equals("restore")) {
+            Cluster.tool("cluster-to-standalone", scratch.toString(), file.toString()).output();
+            Cluster.tool("create-cluster", next.toString(), LedgerSchema.in(file.getParent()).toString(), member.address()).output();
+        } else if (way.equals("cluster-to-standalone")) {
+            Cluster.tool(way, scratch.toString(), file.toString()).output();
+            // Open vSwitch's tool knows nothing of the index either.
+            Program.of(ServerKind.PEER.tool(), "create-cluster", next.toString(), scratch.toString(), member.address()).output();
+        } else {
+            Cluster.tool(way, next.toString(), file.toString(), member.address()).output();
+        }
+        Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
+    }
+}

@@ -1,0 +1,59 @@
+package dev.understudy.endtoend.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.support.pair.Ledger;
+import dev.understudy.support.pair.Waiting;
+import dev.understudy.support.pair.Writers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Servers are killed under writers: every write that was acknowledged is in the database afterwards, once. */
+@Timeout(300)
+@Tag("long")
+class KillTest {
+    private static final int ROUNDS = 4;
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void nothingAcknowledgedIsLostWhenLeadersAreKilled() {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3); Writers writers = new Writers(cluster.forClients(), 4, 1, 8, PATIENCE, 0)) {
+            writers.start();
+            Waiting.until(Cluster.LIMIT, writers::allWrite, () -> "nobody writes: " + writers.refusals());
+            for (int round = 0; round < ROUNDS; round++) {
+                int killed = cluster.leader();
+                cluster.server(killed).kill();
+                int before = writers.acknowledged();
+                Waiting.until(Cluster.LIMIT, () -> writers.acknowledged() > before + 100, () -> "no writes without server " + killed);
+                cluster.server(killed).start();
+                cluster.awaitConnected(killed);
+            }
+            cluster.server(0).kill();
+            cluster.server(1).kill();
+            cluster.server(2).kill();
+            writers.stop();
+            for (int i = 0; i < 3; i++) {
+                // The first one waits for a majority.
+                cluster.server(i).start();
+            }
+            cluster.awaitConnected(2);
+            assertTrue(writers.acknowledged() > 0);
+            Set<Ledger.Entry> entries = cluster.entries(cluster.leader());
+            assertEquals(List.of(), writers.missing(entries));
+            for (int i = 0; i < 3; i++) {
+                int server = i;
+                Waiting.until(Cluster.LIMIT, () -> cluster.entries(server).equals(entries), () -> "server " + server + " has other entries");
+            }
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package dev.understudy.endtoend.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.support.Json;
+import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.Program;
+import dev.understudy.support.ServerKind;
+import dev.understudy.support.ServerProcess;
+import dev.understudy.support.pair.Ledger;
+import dev.understudy.support.pair.Waiting;
+import dev.understudy.support.pair.Writers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A member's file holds all of its state, whatever tools do to the file and to its directory. */
+@Timeout(240)
+@Tag("long")
+class OneFileTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final int COPIES = 6;
+
+    @TempDir
+    Path directory;
+
+    private Set<Ledger.Entry> entriesOfCopy(ServerKind tool, Path copy) throws IOException {
+        Path standalone = directory.resolve("standalone.db");
+        Files.deleteIfExists(standalone);
+        Program.of(tool.tool(), "check-cluster", copy.toString()).output();
+        Program.of(tool.tool(), "cluster-to-standalone", standalone.toString(), copy.toString()).output();
+        String rows = Program.of(ServerKind.PEER.tool(), "query", standalone.toString(),
+                "[\"Ledger\",{\"op\":\"select\",\"table\":\"Entry\",\"where\":[],\"columns\":[\"writer\",\"serial\"]}]").output();
+        Set<Ledger.Entry> entries = new HashSet<>();
+        Json.of(rows).get(0).get("rows").forEach(row -> entries.add(new Ledger.Entry(row.get("writer").asLong(), row.get("serial").asLong())));
+        return entries;
+    }
+
+    @Test
+    void aCopyTakenUnderWritesAndCompactionsIsAWholeDatabaseForBothTools() throws Exception {
+        try (Cluster cluster = Cluster.ofLedger(directory, 1); Writers writers = new Writers(cluster.forClients(), 2, 1, 4, PATIENCE, 5)) {
+            writers.start();
+            Waiting.until(Cluster.LIMIT, writers::allWrite, () -> "nobody writes: " + writers.refusals());
+            Path copy = directory.resolve("copy.db");
+            for (int round = 0; round < COPIES; round++) {
+                CompletableFuture<String> compaction = CompletableFuture.supplyAsync(() -> cluster.control(0, "ovsdb-server/compact", "Ledger"));
+                Set<Ledger.Entry> before = cluster.entries(0);
+                Program.of("cp", cluster.member(0).file().toString(), copy.toString()).output();
+                compaction.join();
+                for (ServerKind tool : ServerKind.values()) {
+                    assertTrue(entriesOfCopy(tool, copy).containsAll(before), tool + " misses rows");
+                }
+            }
+            for (String command : List.of("db-name", "db-cid", "db-sid", "db-local-address", "db-is-clustered", "show-log")) {
+                assertEquals(Program.of(ServerKind.PEER.tool(), command, copy.toString()).output(), Cluster.tool(command, copy.toString()).output(), command);
+            }
+        }
+    }
+
+    private List<String> besideTheFiles() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString()).filter(name -> name.contains(".db.") && !name.endsWith("~lock~")).sorted().toList();
+        }
+    }
+
+    @Test
+    void everythingElseCanBeDeletedAndTheFileRenamed() throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 2)) {
+            cluster.write(0, 1, 1);
+            assertEquals(List.of(".member-0.db.member", ".member-1.db.member"), besideTheFiles());
+            for (String name : besideTheFiles()) {
+                Files.delete(directory.resolve(name));
+            }
+            cluster.write(1, 1, 2);
+            cluster.control(0, "ovsdb-server/compact", "Ledger");
+            cluster.join();
+            String id = cluster.control(1, "cluster/sid", "Ledger");
+            cluster.server(1).kill();
+            cluster.server(2).stop();
+            Path moved = Files.move(cluster.member(1).file(), Files.createDirectory(directory.resolve("elsewhere")).resolve("other.db"));
+            try (ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).name("moved").database(moved).start()) {
+                cluster.awaitConnected(0);
+                cluster.write(0, 1, 3);
+                assertEquals(id, Program.of(ServerKind.PEER.appctl(), "-t", server.control().toString(), "cluster/sid", "Ledger").output());
+            }
+            assertEquals(3, entriesOfCopy(ServerKind.PEER, moved).size());
+        }
+    }
+
+    @Test
+    void theRecordOfAConversionSoonLeavesTheFile() throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
+            cluster.write(0, 1, 1);
+            Path file = cluster.member(0).file();
+            Path schema = Files.writeString(directory.resolve("next.ovsschema"), LedgerSchema.TEXT.replace("1.0.0", "1.1.0"));
+            cluster.client(0, "convert", cluster.server(0).remote(), schema.toString());
+            Waiting.until(Cluster.LIMIT, () -> !Files.readString(file).contains("\"1.0.0\""), () -> cluster.server(0).tail());
+            assertEquals(1, entriesOfCopy(ServerKind.PEER, file).size());
+        }
+    }
+
+    @Test
+    void transactionsThatWereNeverCommittedSoonLeaveTheFile() throws Exception {
+        try (Cluster cluster = Cluster.ofPatientLedger(directory, 3)) {
+            int leader = cluster.leader();
+            List<Integer> others = List.of((leader + 1) % 3, (leader + 2) % 3);
+            Path file = cluster.member(leader).file();
+            others.forEach(other -> Program.of("kill", "-STOP", Long.toString(cluster.server(other).pid())).output());
+            try (JsonRpcClient client = cluster.server(leader).connect()) {
+                client.request("transact", Json.of("['Ledger',{'op':'insert','table':'Entry','row':{'writer':777777,'serial':1}}]"));
+                Waiting.until(Cluster.LIMIT, () -> Files.readString(file).contains("\"writer\":777777"), () -> cluster.server(leader).tail());
+                cluster.server(leader).kill();
+            }
+            others.forEach(other -> cluster.server(other).kill());
+            others.forEach(other -> cluster.server(other).start());
+            cluster.write(cluster.leader(), 1, 1);
+            cluster.server(leader).start();
+            Waiting.until(Cluster.LIMIT, () -> !Files.readString(file).contains("\"writer\":777777"), () -> cluster.server(leader).tail());
+            assertEquals(Set.of(new Ledger.Entry(1, 1)), entriesOfCopy(ServerKind.PEER, file));
+        }
+    }
+
+    @Test
+    void aFileThatIsMadeWithTheIdOfALostMemberGetsANewOne() throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            cluster.write(0, 1, 1);
+            Cluster.Member lost = cluster.member(2);
+            String file = lost.file().toString();
+            String id = Cluster.tool("db-sid", file).output();
+            Path header = Files.writeString(directory.resolve("header"), Cluster.tool("db-raft-header", file).output());
+            lost.server().kill();
+            Files.delete(lost.file());
+            Cluster.tool("rejoin-cluster", file, header.toString(), lost.address(), cluster.member(0).address()).output();
+            Path same = directory.resolve("same.db");
+            Cluster.tool("--cid", Cluster.tool("db-cid", file).output().strip(), "--sid", id.strip(), "join-cluster", same.toString(), "Ledger", lost.address(),
+                    cluster.member(0).address()).output();
+            assertEquals(Files.readString(same), Files.readString(lost.file()));
+            assertEquals(id, Cluster.tool("db-sid", file).output());
+            lost.server().start();
+            cluster.awaitOk(2);
+            assertEquals(1, cluster.entries(2).size());
+            assertNotEquals(id, Cluster.tool("db-sid", file).output());
+        }
+    }
+
+    @Test
+    void whenAllLeaveAtOnceAllButOneGo() {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            IntStream.range(0, 3).mapToObj(member -> Program.of(ServerKind.PEER.appctl(), "-t", cluster.server(member).control().toString(), "cluster/leave",
+                    "Ledger").start()).toList().forEach(leave -> {
+                        try (leave) {
+                            leave.await(Cluster.LIMIT);
+                        }
+                    });
+            Waiting.until(Cluster.LIMIT, () -> IntStream.range(0, 3).filter(member -> cluster.row(member).isMissingNode()).count() == 2,
+                    () -> cluster.server(0).tail() + cluster.server(1).tail() + cluster.server(2).tail());
+        }
+    }
+}

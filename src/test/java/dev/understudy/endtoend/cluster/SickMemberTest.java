@@ -1,0 +1,182 @@
+package dev.understudy.endtoend.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.support.Json;
+import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.Program;
+import dev.understudy.support.ServerKind;
+import dev.understudy.support.pair.Waiting;
+import dev.understudy.support.pair.Writers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A member whose disk hangs or fails neither stops the cluster nor promises what it has not stored. */
+@Timeout(180)
+@Tag("long")
+class SickMemberTest {
+    /** Longer than these tests wait, so that no election comes from the timer. */
+    private static final int TIMER_MS = 120_000;
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    @TempDir
+    Path directory;
+
+    private static Writers write(Cluster cluster) {
+        Writers writers = new Writers(cluster.forClients(), 2, 1, 1, PATIENCE, 5);
+        writers.start();
+        Waiting.until(Cluster.LIMIT, writers::allWrite, () -> "nobody writes: " + writers.refusals());
+        return writers;
+    }
+
+    private static void awaitWrites(Writers writers) {
+        int before = writers.acknowledged();
+        Waiting.until(Cluster.LIMIT, () -> writers.acknowledged() > before + 20, () -> "no writes: " + writers.refusals());
+    }
+
+    @Test
+    void aLeaderWhoseDiskHangsMakesWayAndReturns() {
+        try (Cluster cluster = Cluster.withSickDisks(directory, 3, TIMER_MS); Writers writers = write(cluster)) {
+            int first = cluster.leader();
+            cluster.disk(first).hang();
+            try {
+                awaitWrites(writers);
+                assertNotEquals(first, cluster.leader());
+                cluster.server(first).awaitLog("|WARN|the disk is stalled: fsync of ");
+                String status = cluster.control(first, "understudy/status", "--check");
+                assertTrue(status.startsWith("failed") && status.contains("the disk is stalled"), status);
+            } finally {
+                cluster.disk(first).heal();
+            }
+            writers.stop();
+            cluster.awaitOk(first);
+            assertEquals(List.of(), writers.missing(cluster.entries(first)));
+        }
+    }
+
+    @Test
+    void aFollowerWhoseDiskHangsSendsItsClientsAwayAndCanBeEnded() {
+        try (Cluster cluster = Cluster.withSickDisks(directory, 3, TIMER_MS)) {
+            int leader = cluster.leader();
+            int follower = (leader + 1) % 3;
+            cluster.disk(follower).hang();
+            try {
+                cluster.write(leader, 1, 1);
+                Waiting.until(Cluster.LIMIT, () -> !cluster.row(follower).path("connected").asBoolean(true), () -> cluster.server(follower).tail());
+                cluster.control(follower, "exit");
+                Waiting.until(Cluster.LIMIT, () -> !cluster.server(follower).isAlive(), () -> cluster.server(follower).tail());
+            } finally {
+                cluster.disk(follower).heal();
+            }
+        }
+    }
+
+    @Test
+    void theLeadStaysWhenAllDisksAreSlow() {
+        try (Cluster cluster = Cluster.withSickDisks(directory, 3, 1_000)) {
+            int leader = cluster.leader();
+            String term = cluster.status(leader).lines().filter(line -> line.startsWith("Term: ")).findFirst().orElseThrow();
+            IntStream.range(0, 3).forEach(member -> cluster.disk(member).slow(Duration.ofMillis(3_500)));
+            cluster.write(leader, 1, 1);
+            cluster.write(leader, 1, 2);
+            IntStream.range(0, 3).forEach(member -> cluster.disk(member).heal());
+            cluster.server(leader).awaitLog("the disk is stalled");
+            assertTrue(cluster.status(leader).contains("\nRole: leader\n" + term + "\n"), () -> cluster.status(leader));
+        }
+    }
+
+    @Test
+    void anEntryWhoseSyncFailedIsWrittenAgainBeforeItIsConfirmed() {
+        try (Cluster cluster = Cluster.withSickDisks(directory, 3, 1_000)) {
+            int leader = cluster.leader();
+            int follower = (leader + 1) % 3;
+            cluster.server((leader + 2) % 3).stop();
+            cluster.write(follower, 1, 1);
+            cluster.disk(follower).failOnce();
+            cluster.write(leader, 1, 2);
+            assertTrue(cluster.disk(follower).hasFailed());
+            assertEquals(List.of(), cluster.disk(follower).syncedWithoutRewrite());
+        }
+    }
+
+    @Test
+    void aRemovalIsRefusedWhileTheRemainingMajorityCannotCommit() {
+        try (Cluster cluster = Cluster.withSickDisks(directory, 3, TIMER_MS)) {
+            int leader = cluster.leader();
+            int sick = (leader + 1) % 3;
+            cluster.disk(sick).hang();
+            try {
+                Program.Outcome kick = Program.of(ServerKind.OURS.appctl(), "-t", cluster.server(leader).control().toString(), "cluster/kick", "Ledger",
+                        cluster.member((leader + 2) % 3).address()).run();
+                assertTrue(kick.status() != 0 && kick.err().contains("no majority") && kick.err().contains(cluster.member(sick).address()), kick.toString());
+                cluster.write(leader, 1, 1);
+            } finally {
+                cluster.disk(sick).heal();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 20, 20", "2, 0, 700", "3, 20, 20", "3, 100, 100"})
+    void theLeaderIsKickedThroughAFollowerUnderWrites(int members, int leaderSyncMs, int followerSyncMs) {
+        try (Cluster cluster = Cluster.withSickDisks(directory, members, 1_000); Writers writers = new Writers(cluster.forClients(), 8, 1, 4, Cluster.LIMIT,
+                0)) {
+            int kicked = cluster.leader();
+            IntStream.range(0, members).forEach(member -> cluster.disk(member).slow(Duration.ofMillis(member == kicked ? leaderSyncMs : followerSyncMs)));
+            writers.start();
+            awaitWrites(writers);
+            int follower = (kicked + 1) % members;
+            cluster.control(follower, "cluster/kick", "Ledger", cluster.member(kicked).address());
+            cluster.server(kicked).awaitLog("removing database Ledger because storage disconnected permanently");
+            // By then the others must not need it any more.
+            cluster.control(kicked, "exit");
+            Waiting.until(Cluster.LIMIT, () -> !cluster.server(kicked).isAlive(), () -> cluster.server(kicked).tail());
+            awaitWrites(writers);
+            writers.stop();
+            cluster.server(follower).stop();
+            cluster.server(follower).start();
+            cluster.awaitOk(follower);
+            assertFalse(cluster.status(follower).contains(cluster.member(kicked).address()), () -> cluster.status(follower));
+            assertEquals(List.of(), writers.missing(cluster.entries(follower)));
+        }
+    }
+
+    @Test
+    void aClusterOfTwoSurvivesACrashOfBothInTheMiddleOfARemoval() throws IOException {
+        try (Cluster cluster = Cluster.withSickDisks(directory, 2, 1_000)) {
+            int leader = cluster.leader();
+            int other = 1 - leader;
+            cluster.disk(leader).slow(Duration.ofMillis(500));
+            // Two entries prove that the members can commit. The third names both sets of members.
+            long end = logEnd(cluster, leader) + 3;
+            cluster.control(leader, "cluster/kick", "Ledger", cluster.member(other).address());
+            Waiting.until(Cluster.LIMIT, () -> logEnd(cluster, other) >= end, () -> cluster.status(other));
+            cluster.server(leader).kill();
+            cluster.server(other).kill();
+            cluster.disk(leader).heal();
+            cluster.server(other).start();
+            cluster.server(leader).start();
+            cluster.awaitConnected(leader);
+            cluster.write(leader, 1, 1);
+        }
+    }
+
+    private static long logEnd(Cluster cluster, int member) throws IOException {
+        try (JsonRpcClient control = JsonRpcClient.connect(cluster.server(member).control())) {
+            String status = control.call("cluster/status", Json.of("['Ledger']")).expectResult().asText();
+            return Long.parseLong(status.replaceAll("(?s).*\nLog: \\[\\d+, (\\d+)].*", "$1"));
+        }
+    }
+}

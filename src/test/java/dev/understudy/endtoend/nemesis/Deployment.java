@@ -1,0 +1,121 @@
+package dev.understudy.endtoend.nemesis;
+
+import dev.understudy.endtoend.pacemaker.NetworkNamespace;
+import dev.understudy.support.pair.Client;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** Servers that share the workload's database, and the operator actions on them. */
+interface Deployment extends AutoCloseable {
+    Duration COMMAND_LIMIT = Duration.ofSeconds(10);
+
+    /** The kinds of deployment. */
+    enum Kind { WITNESS, CLUSTER3, PACEMAKER, CLUSTER2, CLUSTER5 }
+
+    /**
+     * What a deployment is made from.
+     *
+     * @param directory for logs and disks
+     * @param firstBuild the built checkout that the servers start with
+     * @param build the built checkout under test, to which they are upgraded
+     */
+    record Setup(Path directory, Path firstBuild, Path build, History history, Consumer<Violation> violations) {}
+
+    /** The part of an action that overlaps the fault. An IOException means that a server has refused or not answered. */
+    interface Operation {
+        /** Returns what was done, for the log. */
+        String run(Node victim) throws IOException;
+    }
+
+    static Deployment of(Kind kind, Setup setup) throws IOException {
+        return switch (kind) {
+            case WITNESS -> new WitnessDeployment(setup);
+            case PACEMAKER -> new PacemakerDeployment(setup);
+            case CLUSTER2 -> new ClusterDeployment(setup, 2);
+            case CLUSTER3 -> new ClusterDeployment(setup, 3);
+            case CLUSTER5 -> new ClusterDeployment(setup, 5);
+        };
+    }
+
+    void start() throws IOException;
+
+    /** Runs code where it reaches the servers. Threads that the code starts stay there. */
+    default <T> T asClient(NetworkNamespace.Step<T> code) throws IOException {
+        return code.run();
+    }
+
+    /** The nodes that should serve the database now. Never empty. Thread-safe. */
+    List<Node> servers();
+
+    /** The servers and the witness. Thread-safe. */
+    default List<Node> nodes() {
+        return servers();
+    }
+
+    boolean clientsNeedLeader();
+
+    boolean hasOldNodes();
+
+    /** The actions that suit the current state. One that is listed several times is chosen more often. */
+    List<Action> actions();
+
+    /** Whether the other nodes can take writes without any single one, even while this action runs. */
+    boolean canSpareOne(Action action);
+
+    /** Does the part of an action that needs healthy servers, and returns the rest. */
+    Operation prepare(Action action, Node leader, Workload workload, Random random) throws IOException;
+
+    /** Called after the fault has healed. The recovery deadline counts from the return. */
+    default void awaitMachines() throws IOException {
+    }
+
+    /** Does what a service manager does, and retires removed members. Returns what is still wrong with the membership. */
+    List<String> reconcile() throws IOException;
+
+    /** Ends all servers in order. */
+    void stop();
+
+    /** Saves logs, thread dumps and databases in the directory of the setup. */
+    void saveEvidence() throws IOException;
+
+    @Override
+    void close();
+
+    /** The server that reports itself as the connected leader. If a deposed one does so too, the higher index wins. */
+    default Optional<Node> leader() {
+        Node leader = null;
+        long highestIndex = -1;
+        for (Node server : servers()) {
+            try (Client client = server.connect()) {
+                Queries.ServerRow row = Queries.serverRow(client, Node.CONNECT_LIMIT);
+                if (row.isConnected() && row.isLeader() && row.index() > highestIndex) {
+                    leader = server;
+                    highestIndex = row.index();
+                }
+            } catch (IOException e) {
+                // A server that does not answer is no leader for clients.
+            }
+        }
+        return Optional.ofNullable(leader);
+    }
+
+    static Operation command(Node node, String... words) {
+        return _ -> String.join(" ", words) + " on " + node + ": " + node.control(COMMAND_LIMIT, words).strip();
+    }
+
+    static Operation conversion(Node server, Random random) {
+        String schema = Queries.schema(random.nextInt(1, Short.MAX_VALUE));
+        return _ -> {
+            try (Client client = server.connect()) {
+                client.call("set_db_change_aware", "[true]", COMMAND_LIMIT);
+                client.call("convert", "['" + Queries.DATABASE + "'," + schema + "]", COMMAND_LIMIT);
+                return "converted on " + server;
+            }
+        };
+    }
+}

@@ -1,9 +1,0 @@
-package dev.understudy.nemesis;
-
-/** A property did not hold. */
-record Violation(Check check, String detail) {
-    @Override
-    public String toString() {
-        return check + ": " + detail;
-    }
-}

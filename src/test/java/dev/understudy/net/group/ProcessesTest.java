@@ -1,0 +1,98 @@
+package dev.understudy.net.group;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members in processes of their own, which are killed, stopped and started again. How long things took is printed. */
+@Timeout(value = 240, unit = TimeUnit.SECONDS)
+class ProcessesTest {
+    private static final int ROUNDS = 3;
+
+    @TempDir
+    private Path directory;
+
+    private final List<MemberProcess> running = new ArrayList<>();
+    private Lab lab;
+    private MemberProcess a;
+    private MemberProcess b;
+    private MemberProcess c;
+
+    @BeforeEach
+    void threeMembers() throws Exception {
+        lab = Lab.of(directory, "a", "b", "c");
+        a = start("a");
+        b = start("b");
+        c = start("c");
+        a.await("b present published", "c present published");
+        b.await("a present published", "c present published");
+        c.await("a present published", "b present published");
+    }
+
+    @AfterEach
+    void killAll() {
+        running.forEach(MemberProcess::close);
+    }
+
+    private MemberProcess start(String name) throws Exception {
+        MemberProcess process = MemberProcess.start(lab, name);
+        running.add(process);
+        return process;
+    }
+
+    @Test
+    void whoIsKilledIsSuspectedAndComesBack() throws Exception {
+        for (int round = 0; round < ROUNDS; round++) {
+            long killed = a.signal("KILL");
+            print("kill -9: suspected by b", killed, b.await("suspicion of a CLOSED"));
+            print("kill -9: suspected by c", killed, c.await("suspicion of a CLOSED"));
+            b.say("ask a");
+            b.await("answers {b=true, c=true}");
+            long begun = System.nanoTime();
+            a = start("a");
+            print("started again: heard by b", begun, b.await("a present published"));
+            print("started again: heard by c", begun, c.await("a present published"));
+            a.await("b present published");
+        }
+    }
+
+    /** On a busy machine JGroups takes seconds to admit a new run, which may be the active server by then. */
+    @Test
+    void whoIsStartedAgainAndAnswersIsNotMissedAlthoughNoViewHasIt() throws Exception {
+        a.signal("KILL");
+        b.await("suspicion of a CLOSED");
+        c.await("suspicion of a CLOSED");
+        try (AutoCloseable _ = lab.answerOnly("a")) {
+            b.await("a present published");
+            c.await("a present published");
+            b.say("ask a");
+            b.await("answers {b=false, c=false}");
+        }
+        // The cause depends on whether it was being asked at that moment.
+        b.await("a suspected published");
+    }
+
+    @Test
+    void whoIsStoppedIsSuspectedAndHeardAgain() throws Exception {
+        for (int round = 0; round < ROUNDS; round++) {
+            long stopped = a.signal("STOP");
+            print("SIGSTOP: suspected by b", stopped, b.await("suspicion of a SILENT"));
+            print("SIGSTOP: suspected by c", stopped, c.await("suspicion of a SILENT"));
+            b.say("ask a");
+            b.await("answers {b=true, c=true}");
+            long continued = a.signal("CONT");
+            print("SIGCONT: heard by b", continued, b.await("a present published"));
+            print("SIGCONT: heard by c", continued, c.await("a present published"));
+        }
+    }
+
+    private static void print(String what, long from, long to) {
+        System.out.println(what + " after " + (to - from) / 1_000_000 + " ms");
+    }
+}

@@ -1,0 +1,108 @@
+package dev.understudy.net.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.net.group.PublicationCodec.Kind;
+import dev.understudy.net.group.PublicationCodec.Told;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Publications as bytes: the same on arrival, never larger than they may be, and nothing but an IOException for anything else. */
+class PublicationCodecTest {
+    private static final int ROUNDS = 20_000;
+    /** Of one database, whose source has a name of one letter. */
+    private static final int SOURCE_AND_FITNESS_BYTES = 4;
+
+    @Test
+    void whatIsPublishedArrives() throws IOException {
+        Publication publication = Lab.publication("a", Long.MAX_VALUE, "a", 1L << 40);
+        assertEquals(new Told(Kind.PUBLICATION, publication), decode(PublicationCodec.encode(publication)));
+        assertEquals(new Told(Kind.GOODBYE, Publication.NONE), decode(PublicationCodec.goodbye()));
+        assertEquals(new Told(Kind.PUBLICATION, Publication.NONE), decode(PublicationCodec.encode(Publication.NONE)));
+    }
+
+    @Test
+    void whatIsTooLongIsCutBetweenCharacters() throws IOException {
+        String text = "x" + "\u20ac".repeat(DatabaseReport.TEXT_LIMIT_BYTES);
+        DatabaseReport report = new DatabaseReport(text, DatabaseReport.Role.BACKUP, text, 1, text, 1, 1, false, text, Health.BROKEN, text, 1, text,
+                text, true);
+        Publication large = new Publication(Collections.nCopies(100, text), text, Collections.nCopies(1_000, report));
+        byte[] bytes = PublicationCodec.encode(large);
+        assertTrue(bytes.length < JGroupsChannel.MESSAGE_LIMIT_BYTES, bytes.length + " bytes");
+        Publication arrived = decode(bytes).publication();
+        assertEquals(Publication.DATABASES_LIMIT, arrived.databases().size());
+        assertEquals(Publication.REMOTES_LIMIT, arrived.remotes().size());
+        assertEquals("x" + "\u20ac".repeat((DatabaseReport.TEXT_LIMIT_BYTES - 1) / 3), arrived.databases().getLast().reason());
+    }
+
+    /** Their messages end before what was added since: whether they can prove who they are, then whom they follow and whether they are fit. */
+    @Test
+    void membersOfEarlierVersionsAreHeard() throws IOException {
+        byte[] whole = PublicationCodec.encode(Lab.publication("b", 1, "a", 1));
+        DatabaseReport told = Lab.publication("b", 1, "a", 1).databases().getFirst();
+        assertEquals("a", told.source());
+        for (int added : List.of(SOURCE_AND_FITNESS_BYTES, SOURCE_AND_FITNESS_BYTES + 1)) {
+            Publication earlier = decode(java.util.Arrays.copyOf(whole, whole.length - added)).publication();
+            assertEquals(List.of(told.with("a", false)), earlier.databases(), "a backup that was well followed the active server");
+            assertEquals(added == SOURCE_AND_FITNESS_BYTES, earlier.proves());
+        }
+    }
+
+    @Test
+    void damagedBytesAreRefused() throws IOException {
+        byte[] whole = PublicationCodec.encode(Lab.publication("b", 1, "a", 1));
+        for (int length = 0; length < whole.length; length++) {
+            byte[] cut = java.util.Arrays.copyOf(whole, length);
+            int missing = whole.length - length;
+            if (missing != SOURCE_AND_FITNESS_BYTES && missing != SOURCE_AND_FITNESS_BYTES + 1) {
+                assertThrows(IOException.class, () -> decode(cut), "cut to " + length);
+            }
+        }
+        long seed = System.nanoTime();
+        Random random = new Random(seed);
+        for (int round = 0; round < ROUNDS; round++) {
+            byte[] damaged = whole.clone();
+            damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
+            try {
+                assertTrue(decode(damaged).publication().databases().size() <= Publication.DATABASES_LIMIT);
+            } catch (IOException refused) {
+                assertTrue(refused.getMessage() == null || !refused.getMessage().isEmpty(), "seed " + seed);
+            }
+        }
+    }
+
+    @Test
+    void aGreetingThatIsSomethingElseIsRefused() {
+        assertThrows(IOException.class, () -> Greeting.decode(new byte[] {1, 2, 3}));
+        assertThrows(IOException.class, () -> Greeting.decode(new byte[64]));
+    }
+
+    @Test
+    void listsOfMembersAreChecked() throws GroupException {
+        assertEquals(List.of(new MemberAddress("a", "192.0.2.1", 6650), new MemberAddress("b", "2001:db8::1", 6650)),
+                MemberAddress.parse("a=192.0.2.1:6650, b=[2001:db8::1]:6650"));
+        assertEquals("b=[2001:db8::1]:6650", MemberAddress.parse("b=[2001:db8::1]:6650").getFirst().toString());
+        refused("a=h:1,a=h:2", "member a is listed twice");
+        refused("a=h:1,b=h:1", "members a and b have the same address h:1");
+        refused("a", "\"a\" is not NAME=HOST:PORT");
+        refused("a=h", "\"a=h\" is not NAME=HOST:PORT");
+        refused("", "\"\" is not NAME=HOST:PORT");
+        refused("a=h:0", "\"a=h:0\": \"0\" is not a port");
+        refused("a=::1:2", "\"a=::1:2\": an IPv6 address stands in brackets");
+        refused("a b=h:1", "\"a b\" cannot be a member's name: at most 64 letters, digits, dots, hyphens and underscores");
+        refused("group=h:1", "\"group\" cannot be a member's name: --sync-from gives that word a meaning");
+    }
+
+    private static void refused(String list, String message) {
+        assertEquals(message, assertThrows(GroupException.class, () -> MemberAddress.parse(list)).getMessage());
+    }
+
+    private static Told decode(byte[] bytes) throws IOException {
+        return PublicationCodec.decode(bytes, 0, bytes.length);
+    }
+}

@@ -1,0 +1,152 @@
+package dev.understudy.net.rpc;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.support.pair.Ports;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Calls to a port, by members of this version and of the first. */
+@Timeout(120)
+class CallerTest {
+    private static final Credentials SECRET = SecretKeys.of("known to the members".getBytes(StandardCharsets.UTF_8), "members");
+    private static final byte[] WORD = {1, 2, 3};
+
+    @TempDir
+    Path directory;
+
+    private final Address tcp = new Address("tcp:127.0.0.1:" + Ports.free());
+    private final CompletableFuture<Void> hasSlowCall = new CompletableFuture<>();
+    private final CompletableFuture<byte[]> slowAnswer = new CompletableFuture<>();
+    private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
+
+    /** Refuses to vote, is slow with snapshots, and echoes all else. */
+    private Port open(Address address, Credentials credentials) {
+        Port port = new Port(address, directory, credentials, new Responder() {
+            @Override
+            public CompletableFuture<byte[]> answer(Call call, byte[] request) throws IOException {
+                if (call == Call.VOTE) {
+                    throw new IOException("not today");
+                }
+                return call == Call.SNAPSHOT && hasSlowCall.complete(null) ? slowAnswer : CompletableFuture.completedFuture(request);
+            }
+
+            @Override
+            public void disconnected() {
+                disconnected.complete(null);
+            }
+        });
+        port.open();
+        return port;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tcp", "tls", "unix"})
+    void bothVersionsAreAnsweredOnOnePort(String way) throws IOException {
+        Address address = way.equals("unix") ? new Address("unix:member.raft") : tcp;
+        Credentials credentials = way.equals("tls") ? SECRET : null;
+        GrpcCaller first = new GrpcCaller(address, directory, credentials);
+        try (Port _ = open(address, credentials); Caller caller = new Caller(address, directory, credentials)) {
+            for (int length : new int[] {0, 1, 65_536, 65_537, 3_000_000}) {
+                byte[] request = new byte[length];
+                IntStream.range(0, length).forEach(i -> request[i] = (byte) (i % 251));
+                for (Call call : List.of(Call.APPEND, Call.MESSAGE, Call.CLUSTER)) {
+                    assertArrayEquals(request, caller.call(call, request));
+                    assertArrayEquals(request, first.call(call, request));
+                }
+            }
+            assertEquals("not today", assertThrows(IOException.class, () -> caller.call(Call.VOTE, WORD)).getMessage());
+            assertTrue(assertThrows(IOException.class, () -> first.call(Call.VOTE, WORD)).getMessage().contains("not today"));
+        } finally {
+            first.close();
+        }
+    }
+
+    @Test
+    void gRpcIsNoWayAroundTheSecret() throws IOException {
+        GrpcCaller plain = new GrpcCaller(tcp, directory, null);
+        Credentials guess = new Credentials(SecretKeys.of(WORD, "members").key(), SECRET.trust());
+        GrpcCaller guessing = new GrpcCaller(tcp, directory, guess);
+        try (Port _ = open(tcp, SECRET); Caller caller = new Caller(tcp, directory, guess)) {
+            assertThrows(IOException.class, () -> plain.call(Call.MESSAGE, WORD));
+            assertThrows(IOException.class, () -> guessing.call(Call.MESSAGE, WORD));
+            assertThrows(IOException.class, () -> caller.call(Call.MESSAGE, WORD));
+        } finally {
+            plain.close();
+            guessing.close();
+        }
+    }
+
+    @Test
+    void aLongCallKeepsNoOtherWaiting() throws Exception {
+        try (Port _ = open(tcp, null); Caller caller = new Caller(tcp, directory, null); ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            Future<byte[]> slow = thread.submit(() -> caller.call(Call.SNAPSHOT, WORD));
+            hasSlowCall.get();
+            assertArrayEquals(WORD, caller.call(Call.APPEND, WORD));
+            slowAnswer.complete(WORD);
+            assertArrayEquals(WORD, slow.get());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"P", "x"})
+    void strangersCannotHoldMoreConnectionsThanTheLimit(String firstByte) throws IOException {
+        List<Socket> strangers = new ArrayList<>();
+        try (Port _ = open(tcp, null); Caller caller = new Caller(tcp, directory, null)) {
+            for (int i = 0; i <= Port.GREETING_LIMIT_CONNECTIONS; i++) {
+                strangers.add(new Socket(InetAddress.getLoopbackAddress(), tcp.socket().getPort()));
+                strangers.getLast().getOutputStream().write(firstByte.charAt(0));
+            }
+            // Returns when the oldest has been closed to make room.
+            strangers.getFirst().getInputStream().readAllBytes();
+            assertArrayEquals(WORD, caller.call(Call.APPEND, WORD));
+        } finally {
+            for (Socket stranger : strangers) {
+                stranger.close();
+            }
+        }
+    }
+
+    @Test
+    void theFirstCallAfterARestartSucceeds() throws IOException {
+        try (Caller caller = new Caller(tcp, directory, null)) {
+            for (int start = 0; start < 2; start++) {
+                try (Port _ = open(tcp, null)) {
+                    assertArrayEquals(WORD, caller.call(Call.APPEND, WORD));
+                    assertFalse(caller.isRefused());
+                }
+                assertTrue(caller.isRefused());
+            }
+        }
+    }
+
+    @Test
+    void aLengthThatCannotBeEndsOnlyThatConnection() throws Exception {
+        try (Port _ = open(tcp, null); Caller caller = new Caller(tcp, directory, null); Socket wrong = new Socket()) {
+            wrong.connect(tcp.socket());
+            wrong.getOutputStream().write(new byte[] {'U', 1, 0, 0, 0, 0, 0, 0, 'A', -1, -1, -1, -1});
+            assertEquals(8, wrong.getInputStream().readAllBytes().length);
+            disconnected.get();
+            assertArrayEquals(WORD, caller.call(Call.APPEND, WORD));
+        }
+    }
+}

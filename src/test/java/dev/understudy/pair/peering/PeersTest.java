@@ -1,0 +1,400 @@
+package dev.understudy.pair.peering;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.net.wire.CloseReason;
+import dev.understudy.net.wire.Connection;
+import dev.understudy.net.wire.ConnectionHandler;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.role.PeerStatus;
+import dev.understudy.serve.role.ServerId;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Servers in one process, over real sockets, with copies in memory. */
+class PeersTest {
+    @TempDir
+    Path directory;
+
+    private static void awaitEqual(Site one, Site other) {
+        Site.await(other.name + " has what " + one.name + " has", () -> one.copy.last().equals(other.copy.last())
+                && other.copy.released == one.copy.last().index());
+        assertEquals(one.copy.texts(), other.copy.texts());
+    }
+
+    @Test
+    void aBackupFollowsAServerThatWasAlone() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            a.copy.add("{\"T\":{\"before\":1}}");
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            for (int i = 0; i < 1000; i++) {
+                a.copy.write("{\"T\": {\"" + i + "\":\"\u00e9\"}}");
+            }
+            awaitEqual(a, b);
+            Site.await("all is committed", () -> a.copy.released == a.copy.last().index());
+            assertEquals("a", b.status().roleStatus().source().name());
+            PeerStatus peer = a.status().peers().getFirst();
+            assertEquals(new ServerId("b"), peer.id());
+            assertTrue(peer.inSync() && peer.following().isStreaming());
+        }
+    }
+
+    @Test
+    void nothingIsCommittedWithoutTheBackup() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            AutoCloseable connection = b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            long before = a.copy.released;
+            connection.close();
+            Site.await("a notices", () -> a.status().peers().getFirst().address() == null);
+            a.copy.write("{}");
+            Site.await("a goes on without b", () -> a.copy.released > before && !a.hasInSync("b"));
+        }
+    }
+
+    @Test
+    void aPromotedBackupIsFollowedByTheOneThatWasActive() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            a.copy.write("{\"T\":{}}");
+            awaitEqual(a, b);
+            RequestOutcome outcome = Site.outcome(b.participation.promote(false, "test"));
+            assertTrue(outcome.done(), outcome.text());
+            Site.await("a follows b", () -> a.role().equals("backup") && a.copy.service instanceof ClientService.Backup);
+            b.copy.write("{\"T\":{\"after\":1}}");
+            awaitEqual(b, a);
+            Site.await("a in sync", () -> b.hasInSync("a"));
+        }
+    }
+
+    @Test
+    void aRefusalThatOnlyAHelloHasSeenIsTakenBack() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            a.failure = "not confirmed";
+            b.dial(a);
+            Site.await("b knows", () -> b.status().peers().stream().anyMatch(peer -> "not confirmed".equals(peer.refusal())));
+            a.failure = null;
+            Site.await("b knows that it has ended", () -> {
+                a.peers.look();
+                return b.status().peers().getFirst().refusal() == null;
+            });
+        }
+    }
+
+    @Test
+    void aBackupHearsWhetherTheActiveServerTakesWrites() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            a.failure = "disk full";
+            a.peers.look();
+            Site.await("b knows", () -> "disk full".equals(b.status().peers().getFirst().refusal()));
+            a.failure = null;
+            a.peers.look();
+            Site.await("b knows that it does again", () -> b.status().peers().getFirst().refusal() == null);
+        }
+    }
+
+    @Test
+    void aSwitchoverGoesThereAndBack() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            a.copy.write("{\"T\":{}}");
+            RequestOutcome there = Site.outcome(a.participation.switchOver(new ServerId("b")));
+            assertTrue(there.done(), there.text());
+            Site.await("b active", () -> b.isActive() && b.hasInSync("a"));
+            b.copy.write("{\"T\":{\"b\":1}}");
+            awaitEqual(b, a);
+            RequestOutcome back = Site.outcome(b.participation.switchOver(new ServerId("a")));
+            assertTrue(back.done(), back.text());
+            Site.await("a active", () -> a.isActive() && a.hasInSync("b"));
+            RequestOutcome none = Site.outcome(a.participation.switchOver(new ServerId("c")));
+            assertFalse(none.done());
+            assertEquals("no switchover: c is not in sync", none.text());
+        }
+    }
+
+    @Test
+    void whoHasNothingInCommonGetsACopy() throws Exception {
+        try (Site a = Site.active(directory, "a", Site.start(1, 1000), 20_000); Site b = Site.backup(directory, "b")) {
+            b.dial(a);
+            Site.await("b has a copy", () -> b.copy.installed == 1 && a.hasInSync("b"));
+            a.copy.write("{\"T\":{}}");
+            Site.await("b has what came after", () -> b.copy.last().equals(a.copy.last()) && b.copy.released == a.copy.last().index());
+            assertEquals(20_000, b.copy.database().rowCount(b.copy.database().schema().table("T")));
+            var row = b.copy.database().row(b.copy.database().schema().table("T"), dev.understudy.data.value.UuidAtom.of(5, 5));
+            assertEquals(dev.understudy.data.value.RealAtom.of(0.1 + 0.2), row.get(b.copy.database().schema().table("T").column("x")));
+            assertEquals(1, b.copy.installed);
+        }
+    }
+
+    @Test
+    void twoConnectionsBetweenTwoServersAreAsGoodAsOne() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            AutoCloseable second = a.dial(b);
+            Site.await("both connected twice", () -> b.accepted.size() == 1 && a.peers.routes().links().size() == 2 && b.peers.routes().links().size() == 2);
+            a.copy.write("{\"T\":{\"1\":1}}");
+            awaitEqual(a, b);
+            assertTrue(a.peers.routes().link(Site.DATABASE, new ServerId("b")).isDialled());
+            assertFalse(b.peers.routes().link(Site.DATABASE, new ServerId("a")).isDialled());
+            second.close();
+            Site.await("one is left", () -> a.peers.routes().links().size() == 1 && b.peers.routes().links().size() == 1);
+            a.copy.write("{\"T\":{\"2\":2}}");
+            awaitEqual(a, b);
+        }
+    }
+
+    /** It may have been promoted while the two could not speak, and this server was never told where it is. */
+    @Test
+    void aMemberIsKnownAgainByItsKeyAndNotByItsName() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b"); Site elsewhere = Site.backup(directory, "x")) {
+            AutoCloseable connection = b.dial(a);
+            Site.await("b in sync, and heard of", () -> a.isActive() && a.hasInSync("b") && b.hasInSync("b") && a.peers.trust().isKnown(
+                    a.peers.routes().link(Site.DATABASE, new ServerId("b")), new ServerId("b")));
+            connection.close();
+            Site.await("a goes on without b", () -> !a.hasInSync("b"));
+            Stranger mallory = stranger(a, elsewhere, "b")[0];
+            mallory.send("{'id':null,'method':'understudy.superseded','params':['D',[9,'b']]}");
+            mallory.send("{'id':null,'method':'understudy.follow','params':['D',[1,'a'],7,true,[" + ZERO + "]]}");
+            Site.await("it is answered as a replica", () -> mallory.heard.stream().anyMatch(text -> text.contains("understudy.common")));
+            assertTrue(a.isActive());
+            mallory.connection.close(CloseReason.local("enough"));
+            Site.outcome(b.participation.promote(true, "test"));
+            b.dial(a);
+            Site.await("a gives way to the true one", () -> a.role().equals("backup"));
+        }
+    }
+
+    /** Nobody else can tell it from a stranger, but a copy with everything that was acknowledged makes it a backup like any other. */
+    @Test
+    void aMemberThatHasLostItsDiskAndItsKeyIsBelievedOnceItIsInSync() throws Exception {
+        try (Site a = Site.active(directory, "a")) {
+            try (Site before = Site.backup(directory, "b")) {
+                before.dial(a);
+                Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            }
+            Site.await("a goes on without b", () -> !a.hasInSync("b"));
+            try (Site b = Site.backup(directory, "b")) {
+                b.key = "another";
+                AutoCloseable connection = b.dial(a);
+                Site.await("b in sync, and heard of", () -> a.hasInSync("b") && a.peers.trust().isKnown(
+                        a.peers.routes().link(Site.DATABASE, new ServerId("b")), new ServerId("b")));
+                connection.close();
+                assertTrue(Site.outcome(b.participation.promote(true, "test")).done());
+                b.dial(a);
+                Site.await("a gives way", () -> a.role().equals("backup"));
+            }
+        }
+    }
+
+    /** Both use the connection that "a" has made, on which "b" alone would take it for a stranger. */
+    @Test
+    void whomThisServerWasToldToFollowIsBelievedOnEveryConnection() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            a.dial(b);
+            Site.await("b has heard of a", () -> b.peers.routes().links().size() == 1);
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            assertFalse(b.peers.routes().link(Site.DATABASE, new ServerId("a")).isDialled());
+        }
+    }
+
+    /** Somebody who speaks our protocol without being one of us. */
+    private static final class Stranger implements ConnectionHandler {
+        final List<String> heard = new CopyOnWriteArrayList<>();
+        final Connection connection;
+
+        Stranger(Connection connection, String hello) {
+            this.connection = connection;
+            send(hello);
+        }
+
+        void send(String text) {
+            connection.send(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+        }
+
+        @Override
+        public void onMessage(Connection from, JsonRpcMessage message) {
+            heard.add(new String(message.text(), StandardCharsets.UTF_8));
+        }
+
+        @Override
+        public void onClosed(Connection from, CloseReason reason) {
+            heard.add("closed");
+        }
+    }
+
+    private static final String ZERO = "['00000000-0000-0001-0000-000000000001',0,'00000000-0000-0001-0000-000000000000']";
+
+    private static String hello(String server, String position) {
+        return "{'id':1,'method':'understudy.hello','params':[{'protocol':1,'server':'" + server + "','instance':'i','databases':{'D':{'position':"
+                + position + ",'schema':'s','version':'','epoch':[9,'" + server + "'],'role':'active'}}}]}";
+    }
+
+    private Stranger[] stranger(Site a, Site from, String name) {
+        Stranger[] made = new Stranger[1];
+        String schema = SchemaSum.of(a.find("D").schema());
+        from.raw(a, connection -> made[0] = new Stranger(connection, hello(name, ZERO).replace("'schema':'s'", "'schema':'" + schema + "'")));
+        Site.await("hello is answered", () -> made[0] != null && !made[0].heard.isEmpty());
+        return made;
+    }
+
+    @Test
+    void aStrangerDeposesNobody() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b"); Site elsewhere = Site.backup(directory, "x")) {
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            Stranger mallory = stranger(a, elsewhere, "mallory")[0];
+            for (String message : List.of("superseded','params':['D',[9,'mallory']]}", "follow','params':['D',[9,'mallory'],1,false,[" + ZERO + "]]}",
+                    "committed','params':['D',[9,'mallory'],0,true,[9,[9,'mallory'],['mallory'],null]]}",
+                    "hand_over','params':['D',[1,'a'],[9,[2,'a'],['a'],null]," + ZERO + "]}")) {
+                mallory.send("{'id':null,'method':'understudy." + message);
+            }
+            mallory.send("{'id':null,'method':'understudy.follow','params':['D',[1,'a'],7,true,[" + ZERO + "]]}");
+            Site.await("but it may follow", () -> mallory.heard.stream().anyMatch(text -> text.contains("understudy.common")));
+            a.copy.write("{\"T\":{}}");
+            awaitEqual(a, b);
+            assertTrue(a.isActive());
+            assertEquals(1, a.participation.roleStatus().epoch().number());
+        }
+    }
+
+    @Test
+    void whoFallsSilentIsGivenUp() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site elsewhere = Site.backup(directory, "x")) {
+            Stranger replica = stranger(a, elsewhere, "r")[0];
+            Site.await("a is active", a::isActive);
+            replica.send("{'id':null,'method':'understudy.start','params':['D',[1,'a'],true," + ZERO + "]}");
+            replica.send("{'id':null,'method':'understudy.held','params':['D',[1,'a']," + ZERO + "]}");
+            Site.await("it is disconnected", () -> replica.heard.contains("closed"));
+        }
+    }
+
+    @Test
+    void anotherLineageIsReplacedWhenAnOperatorSaysSo() throws Exception {
+        try (Site a = Site.active(directory, "a", Site.start(1, 10), 5); Site b = Site.backup(directory, "b", Site.start(2, 10), Site.SCHEMA)) {
+            b.dialWithoutPart(a);
+            Site.await("it says so", () -> b.troubles.stream().anyMatch(trouble -> trouble.contains("is of lineage")));
+            PeersAdministration pairing = new PeersAdministration(b.peers, () -> List.of("D"), Participation::promote, status -> status);
+            RequestOutcome outcome = Site.outcome(pairing.rejoin("D", PairAdministration.Rejoin.REPLACE));
+            assertTrue(outcome.done(), outcome.text());
+            assertEquals(1, b.copy.installed);
+            Site.await("b in sync", () -> a.hasInSync("b"));
+        }
+    }
+
+    @Test
+    void aMemberThatWasPromotedMeanwhileIsBelieved() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            AutoCloseable connection = b.dial(a);
+            Site.await("b in sync, and knows", () -> a.isActive() && a.hasInSync("b") && b.hasInSync("b"));
+            connection.close();
+            Site.await("a goes on without b", () -> !a.hasInSync("b"));
+            a.copy.write("{\"T\":{\"lost\":1}}");
+            RequestOutcome refused = Site.outcome(b.participation.promote(false, "test"));
+            assertTrue(refused.done(), "b does not know that it was left out: " + refused.text());
+            b.copy.write("{\"T\":{\"new\":1}}");
+            b.dial(a);
+            Site.await("a gives way", () -> a.role().equals("backup"));
+            awaitEqual(b, a);
+            assertEquals(1, a.copy.discarded);
+        }
+    }
+
+    @Test
+    void recordsThatAreNotWhatTheyShouldBeBreakTheCopy() throws Exception {
+        try (Site b = Site.backup(directory, "b"); Site elsewhere = Site.backup(directory, "x"); Site a = Site.active(directory, "a")) {
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            long before = b.copy.last().index();
+            PeerLink link = a.peers.routes().link("D", new ServerId("b"));
+            String at = new String(MessageWriter.position(new dev.understudy.data.json.JsonWriter(), b.copy.last()).toByteArray(), StandardCharsets.UTF_8);
+            String next = at.replace("," + before + ",", "," + (before + 1) + ",");
+            link.send(("{\"id\":null,\"method\":\"understudy.records\",\"params\":[\"D\",[1,\"a\"]," + at + ","
+                    + next + ",0,[{\"T\":{}}]]}").getBytes(StandardCharsets.UTF_8));
+            Site.await("b says so", () -> b.status().roleStatus().state().contains("are not what it says"));
+            assertTrue(b.status().roleStatus().state().contains("record " + (before + 1)), b.status().roleStatus().state());
+            assertEquals(before, b.copy.last().index());
+            assertTrue(a.isActive());
+        }
+    }
+
+    @Test
+    void aServerIsNotItsOwnSource() throws Exception {
+        try (Site a = Site.active(directory, "a")) {
+            a.dial(a);
+            Site.await("it says so", () -> a.troubles.contains("refused: Self replicating is not allowed: the source is this server itself"));
+        }
+    }
+
+    @Test
+    void anotherLineageIsNotFollowed() throws Exception {
+        try (Site a = Site.active(directory, "a", Site.start(1, 10), 0); Site b = Site.backup(directory, "b", Site.start(2, 10), Site.SCHEMA)) {
+            b.dial(a);
+            Site.await("it says so", () -> b.troubles.stream().anyMatch(trouble -> trouble.contains("is of lineage")));
+            assertEquals(0, b.copy.installed);
+            assertEquals("none", a.role());
+        }
+    }
+
+    @Test
+    void aNewcomerTakesACopyWhateverItsHistory() throws Exception {
+        try (Site a = Site.active(directory, "a", Site.start(1, 10), 5); Site b = Site.backup(directory, "b", Site.start(2, 10), Site.SCHEMA)) {
+            b.newcomer = true;
+            b.dialWithoutPart(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            assertEquals(1, b.copy.installed);
+            assertEquals(List.of(), a.troubles);
+        }
+    }
+
+    @Test
+    void aNewcomerOfTheSameHistoryGoesOnFromThere() throws Exception {
+        try (Site a = Site.active(directory, "a", Site.start(1, 10), 0); Site b = Site.backup(directory, "b", Site.start(1, 10), Site.SCHEMA)) {
+            b.newcomer = true;
+            b.dialWithoutPart(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            assertEquals(0, b.copy.installed);
+        }
+    }
+
+    @Test
+    void whoHasAnotherSchemaGetsACopy() throws Exception {
+        try (Site a = Site.active(directory, "a");
+                Site b = Site.backup(directory, "b", Site.start(2, 0), Site.SCHEMA.replace("1.0.0", "2.0.0"))) {
+            b.dialWithoutPart(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            assertEquals(1, b.copy.installed);
+            assertEquals("1.0.0", b.copy.database().schema().version());
+            a.copy.write("{\"T\":{}}");
+            Site.await("b has what came after", () -> b.copy.last().equals(a.copy.last()));
+        }
+    }
+
+    @Test
+    void whoMayOnlyReadMayOnlyBeAReplica() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b"); Site r = Site.replica(directory, "r")) {
+            a.restricted = true;
+            r.dial(a);
+            Site.await("r follows", () -> a.isActive() && !a.status().peers().isEmpty());
+            a.copy.write("{\"T\":{}}");
+            awaitEqual(a, r);
+            b.dial(a);
+            Site.await("b is told", () -> b.troubles.stream().anyMatch(trouble -> trouble.contains("only a replica")));
+            assertFalse(a.hasInSync("b"));
+            assertFalse(a.hasInSync("r"));
+        }
+    }
+}

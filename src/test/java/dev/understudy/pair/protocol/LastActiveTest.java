@@ -1,0 +1,179 @@
+package dev.understudy.pair.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.role.CommitPolicy;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.RoleStatus;
+import dev.understudy.store.record.LogEntry;
+import java.util.List;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** All servers were down. A backup that was in sync is promoted when the one that was active last says that it did not go on without it. */
+class LastActiveTest extends ParticipantStage {
+    private static final Epoch EPOCH = new Epoch(2, B);
+
+    @BeforeEach
+    void restart() {
+        log.add(1, 5);
+        facts = new PersistentFacts(EPOCH, register(3, 2, B, A, B), Epoch.NONE, new TreeSet<>(List.of(A, B)), log.last(), EPOCH, 1, false, false,
+                new TreeSet<>(List.of("tcp:b")));
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.FOLLOWER), log, facts, nowMs);
+        take(new Event.Tick());
+        take(new Event.Answered(server.register(), nowMs));
+    }
+
+    /** B says up to where it has records, and what it knows of the register. */
+    private void answer(long end, Register register) {
+        hear(B, new Message.Held(register.epoch(), position(1, end)));
+        hear(B, new Message.Committed(register.epoch(), 1, false, register));
+        if (server.role() == RoleStatus.Role.PROMOTING) {
+            take(new Event.Answered(server.register(), nowMs));
+        }
+    }
+
+    private List<Effect> giveUp() {
+        nowMs += PromotingRole.ASKING_LIMIT_MS;
+        return take(new Event.Tick());
+    }
+
+    private void assertPromoted() {
+        Register next = server.register().promoting(A, new TreeSet<>(List.of(A)), EPOCH, log.last());
+        assertTrue(has(Effect.AppendFork.class, take(new Event.Answered(next, nowMs))));
+        take(new Event.Durable(log.last()));
+        assertEquals(new ClientService.Active(new Epoch(3, A)), service);
+    }
+
+    @Test
+    void itIsLookedForWhereItWasFoundAndAsked() {
+        assertEquals(new TreeSet<>(List.of("tcp:b")), only(Effect.Seek.class, take(new Event.Promote(false, "operator"))).remotes());
+        assertEquals(EPOCH, said(Message.Follow.class, take(new Event.Connected(B))).epoch());
+        answer(5, register(3, 2, B, A, B));
+        assertPromoted();
+    }
+
+    @Test
+    void whoIsConnectedNeedNotBeLookedFor() {
+        take(new Event.Connected(B));
+        List<Effect> effects = take(new Event.Promote(false, "operator"));
+        assertFalse(has(Effect.Seek.class, effects));
+        said(Message.Follow.class, effects);
+        answer(5, register(3, 2, B, A, B));
+        assertPromoted();
+    }
+
+    @Test
+    void whoWentOnAloneIsToBePromotedInstead() {
+        take(new Event.Connected(B));
+        take(new Event.Promote(false, "operator"));
+        List<Effect> effects = hear(B, new Message.Committed(EPOCH, 5, false, register(4, 2, B, B)));
+        assertTrue(effects.toString().contains("promote b instead"), effects::toString);
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
+    }
+
+    /** Its disk was replaced, and it was promoted by force. */
+    @Test
+    void whoHasForgottenIsNotBelieved() {
+        take(new Event.Connected(B));
+        take(new Event.Promote(false, "operator"));
+        List<Effect> effects = hear(B, new Message.Committed(EPOCH, 1, false, register(2, 2, B, A, B)));
+        assertTrue(effects.toString().contains("b has forgotten"), effects::toString);
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
+    }
+
+    /** It has acknowledged what was on its way here when all stopped, or this server's disk is an older one. */
+    @Test
+    void whatOnlyItHasIsFetchedFirst() {
+        take(new Event.Connected(B));
+        take(new Event.Promote(false, "operator"));
+        Register register = register(3, 2, B, A, B);
+        hear(B, new Message.Held(EPOCH, position(1, 8)));
+        assertEquals(log.last(), said(Message.Start.class, hear(B, new Message.Committed(EPOCH, 5, false, register))).from());
+        hear(B, new Message.Records(EPOCH, position(1, 5), List.of(new Record(position(1, 6)), new Record(position(1, 7))), 5));
+        answer(8, register);
+        assertEquals(RoleStatus.Role.PROMOTING, server.role());
+        hear(B, new Message.Records(EPOCH, position(1, 7), List.of(new Record(position(1, 8))), 5));
+        take(new Event.Durable(log.last()));
+        answer(8, register);
+        assertPromoted();
+        assertEquals(position(1, 8), log.at(8));
+    }
+
+    /** Its log was converted, so that only a copy of the whole would do. */
+    @Test
+    void whoCannotSendWhatOnlyItHasIsToBePromotedInstead() {
+        take(new Event.Connected(B));
+        take(new Event.Promote(false, "operator"));
+        answer(8, register(3, 2, B, A, B));
+        List<Effect> effects = giveUp();
+        assertTrue(effects.toString().contains("promote b instead"), effects::toString);
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
+    }
+
+    /** It is active again, and does not know yet what it had acknowledged. */
+    @Test
+    void whoDoesNotSayWhatItHasIsNotBelieved() {
+        take(new Event.Connected(B));
+        take(new Event.Promote(false, "operator"));
+        hear(B, new Message.Committed(EPOCH, 5, false, register(3, 2, B, A, B)));
+        giveUp();
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
+    }
+
+    @Test
+    void aLaterPromotionIsHeardOf() {
+        take(new Event.Connected(B));
+        take(new Event.Promote(false, "operator"));
+        hear(B, new Message.Superseded(new Epoch(3, C)));
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
+    }
+
+    @Test
+    void withoutAnAnswerItStaysABackup() {
+        take(new Event.Promote(false, "operator"));
+        List<Effect> effects = giveUp();
+        assertTrue(effects.toString().contains("b, which was active last, does not answer"), effects::toString);
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
+        assertFalse(has(Effect.Propose.class, giveUp()));
+    }
+
+    @Test
+    void forceWaitsForNobody() {
+        take(new Event.Promote(false, "operator"));
+        take(new Event.Promote(true, "operator"));
+        take(new Event.Answered(server.register(), nowMs));
+        assertPromoted();
+    }
+
+    /** What an active server remembers that has just started may be less than it had acknowledged. */
+    @Test
+    void whoFollowsItMustCatchUpFirst() {
+        Message.Follow question = said(Message.Follow.class, take(new Event.Connected(B)));
+        said(Message.Start.class, hear(B, new Message.Common(EPOCH, question.question(), log.last(), false)));
+        take(new Event.Promote(false, "operator"));
+        answer(5, register(3, 2, B, A, B));
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
+    }
+
+    /** The other side of it. */
+    @Test
+    void whoWasActiveLastSaysWhoIsInSyncAndSendsWhatItHas() {
+        Epoch own = new Epoch(2, A);
+        facts = new PersistentFacts(own, register(3, 2, A, A, B), own, new TreeSet<>(List.of(A, B)), position(1, 4), Epoch.NONE, 1, false, false);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.FOLLOWER), log, facts, nowMs);
+        take(new Event.Connected(B));
+        List<Effect> answer = hear(B, new Message.Follow(own, 1, List.of(position(1, 3)), false, null));
+        assertEquals(log.last(), said(Message.Held.class, answer).upTo());
+        assertEquals(register(3, 2, A, A, B), said(Message.Committed.class, answer).register());
+        assertFalse(said(Message.Committed.class, answer).isSure());
+        Message.Records records = said(Message.Records.class, hear(B, new Message.Start(own, false, position(1, 3))));
+        assertEquals(List.of(position(1, 4), position(1, 5)), records.entries().stream().map(LogEntry::position).toList());
+        assertEquals(List.of(), hear(B, new Message.Start(own, false, log.last())));
+    }
+}

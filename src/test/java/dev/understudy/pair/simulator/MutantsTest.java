@@ -1,0 +1,194 @@
+package dev.understudy.pair.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Shows that the simulator bites: each safety check of the protocol is switched off in turn, in a copy of its source, and some story must end
+ * badly then. A mutant that cannot be made any more, because the source has changed, fails too.
+ */
+@Tag("long")
+class MutantsTest {
+    private static final Path SOURCES = Path.of(System.getProperty("basedir", System.getProperty("user.dir")))
+            .resolve("appliance/java/dev/understudy/pair/protocol");
+    /** Within so many stories each mutant must be found. */
+    private static final long STORIES = 10_000;
+    /** How much is printed of what a mutant did. */
+    private static final int FOUND_SHOWN = 200;
+
+    @TempDir
+    Path directory;
+
+    /** A change of a source file at the one place where a text stands. */
+    private record Edit(String file, String right, String wrong) {}
+
+    /**
+     * A protocol with a mistake.
+     *
+     * @param name what it does wrong, after the number of the rule that it breaks
+     */
+    private record Mutant(String name, List<Edit> edits) {
+        Mutant(String name, String file, String right, String wrong) {
+            this(name, List.of(new Edit(file, right, wrong)));
+        }
+
+        Mutant(String name, String file, String right, String wrong, String otherRight, String otherWrong) {
+            this(name, List.of(new Edit(file, right, wrong), new Edit(file, otherRight, otherWrong)));
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    static List<Mutant> mutants() {
+        return List.of(
+                new Mutant("1: backups in sync are not waited for", "Followers", "follower == null ? 0 : follower.held", "Long.MAX_VALUE"),
+                new Mutant("1: the own disk is not waited for", "ActiveRole", ": leastHeld(self.durable());", ": leastHeld(self.log.last().index());"),
+                new Mutant("1: async without a bound", "ActiveRole", "leastHeld(self.log.last().index()) + maximumLag", "Long.MAX_VALUE"),
+                new Mutant("2: the active server shows what is not committed", "ActiveRole", "self.release(committable(nowMs));",
+                        "self.release(self.log.last().index());"),
+                new Mutant("2: a backup shows what is not committed", "FollowerReports", "self.release(committed);",
+                        "self.release(self.log.last().index());"),
+                new Mutant("2: a restart shows what is not committed", "ParticipantState",
+                        "Math.clamp(facts.committedIndex(), log.first().index(), log.last().index())", "log.last().index()"),
+                new Mutant("3: a backup is left out before the register says so", "ActiveRole", "propose(holding(register.without(late)), nowMs);",
+                        "propose(holding(register.without(late)), nowMs); register = proposed; proposed = null;"),
+                new Mutant("4: only the old value counts while one is proposed", "ActiveRole",
+                        "return proposed == null ? least : followers.leastHeld(proposed, least);", "return least;"),
+                new Mutant("4: only the new value counts while one is proposed", "ActiveRole", "long least = followers.leastHeld(register, ownIndex);",
+                        "long least = proposed == null ? followers.leastHeld(register, ownIndex) : ownIndex;"),
+                new Mutant("4: a backup counts before it has caught up", "ActiveRole", "follower.held >= Math.max(self.released(), begin)", "true"),
+                new Mutant("5: a server that is not in sync is promoted", "PromotingRole", "!isForced && !mayHaveEverything(latest)", "false"),
+                new Mutant("5: a promotion does not ask the register", "PromotingRole",
+                        "self.add(new Effect.Propose(value));", "accepted(value, nowMs);"),
+                new Mutant("5: a proposal that was refused counts as accepted", "PromotingRole", "if (current.equals(next)) {",
+                        "if (current.version() >= next.version()) {"),
+                new Mutant("5: a server that makes its copy equal is promoted", "FollowingRole", "phase == FollowerPhase.BUSY ?", "false ?"),
+                new Mutant("5: a server that has lost its disk is promoted", "PromotingRole", " && !self.hasLost();", ";"),
+                new Mutant("5: a server with an older log believes that it is whole", "ParticipantState", "lacks(facts.committed()) ?", "false ?"),
+                new Mutant("5: a server with an older disk believes that it is whole", "ParticipantState",
+                        "return counted.inSync().contains(id) ? counted.held() : null;", "return null;"),
+                new Mutant("5: a server believes that it is whole after a copy of less than it had", "ParticipantState",
+                        "lose(hasLost() || log.last().lineage().equals(end.lineage()) && log.last().index() > end.index());", ""),
+                new Mutant("7: what a conversion made of a log counts as committed", "ParticipantState",
+                        "facts.committedIndex() < log.first().index() ? Epoch.NONE : facts.committedIn()", "facts.committedIn()"),
+                new Mutant("1: sync-strict acknowledges what was written when its backup had lost its disk", "ActiveRole", "return isWaiting ?",
+                        "return false ?"),
+                new Mutant("6: earlier epochs are listened to", List.of(
+                        new Edit("Participant", "message) && self.seen().isAfter(epoch)", "message) && epoch.number() < 0"),
+                        new Edit("FollowingRole", "if (from.equals(source)) {", "if (from != null) {"))),
+                new Mutant("6: a later epoch does not depose", "Participant", "giveWay(epoch, nowMs);", ""),
+                new Mutant("7: the surplus stays", "FollowingRole", "found.index() < self.log.last().index()", "false"),
+                new Mutant("7: a late answer decides where to cut", "DivergenceSearch", "number == question", "true"),
+                new Mutant("8: an error promotes", "FollowingRole", "case Event.Failed(String reason) -> breakDown(reason);",
+                        "case Event.Failed(String reason) -> { return PromotingRole.begin(self, connected, true, reason, nowMs); }"),
+                new Mutant("a report before the disk has it", "ParticipantState", "log.at(Math.max(durable, log.first().index()))", "log.last()"),
+                new Mutant("what was cut counts as on disk", "ParticipantState", "durable = Math.min(durable, index);", ""),
+                new Mutant("5: a promotion in an epoch of which nothing is known", "PromotingRole",
+                        "boolean isLatest = !self.seen().isAfter(current.epoch()) || self.seen().active().equals(self.id);", "boolean isLatest = true;"),
+                new Mutant("5: a backup that has heard from nobody is promoted", "ParticipantState", "return !isAlone() || hasCaughtUp || isUnfinished;",
+                        "return true;"),
+                new Mutant("8: a restart continues an epoch though another may have begun", "ParticipantState",
+                        "server.equals(id) || agreeing.contains(server)", "true"),
+                new Mutant("8: a restart continues an epoch with an older log", List.of(
+                        new Edit("Participant", "String obstacle = self.hasLost() ?", "String obstacle = false ?"),
+                        new Edit("PromotingRole", "if (self.hasLost()) {", "if (false) {"),
+                        new Edit("ParticipantState", "!hasCaughtUp && !hasLost() &&", "!hasCaughtUp &&"))),
+                new Mutant("8: a server that is told to be active takes over from another, as with a launcher that says so at every start", "Participant",
+                        ": !isFirst && !isLast ?", ": false ?", "} else if (isFirst && told.begins()) {", "} else if (!isLast && told.begins()) {"),
+                new Mutant("8: a demotion is forgotten at a restart", "Participant", ": self.isDemoted() ?", ": false ?"),
+                new Mutant("8: a restart continues an epoch that is over", "ParticipantState",
+                        "return facts.seen().active().equals(id) && facts.register().epoch().equals(facts.seen());",
+                        "return facts.begun().active().equals(id) && facts.register().inSync().contains(id);"),
+                new Mutant("5: a restart continues an epoch whose fork was lost", "PromotingRole", "} else if (self.hasBegun()) {", "} else if (true) {"),
+                new Mutant("a switchover does not wait for writes under way", "ActiveRole", "!isDrained || ", ""),
+                new Mutant("7: a replica puts aside what its source does not have yet", "Followers",
+                        "!isActive && (!isSure || reached >= self.released())", "false"),
+                new Mutant("7: what a source lacked a moment ago is not asked for again", "DivergenceSearch",
+                        "Between(common.index(), probes.get(place + 1).index())", "Between(common.index(), probes.get(place + 1).index() - 1)",
+                        " || isLast && !common.equals(self.log.last())) {", ") {"),
+                new Mutant("2: a replica is sent what is not committed", "Followers", "return follower.isReplica ? self.released() : self.log.last().index();",
+                        "return self.log.last().index();"),
+                new Mutant("the window is never full", "Follower", "underwayBytes += bytes;", ""),
+                new Mutant("the window never opens again", "Follower", "underwayBytes -= underway.poll().bytes();", "underway.poll();"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutants")
+    void isFound(Mutant mutant) throws IOException, ReflectiveOperationException {
+        Path classes = compile(mutant);
+        try (URLClassLoader loader = new Own(classes)) {
+            Method play = loader.loadClass(Simulation.class.getName()).getMethod("play", long.class, long.class);
+            String found = "";
+            try {
+                play.invoke(null, 1L, STORIES);
+            } catch (InvocationTargetException e) {
+                found = String.valueOf(e.getCause().getMessage());
+            }
+            assertTrue(found.startsWith("seed "), STORIES + " stories ended well although: " + mutant);
+            System.out.println(mutant + ": " + found.substring(0, Math.min(found.length(), FOUND_SHOWN)));
+        }
+    }
+
+    private Path compile(Mutant mutant) throws IOException {
+        mutant.edits().forEach(edit -> assertTrue(Files.exists(SOURCES.resolve(edit.file() + ".java")), "no file " + edit.file() + " for: " + mutant));
+        Path sources = Files.createDirectories(directory.resolve("source"));
+        List<String> arguments = new ArrayList<>(List.of("-nowarn", "-proc:none", "-d", directory.resolve("classes").toString(),
+                "-cp", System.getProperty("java.class.path")));
+        try (Stream<Path> files = Files.list(SOURCES)) {
+            for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
+                String text = Files.readString(file);
+                for (Edit edit : mutant.edits()) {
+                    if (file.getFileName().toString().equals(edit.file() + ".java")) {
+                        assertEquals(2, text.split(Pattern.quote(edit.right()), -1).length, "places for: " + mutant);
+                        text = text.replace(edit.right(), edit.wrong());
+                    }
+                }
+                arguments.add(Files.writeString(sources.resolve(file.getFileName()), text).toString());
+            }
+        }
+        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+        assertEquals(0, compiler.run(null, null, null, arguments.toArray(String[]::new)), "compiling: " + mutant);
+        return directory.resolve("classes");
+    }
+
+    /** Loads the protocol from its mutated copy, the simulator anew around it, and everything else as ever. */
+    private static final class Own extends URLClassLoader {
+        Own(Path mutated) throws MalformedURLException {
+            super(new URL[] {mutated.toUri().toURL(), Simulation.class.getProtectionDomain().getCodeSource().getLocation()},
+                    MutantsTest.class.getClassLoader());
+        }
+
+        @Override
+        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            if (!name.startsWith("dev.understudy.pair.protocol.") && !name.startsWith("dev.understudy.pair.simulator.")) {
+                return super.loadClass(name, resolve);
+            }
+            synchronized (getClassLoadingLock(name)) {
+                Class<?> loaded = findLoadedClass(name);
+                return loaded != null ? loaded : findClass(name);
+            }
+        }
+    }
+}

@@ -1,0 +1,514 @@
+package dev.understudy.pair.simulator;
+
+import dev.understudy.pair.protocol.Effect;
+import dev.understudy.pair.protocol.Event;
+import dev.understudy.pair.protocol.InitialRole;
+import dev.understudy.pair.protocol.Message;
+import dev.understudy.pair.protocol.OwnRegister;
+import dev.understudy.pair.protocol.Participant;
+import dev.understudy.pair.protocol.PersistentFacts;
+import dev.understudy.pair.protocol.Settings;
+import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.RoleStatus;
+import dev.understudy.serve.role.ServerId;
+import dev.understudy.store.record.LogEntry;
+import dev.understudy.store.record.Position;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** A server with a log, a memory for facts and a clock of its own, which does what its {@link Participant} says. */
+final class SimulatedServer {
+    private static final int SYNC_LIMIT_MS = 15;
+    private static final int SLOW_SYNC_LIMIT_MS = 500;
+    private static final int DISK_WORK_LIMIT_MS = 40;
+    private static final int LOOK_EVERY_MS = 1_000;
+
+    private final Story story;
+    private final Judge judge;
+    private Settings settings;
+    /** What its options say, where people decide; they start a server with others now and then. */
+    private Options options;
+    /** The server to follow, once it was found in this life. */
+    private ServerId found;
+    /** When it was looked for last. */
+    private long lookedMs;
+    /** Where else a server is looked for, as long as this one is being promoted. */
+    private SortedSet<String> sought = Collections.emptySortedSet();
+    private final SimulatedDisk disk;
+    private final SimulatedLog log;
+    private final double clockRate;
+    private Participant participant;
+    private ClientService service;
+    private boolean isUp;
+    private int incarnation;
+    private long pausedUntilMs;
+    private boolean isBroken;
+    private boolean diskFails;
+    /** Whether the copy is being cut or replaced. */
+    private boolean isBusy;
+    /** What happened while the process stood still. */
+    private final Deque<Event> inbox = new ArrayDeque<>();
+    private final SimulatedWriter writer;
+    /** The register of a server that asks nobody. */
+    private final OwnRegister own = new OwnRegister(() -> participant.register());
+    /** A promotion that somebody has asked for, or null. */
+    private Order order;
+    /** What this server knew of the register before it tried to change it itself. */
+    private Register known = Register.NONE;
+    private long knownMs;
+    private long bornMs;
+    /** Since when others have been asked whether they were promoted, unless somebody has said before that this server is to be active. */
+    private long askingMs;
+    private long releasedBefore;
+    private final Reports reports = new Reports();
+    /** Whether somebody has just told this active server to be a backup. */
+    private boolean isResigning;
+    /** The epoch that it has ended so, unless somebody has promoted it since; or null. */
+    private Epoch ended;
+
+    SimulatedServer(Story story, Judge judge, Settings settings, Options options, Position start, double clockRate) {
+        this.story = story;
+        this.judge = judge;
+        this.settings = settings;
+        this.options = options;
+        this.disk = new SimulatedDisk(start);
+        this.log = disk.log;
+        this.clockRate = clockRate;
+        this.writer = new SimulatedWriter(story);
+    }
+
+    /** Up to where another server has what this one sends, as this one may have the register say; as far as one can count when that said nothing. */
+    long heldBy(ServerId other) {
+        return Math.min(reports.known(other), log.synced());
+    }
+
+    /** Whether somebody has said that a promotion may cost acknowledged writes. */
+    boolean isForced() {
+        return order != null && order.force();
+    }
+
+    /** Whether the register that this server knows of is of an epoch that it never began. */
+    boolean isUnfinished() {
+        Epoch epoch = participant.register().epoch();
+        return epoch.active().equals(id()) && !disk.facts.begun().equals(epoch);
+    }
+
+    ServerId id() {
+        return settings.id();
+    }
+
+    boolean isUp() {
+        return isUp;
+    }
+
+    boolean isActive() {
+        return isUp && participant.role() == RoleStatus.Role.ACTIVE;
+    }
+
+    boolean isReplica() {
+        return settings.isReplica();
+    }
+
+    int incarnation() {
+        return incarnation;
+    }
+
+    /** Forgets old records that everybody may see. */
+    void compact(int kept) {
+        if (isUp && !isBusy) {
+            log.compact(Math.min(participant.released(), log.synced()) - kept);
+        }
+    }
+
+    /**
+     * The database gets another schema: at once when the server is down, and when it is active as soon as nothing is under way. An older copy that would be
+     * as long by this as what others were told of stays as it is: nobody could know then that it lacks something.
+     */
+    void convert() {
+        if (!isUp && !disk.isSame() && log.last().index() + 1 >= story.known(this, disk.facts)) {
+            return;
+        }
+        boolean isQuiet = isActive() && service instanceof ClientService.Active && !isBusy && !diskFails && writer.isIdle()
+                && participant.released() == log.last().index() && story.nowMs() >= pausedUntilMs && inbox.isEmpty();
+        if (!isUp || isQuiet) {
+            SimulatedRecord first = SimulatedRecord.after(log.last(), 0, -1_000_000 - story.random().nextInt(2), 1);
+            judge.exists(first, log.last());
+            judge.converts(first.position());
+            log.install(first.position());
+        }
+        if (isQuiet) {
+            handle(new Event.Installed(log.last()));
+        }
+    }
+
+    SimulatedLog log() {
+        return log;
+    }
+
+    SimulatedDisk disk() {
+        return disk;
+    }
+
+    Participant participant() {
+        return participant;
+    }
+
+    long nowMs() {
+        return story.nowMs();
+    }
+
+    long localMs() {
+        return (long) (story.nowMs() * clockRate);
+    }
+
+    void start() {
+        if (options != null) {
+            options = story.options(this, options);
+            settings = new Settings(id(), settings.policy(), settings.timing(), isReplica(), options.beginning(disk.facts));
+        }
+        found = null;
+        sought = Collections.emptySortedSet();
+        lookedMs = story.nowMs() - story.random().nextInt(LOOK_EVERY_MS);
+        isUp = true;
+        bornMs = story.nowMs();
+        askingMs = bornMs;
+        incarnation++;
+        isBroken = false;
+        isBusy = false;
+        pausedUntilMs = 0;
+        participant = new Participant(settings, log, disk.facts, localMs());
+        service = null;
+        PersistentFacts facts = disk.facts;
+        boolean isMeant = settings.beginning() == InitialRole.STANDALONE && disk.isBehind(); // An older copy on a server that is told of no other.
+        if (settings.beginning().begins() && facts.seen().equals(Epoch.NONE) || isMeant) {
+            order = new Order(true, facts.register(), bornMs);
+        }
+        releasedBefore = Math.min(facts.committedIndex(), participant.released());
+        release(participant.released());
+        reports.clear();
+        sync();
+        tick(incarnation);
+    }
+
+    private void tick(int of) {
+        if (of == incarnation && isUp) {
+            handle(new Event.Tick());
+            if (options != null && story.nowMs() - lookedMs >= LOOK_EVERY_MS) {
+                lookedMs = story.nowMs();
+                lookForSource();
+            }
+            story.in(50, () -> tick(of));
+        }
+    }
+
+    /** Tells the core when the server to follow has been found. */
+    private void lookForSource() {
+        ServerId source = options.source();
+        if (source != null && !source.equals(Options.NOBODY) && !source.equals(found) && story.network().isConnected(this, story.server(source))) {
+            found = source;
+            if (settings.beginning() == InitialRole.FOLLOWER) {
+                askingMs = story.nowMs();
+            }
+            handle(new Event.Reached(new TreeSet<>(Set.of(source.name()))));
+        }
+    }
+
+    /** Whether this server connects to another one. */
+    boolean seeks(ServerId other) {
+        return isUp && (other.equals(options.source()) || participant.role() == RoleStatus.Role.PROMOTING && sought.contains(other.name()));
+    }
+
+    /** There is a connection to another server. */
+    void connected(int life, ServerId peer) {
+        handleIn(life, new Event.Connected(peer));
+        if (options != null && !isReplica() && peer.equals(options.source())) {
+            handleIn(life, new Event.Lead(peer));
+        }
+    }
+
+    /** Everything on the disk of this server, which is down, is as it was once. */
+    void putBack(PersistentFacts copy) {
+        if (story.mayGoOn(copy, this)) {
+            judge.putBack(copy.seen());
+        }
+        ended = null;
+    }
+
+    /** Somebody tells it to follow another server, while it runs or before it is started next. */
+    void follow(ServerId source) {
+        options = options.following(source);
+    }
+
+    /** The process dies, or the whole host does. */
+    void stop(boolean host) {
+        isUp = false;
+        isResigning = false;
+        incarnation++;
+        writer.giveUp();
+        inbox.clear();
+        story.network().lose(this, host);
+        if (host) {
+            judge.lostPower(this, log.losePower(story.random()));
+        }
+    }
+
+    void pause(int ms) {
+        pausedUntilMs = story.nowMs() + ms;
+    }
+
+    void setDiskFails(boolean fails) {
+        diskFails = fails;
+        if (!fails && isBroken) {
+            isBroken = false;
+            int life = incarnation;
+            story.in(0, () -> handleIn(life, new Event.Recovered())); // After what has failed.
+        }
+    }
+
+    /** Takes an event that is meant for one life of the process. */
+    void handleIn(int life, Event event) {
+        if (life == incarnation && isUp) {
+            handle(event);
+        }
+    }
+
+    void handle(Event event) {
+        if (!isUp) {
+            return;
+        }
+        if (story.nowMs() < pausedUntilMs || !inbox.isEmpty()) {
+            inbox.add(event);
+            if (inbox.size() == 1) {
+                wakeAt(pausedUntilMs);
+            }
+            return;
+        }
+        take(event);
+    }
+
+    private void wakeAt(long ms) {
+        int life = incarnation;
+        story.at(ms, () -> {
+            if (life != incarnation) {
+                return;
+            }
+            if (story.nowMs() < pausedUntilMs) {
+                wakeAt(pausedUntilMs);
+                return;
+            }
+            while (life == incarnation && !inbox.isEmpty()) {
+                take(inbox.poll());
+            }
+        });
+    }
+
+    private void take(Event event) {
+        int life = incarnation;
+        story.trace(id(), " <- ", (Record) event);
+        if (event instanceof Event.Received(ServerId from, Message message)) {
+            reports.hear(from, message);
+        }
+        if ((event instanceof Event.Promote || event instanceof Event.Succeed) && (participant.role() == RoleStatus.Role.BACKUP || isAsking())) {
+            if (!isUnfinished()) {
+                known = participant.register();
+                knownMs = bornMs;
+            }
+            order = new Order(event instanceof Event.Promote(boolean force, String reason) && force, known, knownMs);
+        }
+        isResigning |= event instanceof Event.Demote && participant.role() == RoleStatus.Role.ACTIVE;
+        if (event instanceof Event.Promote || event instanceof Event.Succeed) {
+            ended = null;
+        }
+        if (event instanceof Event.Promote(boolean force, String reason) && force && order != null && participant.role() == RoleStatus.Role.PROMOTING) {
+            order = new Order(true, order.known(), order.bornMs());
+        }
+        for (Effect effect : participant.step(event, localMs())) {
+            story.trace(id(), "    -> ", (Record) effect);
+            if (story.dies()) {
+                stop(story.random().nextBoolean());
+                Fault.restartLater(story, this);
+            }
+            if (life != incarnation) {
+                return;
+            }
+            carryOut(effect);
+        }
+    }
+
+    /** Whether it was active before it was started, and is about to be so again. */
+    private boolean isAsking() {
+        return order == null && participant.role() == RoleStatus.Role.PROMOTING;
+    }
+
+    /** A client writes; returns whether the server took it, to answer it when it is committed. */
+    boolean write(int number) {
+        if (!isUp || story.nowMs() < pausedUntilMs || !inbox.isEmpty() || !(service instanceof ClientService.Active) || diskFails) {
+            return false;
+        }
+        writer.execute(() -> {
+            SimulatedRecord entry = SimulatedRecord.after(log.last(), number, number, story.recordSize());
+            judge.exists(entry, log.last());
+            log.append(entry);
+            writer.pending.put(entry.position().index(), number);
+            handle(new Event.Written(entry.position()));
+            sync();
+        });
+        return true;
+    }
+
+    private void carryOut(Effect effect) {
+        if (diskFails && (effect instanceof Effect.Append || effect instanceof Effect.AppendFork)) {
+            fail();
+            return;
+        }
+        switch (effect) {
+            case Effect.Send(ServerId to, var message) -> {
+                if (message instanceof Message.Records records) {
+                    judge.sends(this, to, story.recordSize(), log.bytes(reports.held(to), records.before().index() + records.entries().size()));
+                }
+                story.network().send(this, story.server(to), message);
+            }
+            case Effect.SendCopy(ServerId to, var epoch) ->
+                    story.network().send(this, story.server(to),
+                            new Message.Contents(epoch, log.at(Math.max(participant.released(), log.first().index())), "contents"));
+            case Effect.Append(List<? extends LogEntry> entries) -> {
+                judge.copies(this, entries);
+                entries.forEach(entry -> log.append((SimulatedRecord) entry));
+                sync();
+            }
+            case Effect.AppendFork(var epoch, Position parent, String reason) -> {
+                SimulatedRecord fork = SimulatedRecord.after(log.last(), 0, -epoch.number() * 100 - id().name().charAt(1), 1);
+                judge.exists(fork, log.last());
+                judge.forks(this, epoch, fork.position());
+                order = null;
+                log.append(fork);
+                sync();
+            }
+            case Effect.Cut(Position end) -> {
+                Epoch under = participant.epoch();
+                later(() -> {
+                    judge.discarded(this, under, log.cut(end.index()).stream().map(SimulatedRecord::position).toList());
+                    releasedBefore = Math.min(releasedBefore, end.index());
+                    handle(new Event.Cut(log.last()));
+                });
+            }
+            case Effect.Install(Position at, Object contents) -> later(() -> {
+                judge.replaced(this, at);
+                log.install(at);
+                releasedBefore = at.index();
+                handle(new Event.Installed(at));
+            });
+            case Effect.Release(long index) -> release(index);
+            case Effect.Seek(SortedSet<String> remotes) -> sought = remotes;
+            case Effect.ReadRegister read -> {
+                if (story.isManual()) {
+                    own.read(this::answer);
+                } else {
+                    story.register().read(this);
+                }
+            }
+            case Effect.Propose(var next) -> {
+                judge.proposes(this, next, order, writer.underway());
+                reports.propose(next);
+                if (story.isManual()) {
+                    own.propose(next, this::answer);
+                } else {
+                    story.register().propose(this, next);
+                }
+            }
+            case Effect.SaveFacts(PersistentFacts saved) -> disk.facts = saved;
+            case Effect.Serve(ClientService next) -> serve(next);
+            case Effect.Say say -> { }
+        }
+    }
+
+    private void answer(Register current) {
+        int life = incarnation;
+        long askedMs = localMs();
+        story.in(0, () -> handleIn(life, new Event.Answered(current, askedMs)));
+    }
+
+    private void serve(ClientService next) {
+        service = next;
+        switch (next) {
+            case ClientService.Backup backup -> {
+                writer.giveUp();
+                if (isResigning) {
+                    ended = participant.epoch();
+                    isResigning = false;
+                }
+                if (participant.role() == RoleStatus.Role.BACKUP) {
+                    order = null;
+                }
+            }
+            case ClientService.Draining draining -> {
+                int life = incarnation;
+                writer.execute(() -> handleIn(life, new Event.Drained(log.last())));
+            }
+            case ClientService.Active(Epoch epoch) -> {
+                judge.serves(this, epoch, bornMs, order == null ? askingMs : bornMs);
+                if (story.isManual() && epoch.equals(ended)) {
+                    throw new AssertionError(id() + " is active again in epoch " + epoch + " although it was demoted");
+                }
+            }
+            case ClientService.Refusing refusing -> { }
+        }
+    }
+
+    private void release(long index) {
+        for (long i = Math.max(releasedBefore, log.first().index()) + 1; i < index; i++) {
+            judge.shown(this, log.at(i));
+        }
+        releasedBefore = index;
+        if (index >= log.first().index()) {
+            judge.shown(this, log.at(index));
+        }
+        while (!writer.pending.isEmpty() && writer.pending.firstKey() <= index) {
+            var write = writer.pending.pollFirstEntry();
+            judge.acknowledged(this, log.at(write.getKey()), write.getValue());
+            story.acknowledged(write.getValue());
+        }
+    }
+
+    private void sync() {
+        Position upTo = log.last();
+        int life = incarnation;
+        int limitMs = story.random().nextInt(20) == 0 ? SLOW_SYNC_LIMIT_MS : SYNC_LIMIT_MS;
+        story.in(1 + story.random().nextInt(limitMs), () -> {
+            if (life == incarnation) {
+                log.sync(upTo);
+                handle(new Event.Durable(upTo));
+            }
+        });
+    }
+
+    /** Does something to the whole copy, which takes a while. */
+    private void later(Runnable work) {
+        int life = incarnation;
+        isBusy = true;
+        story.in(1 + story.random().nextInt(story.random().nextInt(4) == 0 ? SLOW_SYNC_LIMIT_MS : DISK_WORK_LIMIT_MS), () -> {
+            if (life != incarnation || !isUp) {
+                return;
+            }
+            isBusy = false;
+            if (diskFails) {
+                fail();
+            } else {
+                work.run();
+            }
+        });
+    }
+
+    private void fail() {
+        isBroken = true;
+        int life = incarnation;
+        story.in(0, () -> handleIn(life, new Event.Failed("no space left on device")));
+    }
+}

@@ -1,0 +1,55 @@
+package dev.understudy.pair.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+/** Thousands of stories, of which none may end badly; and the same seed tells the same story twice. */
+class SimulatorTest {
+    private static final long STORIES = Long.getLong("understudy.simulator.stories", 10_000);
+    private static final long FIRST_SEED = Long.getLong("understudy.simulator.seed", 1);
+
+    @Test
+    void noStoryEndsBadly() {
+        Simulation.Figures figures = Simulation.play(FIRST_SEED, STORIES);
+        System.out.println(figures + "; others: make simulate SEED=" + (FIRST_SEED + STORIES) + " SEEDS=" + STORIES);
+        assertTrue(figures.acknowledged() > 100 * STORIES, () -> "the stories were too quiet: " + figures);
+        assertTrue(figures.promotions() > STORIES, () -> "the stories were too quiet: " + figures);
+    }
+
+    /** The active server is restored whole, and only a backup that was not in sync knows how far it had come. */
+    @Test
+    void aBackupThatIsBehindTellsARestoredServerWhatItHeld() {
+        assertEquals(0, Simulation.play(13_153, 1).lost());
+    }
+
+    /** The active server is restored whole and goes on with a third one; its first backup has restarted, and hears of that. */
+    @Test
+    void aBackupKeepsWhatARestoredServerHadCommittedWhateverThatSaysLater() {
+        assertEquals(0, Simulation.play(77_961, 1).lost());
+    }
+
+    /** Its disk was full, and its source compacts just when it asks for the rest. */
+    @Test
+    void aBackupThatAsksForWhatWasJustCompactedCatchesUp() {
+        assertEquals(0, Simulation.play(647_308, 1).lost());
+    }
+
+    /** A server that was restored whole hears of its own later epoch, and dies at that moment. */
+    @Test
+    void aRestoredServerNeverRemembersItsLaterEpochWithoutItsLoss() {
+        assertEquals(0, Simulation.play(834_125, 1).lost());
+    }
+
+    @Test
+    void aSeedAlwaysTellsTheSameStory() {
+        for (long seed = 1; seed <= 50; seed++) {
+            Story one = new Story(seed, true);
+            one.play();
+            Story again = new Story(seed, true);
+            again.play();
+            assertEquals(one.trace(), again.trace(), "seed " + seed);
+        }
+    }
+}

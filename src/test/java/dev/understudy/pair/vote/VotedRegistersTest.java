@@ -1,0 +1,246 @@
+package dev.understudy.pair.vote;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.ServerId;
+import dev.understudy.store.disk.Quarantine;
+import dev.understudy.support.pair.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three voters in one process. */
+@Timeout(120)
+@Tag("long")
+class VotedRegistersTest {
+    @TempDir
+    Path directory;
+
+    private static Register first(String active, String... others) {
+        TreeSet<ServerId> inSync = new TreeSet<>(Set.of(new ServerId(active)));
+        for (String other : others) {
+            inSync.add(new ServerId(other));
+        }
+        return new Register(1, Epoch.NONE.next(new ServerId(active)), inSync, null);
+    }
+
+    private static Register after(Register register) {
+        return new Register(register.version() + 1, register.epoch(), register.inSync(), null);
+    }
+
+    @Test
+    void aRegisterIsChangedByWhoKnowsItsVersionOnly() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            assertEquals(Register.NONE, trio.read("a", "nb"));
+            Register one = first("a", "b");
+            assertEquals(one, trio.propose("b", "nb", one));
+            assertEquals(one, trio.propose("c", "nb", first("c")));
+            assertEquals(one, trio.read("c", "nb"));
+            assertEquals(Register.NONE, trio.read("c", "sb"));
+            assertEquals(after(one), trio.propose("c", "nb", after(one)));
+            assertEquals(after(one), trio.propose("c", "nb", after(one)), "proposed again");
+            for (int i = 0; i < 3; i++) {
+                trio.time("read by a follower or the leader", () -> trio.read("a", "nb"));
+                trio.time("read by another", () -> trio.read("b", "nb"));
+                trio.time("read by the third", () -> trio.read("c", "nb"));
+            }
+        }
+    }
+
+    @Test
+    void ofManyWhoProposeTheSameVersionOneWins() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            List<String> names = List.of("a", "b", "c");
+            Register last = Register.NONE;
+            for (int round = 0; round < 20; round++) {
+                List<Asked> asked = new java.util.ArrayList<>();
+                for (String name : names) {
+                    Epoch epoch = last.epoch().next(new ServerId(name));
+                    Register next = new Register(last.version() + 1, epoch, new TreeSet<>(Set.of(new ServerId(name))), null);
+                    asked.add(new Asked(next, trio.proposing(name, "nb", next)));
+                }
+                int winners = 0;
+                for (Asked each : asked) {
+                    winners += each.answer().get(10, java.util.concurrent.TimeUnit.SECONDS).equals(each.proposed()) ? 1 : 0;
+                }
+                assertEquals(1, winners);
+                last = trio.read("a", "nb");
+                assertEquals(round + 1, last.version());
+            }
+        }
+    }
+
+    private record Asked(Register proposed, java.util.concurrent.CompletableFuture<Register> answer) {}
+
+    @Test
+    void whatWasAgreedOnOutlivesTheLeaderAndAllOfThem() throws Exception {
+        Register one = first("a", "b");
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            assertEquals(one, trio.propose("a", "nb", one));
+            String leader = trio.leader();
+            trio.close(leader);
+            String other = leader.equals("a") ? "b" : "a";
+            trio.time("first answer without the leader", () -> assertEquals(one, trio.read(other, "nb")));
+            trio.open(leader);
+            trio.time("first answer of the one that came back", () -> assertEquals(one, trio.read(leader, "nb")));
+        }
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            assertEquals(one, trio.read("c", "nb"));
+        }
+    }
+
+    @Test
+    void aVoterThatHasForgottenEverythingIsGivenItBeforeItVotes() throws Exception {
+        Register one = first("a", "b");
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            trio.propose("a", "nb", one);
+            String leader = trio.leader();
+            List<String> others = trio.voters().stream().map(Voter::name).filter(name -> !name.equals(leader)).toList();
+            String wiped = others.get(0);
+            trio.close(wiped);
+            Trio.wipe(directory.resolve(wiped));
+            trio.close(others.get(1));
+            trio.open(wiped);
+            assertNull(trio.answerWithin(3_000, trio.proposing(leader, "nb", after(one))), "two of three, of whom one has forgotten everything");
+            assertEquals(VoteStatus.State.JOINING, trio.get(wiped).status().state());
+            trio.open(others.get(1));
+            trio.time("the wiped voter takes part", () -> Waiting.until("it votes", () -> trio.get(wiped).status().state() == VoteStatus.State.VOTING
+                    && trio.get(wiped).status().registers().containsKey("nb")));
+            trio.close(others.get(1));
+            assertEquals(after(one), trio.propose(wiped, "nb", after(one)));
+        }
+    }
+
+    @Test
+    void aVoterWhoseLogIsGoneDoesNotVoteAsIfItHadNeverHadOne() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            trio.propose("a", "nb", first("a"));
+            Waiting.until("b votes", () -> RegisterVoter.isMember(trio.settings("b", new byte[32])));
+            List.of("a", "b", "c").forEach(trio::close);
+            Trio.wipe(trio.settings("b", new byte[32]).logDirectory());
+            trio.open("b");
+            assertEquals(VoteStatus.State.JOINING, trio.get("b").status().state());
+            Waiting.until("it asks for a person", () -> trio.get("b").trouble() != null);
+            assertEquals("start all voters", trio.get("b").trouble().remedy());
+        }
+    }
+
+    @Test
+    void aVoterWithADamagedLogKeepsItAsideAndJoinsAgain() throws Exception {
+        Register one = first("a", "b");
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            trio.propose("a", "nb", one);
+            Waiting.until("b has the register", () -> trio.get("b").status().registers().containsKey("nb"));
+            trio.close("b");
+            Path current = trio.settings("b", Trio.SECRET).logDirectory().resolve("current");
+            try (Stream<Path> files = Files.list(current)) {
+                Files.writeString(files.filter(file -> file.getFileName().toString().startsWith("log_")).findFirst().orElseThrow(), "damaged");
+            }
+            trio.open("b");
+            assertEquals(1, Quarantine.list(directory.resolve("b"), "").size());
+            Waiting.until("b takes part", () -> trio.get("b").status().state() != VoteStatus.State.JOINING);
+            trio.close("c");
+            assertEquals(after(one), trio.propose("b", "nb", after(one)));
+        }
+    }
+
+    @Test
+    void aMinorityIsNotAnswered() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            assertEquals(Register.NONE, trio.read("a", "nb"));
+            trio.close("b");
+            trio.close("c");
+            assertNull(trio.answerWithin(2_000, trio.proposing("a", "nb", first("a"))));
+            trio.open("b");
+            assertEquals(Register.NONE.version() + 1, trio.propose("a", "nb", first("a")).version());
+        }
+    }
+
+    @Test
+    void theLeadGoesToWhoHasLeastToLose() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            String leader = trio.leader();
+            List<String> others = trio.voters().stream().map(Voter::name).filter(name -> !name.equals(leader)).toList();
+            trio.propose(leader, "nb", first(leader, others.get(0)));
+            Waiting.until("it has the lead", () -> others.get(1).equals(trio.get(others.get(1)).status().leader()));
+            assertEquals(1, trio.read("b", "nb").version());
+        }
+    }
+
+    @Test
+    void whenTheLeaderIsSaidToBeLostThereIsAnElectionAtOnce() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            String leader = trio.leader();
+            List<String> others = trio.voters().stream().map(Voter::name).filter(name -> !name.equals(leader)).toList();
+            trio.propose(leader, "nb", first(others.get(0), others.get(1)));
+            Waiting.until("all know the leader", () -> others.stream().allMatch(other -> leader.equals(trio.get(other).status().leader())));
+            long term = trio.get(leader).status().term();
+            others.forEach(other -> trio.get(other).lost(leader));
+            Waiting.until("an election", () -> trio.get(leader).status().term() > term);
+            assertEquals(1, trio.read(leader, "nb").version());
+        }
+    }
+
+    @Test
+    void aStrangerIsNotAnswered() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            assertEquals(first("a"), trio.propose("a", "nb", first("a")));
+            try (VotedRegisters stranger = trio.openStranger("another secret".getBytes())) {
+                assertNull(trio.answerWithin(2_000, Trio.proposing(stranger.store("nb"), after(first("a")))));
+            }
+            assertEquals(first("a"), trio.read("b", "nb"));
+        }
+    }
+
+    @Test
+    void anAnswerThatTakesLongerThanUsualIsWaitedFor() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            assertEquals(first("a"), trio.propose("a", "nb", first("a")));
+            List<Voter> far = new java.util.ArrayList<>();
+            List<SlowLink> links = new java.util.ArrayList<>();
+            for (Voter voter : trio.voters()) {
+                links.add(new SlowLink(voter.port(), 250));
+                far.add(new Voter(voter.name(), voter.host(), links.getLast().port()));
+            }
+            try (VotedRegisters asking = trio.openStranger(Trio.SECRET, far)) {
+                assertEquals(after(first("a")), trio.answerWithin(20_000, Trio.proposing(asking.store("nb"), after(first("a")))));
+            }
+            for (SlowLink link : links) {
+                link.close();
+            }
+        }
+    }
+
+    @Test
+    void anAddressThatIsTakenIsNamed() throws Exception {
+        try (Trio trio = new Trio(directory); Trio second = new Trio(directory.resolve("second"), trio)) {
+            trio.open("a");
+            IOException refused = org.junit.jupiter.api.Assertions.assertThrows(IOException.class, () -> second.open("a"));
+            assertTrue(refused.getMessage().contains("in use"), refused.toString());
+        }
+    }
+}

@@ -1,0 +1,231 @@
+package dev.understudy.store.archive;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.Provenance;
+import dev.understudy.data.engine.Row;
+import dev.understudy.data.engine.Transaction;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.SchemaReader;
+import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.Atom;
+import dev.understudy.data.value.AtomMap;
+import dev.understudy.data.value.AtomSet;
+import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.IntegerAtom;
+import dev.understudy.data.value.StringAtom;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.serve.transact.RandomUuids;
+import dev.understudy.store.record.Pace;
+import dev.understudy.store.record.PastRows;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An archive of many segments and snapshots, written on a simulated clock. */
+class ArchiveTest {
+    private static final DatabaseSchema SCHEMA = SchemaReader.read("""
+            {"name":"T","tables":{"t":{"isRoot":true,"indexes":[["name"]],"columns":{"name":{"type":"string"},"n":{"type":"integer"},
+            "set":{"type":{"key":"integer","min":0,"max":"unlimited"}},"map":{"type":{"key":"integer","value":"integer","min":0,"max":"unlimited"}}}}}}
+            """.getBytes(StandardCharsets.UTF_8));
+    private static final TableSchema TABLE = SCHEMA.table("t");
+    private static final int TRANSACTIONS = 300;
+    private static final long STEP_MS = TimeUnit.MINUTES.toMillis(10);
+    private static final ArchiveLimits AMPLE = new ArchiveLimits(TimeUnit.DAYS.toMillis(3), 1L << 30);
+
+    @TempDir
+    Path directory;
+
+    private final long seed = Long.getLong("seed", 1);
+    private final Random random = new Random(seed);
+    private final Database database = new Database(SCHEMA, new RandomUuids());
+    private final List<String> ids = new ArrayList<>();
+    private final List<Map<UuidAtom, List<Datum>>> states = new ArrayList<>();
+    private long nowMs = STEP_MS;
+
+    private void write(ArchiveLimits limits) throws IOException {
+        System.out.println("seed " + seed + "; replay: mvn -o -q test -Dtest=ArchiveTest -Dseed=" + seed);
+        while (ids.size() < TRANSACTIONS) {
+            try (ArchiveWriter writer = new ArchiveWriter(directory, limits, () -> nowMs)) {
+                if (writer.isEmpty()) {
+                    writer.begin(Segment.Start.FIRST, UuidAtom.ZERO, nowMs, SCHEMA, rows(), Pace.full());
+                }
+                for (int left = random.nextInt(40); left > 0; left--) {
+                    append(writer);
+                }
+            }
+        }
+    }
+
+    private PastRows rows() {
+        return new PastRows(database.snapshot(), List.of(), Pace.full());
+    }
+
+    private void append(ArchiveWriter writer) throws IOException {
+        Changes changes = change();
+        nowMs += STEP_MS;
+        if (!changes.isEmpty()) {
+            UuidAtom id = UuidAtom.of(random.nextLong(), random.nextLong());
+            ids.add(TransactionId.of(id));
+            states.add(state(Contents.of(database.snapshot())));
+            writer.append(id, ids.getLast(), new Provenance(nowMs, "", ""), changes);
+            writer.flush();
+        }
+        if (writer.needsSnapshot()) {
+            writer.beginSnapshot(rows()).write(Pace.full());
+        }
+    }
+
+    /** Rows come back under their UUIDs, as after an undo. */
+    private Changes change() {
+        Transaction transaction = new Transaction(database);
+        random.ints(0, 8).distinct().limit(2).mapToObj(number -> UuidAtom.of(7, number)).forEach(uuid -> {
+            Row row = database.row(TABLE, uuid);
+            Datum[] columns = row != null ? row.copyColumns() : TABLE.columns().stream().map(ColumnSchema::defaultDatum).toArray(Datum[]::new);
+            Atom[] few = random.ints(random.nextInt(4), 0, 5).distinct().sorted().mapToObj(IntegerAtom::of).toArray(Atom[]::new);
+            columns[TABLE.column("name").index()] = StringAtom.of("row" + uuid.low());
+            switch (random.nextInt(3)) {
+                case 0 -> columns[TABLE.column("n").index()] = IntegerAtom.of(random.nextInt(3));
+                case 1 -> columns[TABLE.column("set").index()] = AtomSet.ofSorted(few, few.length);
+                default -> columns[TABLE.column("map").index()] = AtomMap.ofSortedPairs(
+                        Stream.of(few).flatMap(key -> Stream.of(key, IntegerAtom.of(random.nextInt(2)))).toArray(Atom[]::new));
+            }
+            if (row == null) {
+                transaction.insert(TABLE, uuid, columns);
+            } else if (random.nextInt(8) == 0) {
+                transaction.delete(TABLE, uuid);
+            } else {
+                transaction.modify(TABLE, uuid, columns);
+            }
+        });
+        return transaction.commit();
+    }
+
+    private static Map<UuidAtom, List<Datum>> state(Contents contents) {
+        Map<UuidAtom, List<Datum>> rows = new HashMap<>();
+        contents.forEachRow(table -> true, (table, row) -> assertNull(rows.put(row.uuid(), List.of(row.copyColumns()))));
+        return rows;
+    }
+
+    private static Contents restore(Archive archive, String id) {
+        return new PastContents(archive, archive.find(id).after(), new RowParser(SCHEMA));
+    }
+
+    private static long hash(Contents contents) {
+        AtomicLong sum = new AtomicLong();
+        contents.forEachRow(table -> true, (table, row) -> sum.addAndGet(new RowHash().of(table, row)));
+        return sum.get();
+    }
+
+    private List<Path> files(String ending) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
+        }
+    }
+
+    @Test
+    void everyPointIsRestoredAndAnyTwoAreCompared() throws IOException {
+        write(AMPLE);
+        Archive archive = Archive.open(directory);
+        assertTrue(files(".snapshot.gz").size() > 2 && files(".segment").size() > 20, files("")::toString);
+        assertEquals(List.of(), archive.check());
+        for (int i = 0; i < ids.size(); i++) {
+            Contents contents = restore(archive, ids.get(i));
+            assertEquals(states.get(i), state(contents), "after transaction " + i);
+            assertEquals(archive.find(ids.get(i)).id(), lastBefore(archive, archive.upTo(archive.find(ids.get(i)).provenance().dateMs())));
+            String other = ids.get(random.nextInt(ids.size()));
+            NetDeltas net = NetDeltas.between(archive, archive.find(ids.get(i)).after(), archive.find(other).after(), new RowParser(SCHEMA));
+            assertEquals(hash(restore(archive, other)) - hash(contents), net.rows().stream().mapToLong(new RowHash()::of).sum());
+            assertEquals(contents.changesTo(restore(archive, other)).rows().size(), net.rows().size());
+        }
+    }
+
+    private static String lastBefore(Archive archive, Point point) {
+        List<String> last = new ArrayList<>();
+        archive.scan(archive.start(), point, true, null, (transaction, parser) -> !last.add(transaction.id()));
+        return last.getFirst();
+    }
+
+    /** Each restore is either right or refused with the file's name, and some are refused. */
+    @ParameterizedTest
+    @CsvSource({".segment,delete", ".segment,head", ".segment,body", ".segment,cut", ".segment,swap", ".snapshot.gz,body", ".snapshot.gz,cut", ".open,delete",
+        ".open,head"})
+    void damageIsReported(String ending, String damage) throws IOException {
+        write(AMPLE);
+        Path file = files(ending).get(files(ending).size() / 2);
+        byte[] bytes = Files.readAllBytes(file);
+        switch (damage) {
+            case "delete" -> Files.delete(file);
+            case "cut" -> Files.write(file, Arrays.copyOf(bytes, bytes.length - 5));
+            case "swap" -> Files.copy(files(ending).getFirst(), file, StandardCopyOption.REPLACE_EXISTING);
+            default -> {
+                bytes[damage.equals("head") ? 20 : bytes.length - 15] ^= 1;
+                Files.write(file, bytes);
+            }
+        }
+        Archive archive = Archive.open(directory);
+        assertTrue(archive.check().toString().contains(file.toString()), archive.check()::toString);
+        int refused = 0;
+        for (int i = 0; i < ids.size(); i++) {
+            try {
+                assertEquals(states.get(i), state(restore(archive, ids.get(i))));
+            } catch (ArchiveException e) {
+                assertTrue(e.getMessage().contains(file.toString()), e::getMessage);
+                refused++;
+            }
+        }
+        assertTrue(refused > 0);
+    }
+
+    @Test
+    void aTornWriteIsDroppedAndClosedFilesStayAsTheyAre() throws IOException {
+        write(AMPLE);
+        Path closed = files(".segment").getLast();
+        byte[] before = Files.readAllBytes(closed);
+        Files.writeString(files(".open").getFirst(), "[\"0123456789ab\",1,", StandardOpenOption.APPEND);
+        try (ArchiveWriter writer = new ArchiveWriter(directory, AMPLE, () -> nowMs)) {
+            for (int i = 0; i < 10; i++) {
+                append(writer);
+            }
+        }
+        assertEquals(List.of(), Archive.open(directory).check());
+        assertEquals(states.getLast(), state(restore(Archive.open(directory), ids.getLast())));
+        assertArrayEquals(before, Files.readAllBytes(closed));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12,1073741824", "1000,20000"})
+    void theOldestGoByAgeAndBySize(int hours, long sizeBytes) throws IOException {
+        write(new ArchiveLimits(TimeUnit.HOURS.toMillis(hours), sizeBytes));
+        Archive archive = Archive.open(directory);
+        assertEquals(List.of(), archive.check());
+        assertThrows(ArchiveException.class, () -> archive.find(ids.getFirst()));
+        long keptMs = nowMs - archive.segments().getFirst().startMs();
+        assertTrue(hours > 12 || keptMs >= TimeUnit.HOURS.toMillis(hours) && keptMs < 2 * TimeUnit.HOURS.toMillis(hours), () -> keptMs + " ms are kept");
+        assertTrue(files("").stream().filter(file -> !file.toString().endsWith(".open")).mapToLong(file -> file.toFile().length()).sum() <= sizeBytes);
+        assertEquals(states.get(ids.size() - 20), state(restore(archive, ids.get(ids.size() - 20))));
+    }
+}

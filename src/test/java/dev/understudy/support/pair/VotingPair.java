@@ -1,0 +1,100 @@
+package dev.understudy.support.pair;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Two of our servers and a witness, who decide among themselves who is active. */
+public final class VotingPair extends Pair {
+    private static final String SECRET = "what nobody else knows, and is long enough\n";
+
+    private final Witness witness;
+    private final List<String> options;
+    private final String group;
+
+    /** @param options for both servers, beside those that say who belongs together */
+    public VotingPair(Database database, List<Member> members, Host third, List<String> options) {
+        super(database, members);
+        witness = new Witness(third);
+        this.options = List.copyOf(options);
+        group = Stream.concat(members.stream().map(Member::host), Stream.of(third))
+                .map(host -> host.name() + "=" + host.forMembers() + ":" + host.groupPort()).collect(Collectors.joining(","));
+    }
+
+    public Witness witness() {
+        return witness;
+    }
+
+    private List<String> ofGroup(Host host) throws IOException {
+        Path secret = host.runDirectory().resolve("secret");
+        if (!Files.exists(secret)) {
+            Files.writeString(secret, SECRET);
+            Files.setPosixFilePermissions(secret, java.nio.file.attribute.PosixFilePermissions.fromString("rw-------"));
+        }
+        return List.of("--server-name=" + host.name(), "--group=" + group, "--group-secret=" + secret);
+    }
+
+    private List<String> ofServer(Member member) throws IOException {
+        List<String> all = new ArrayList<>(options);
+        all.addAll(ofGroup(member.host()));
+        all.addAll(List.of("--failover=vote", "--sync-from=group"));
+        return all;
+    }
+
+    @Override
+    public void start() throws IOException {
+        witness.start(ofGroup(witness.host()));
+        for (Member member : members()) {
+            member.start(ofServer(member));
+        }
+        findActive();
+    }
+
+    /** They do that themselves: whoever writes finds out when. */
+    @Override
+    public void takeOver() {
+        swap();
+    }
+
+    /** On a busy machine they may have changed roles by themselves since the last fault. */
+    @Override
+    public void switchOver() throws IOException {
+        findActive();
+        active().control("understudy/switchover", database().name());
+        swap();
+    }
+
+    @Override
+    public void restartBackup() {
+        backup().start();
+    }
+
+    /** It finds out by itself that there is another active server. */
+    @Override
+    public void reconcileBackup() {
+        if (!backup().isRunning()) {
+            throw new Trouble("the server that was cut off has ended: " + backup());
+        }
+    }
+
+    @Override
+    public void restartBoth() {
+        members().forEach(Member::start);
+        findActive();
+    }
+
+    @Override
+    public String toString() {
+        return super.toString() + "\n" + witness;
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        witness.close();
+    }
+}

@@ -1,0 +1,42 @@
+package dev.understudy.support.pair;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+
+/** Waiting for what other threads and processes do: ask again until it is so, or fail with what was seen. */
+public final class Waiting {
+    private static final Duration PAUSE = Duration.ofMillis(5);
+    /** For what takes moments on an idle machine. */
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    private Waiting() {
+    }
+
+    /** Returns when the condition holds; after the limit it fails with the description. An exception of input or output counts as not yet, and is told then. */
+    public static void until(Duration limit, Callable<Boolean> condition, Supplier<String> description) {
+        try {
+            Awaitility.await().pollInSameThread().dontCatchUncaughtExceptions().ignoreExceptionsInstanceOf(IOException.class)
+                    .pollDelay(Duration.ZERO).pollInterval(PAUSE).atMost(limit).until(condition);
+        } catch (ConditionTimeoutException e) {
+            throw new Trouble("not within " + limit.toMillis() + " ms: " + description.get(), e.getCause());
+        }
+    }
+
+    /** The same, for what takes moments. */
+    public static void until(String what, Callable<Boolean> condition) {
+        until(LIMIT, condition, () -> what);
+    }
+
+    public static void pause(long milliseconds) {
+        try {
+            Thread.sleep(milliseconds);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Trouble("interrupted", e);
+        }
+    }
+}

@@ -156,6 +156,10 @@ public final class Verifier implements AutoCloseable {
         if (isThorough && !others.isEmpty()) {
             present.scan(() -> true);
         }
+        if (present.isReady()) {
+            // Even with nobody to compare with, the digest must not keep old commits in memory.
+            present.current();
+        }
         Map<String, Comparison> round = new TreeMap<>();
         if (!others.isEmpty() && isReady(present)) {
             others.forEach((server, channel) -> round.put(server, compare(server, channel, present, isThorough)));

@@ -46,6 +46,7 @@ public final class FleetBench {
                 works.add(new FleetWork(setting, size, model, true));
             }
             works.add(new SiteWork(setting, size));
+            works.add(new ArchiveWork(setting, size));
         }
         System.exit(Bench.run(rest, works, ""));
     }

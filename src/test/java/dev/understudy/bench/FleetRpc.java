@@ -10,8 +10,11 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** A blocking connection to one database, for the requests of the fleet benchmark that are not measured. Single quotes stand for double ones. */
 final class FleetRpc implements AutoCloseable {
@@ -26,10 +29,18 @@ final class FleetRpc implements AutoCloseable {
 
     /** Returns the result; an error is thrown. */
     JsonNode call(String method, String params) throws IOException {
-        ByteBuffer request = StandardCharsets.UTF_8.encode(("{'id':0,'method':'" + method + "','params':" + params + "}").replace('\'', '"'));
-        while (request.hasRemaining()) {
-            channel.write(request);
+        send("{'id':0,'method':'" + method + "','params':" + params + "}");
+        return receive(method);
+    }
+
+    private void send(String requests) throws IOException {
+        ByteBuffer bytes = StandardCharsets.UTF_8.encode(requests.replace('\'', '"'));
+        while (bytes.hasRemaining()) {
+            channel.write(bytes);
         }
+    }
+
+    private JsonNode receive(String method) throws IOException {
         if (replies == null) {
             replies = Json.MAPPER.createParser(Channels.newInputStream(channel));
         }
@@ -43,8 +54,20 @@ final class FleetRpc implements AutoCloseable {
         return reply.get("result");
     }
 
+    /** Sends several transactions before it reads their results. */
+    void transactAll(List<String> transactions) throws IOException {
+        send(IntStream.range(0, transactions.size())
+                .mapToObj(i -> "{'id':" + i + ",'method':'transact','params':['" + database + "'," + transactions.get(i) + "]}").collect(Collectors.joining()));
+        for (int i = 0; i < transactions.size(); i++) {
+            checked(receive("transact"));
+        }
+    }
+
     JsonNode transact(String operations) throws IOException {
-        JsonNode results = call("transact", "['" + database + "'," + operations + "]");
+        return checked(call("transact", "['" + database + "'," + operations + "]"));
+    }
+
+    private static JsonNode checked(JsonNode results) throws IOException {
         for (JsonNode result : results) {
             if (result.has("error")) {
                 throw new IOException("transact: " + result);

@@ -112,6 +112,10 @@ final class FleetSite {
     void addPort() {
         int number = newPorts++;
         String datapath = datapaths.get(FleetCloud.datapathNames(random.nextInt(cloud.hypervisors())).getLast()).get("_uuid").toString();
+        fleet.use(northd, client -> client.transact(newPort(number, datapath)));
+    }
+
+    static String newPort(int number, String datapath) {
         StringBuilder operations = new StringBuilder("""
                 {'op':'insert','table':'Port_Binding','row':{'logical_port':'new-%d','datapath':%s,'tunnel_key':%d,'mac':'fa:16:3e:00:00:01 10.0.1.99'}}"""
                 .formatted(number, datapath, FIRST_FREE_KEY + number));
@@ -121,7 +125,7 @@ final class FleetSite {
                     'match':'arp.tpa == 10.0.1.99 && arp.op == 1 && reg1 == %d','actions':'eth.dst = eth.src; arp.op = 2; flags.loopback = 1; output;',
                     'external_ids':['map',[['source','northd.c:9000'],['stage-name','ls_in_arp_rsp']]]}}""".formatted(datapath, flow, number));
         }
-        fleet.use(northd, client -> client.transact(operations.toString()));
+        return operations.toString();
     }
 
     /** A hypervisor renews a MAC binding of a tenant's router. The timestamp lets the other clients measure the delivery. */

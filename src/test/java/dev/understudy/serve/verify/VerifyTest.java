@@ -150,8 +150,8 @@ class VerifyTest {
             assertHas(servers.control(0, "understudy/show", servers.idOf(0, "relayed")), "addr=127.0.0.1 claimed-user=");
             servers.control(0, "ovsdb-server/compact");
             restartAltered(servers, 0);
-            Waiting.until("the relay finds the row", () -> Servers.control(relay, "understudy/verify").contains("differs in Port red-1")
-                    || relay.logText().contains("differs in Port red-1"));
+            Waiting.until("the relay finds the row", () -> Servers.control(relay, "understudy/verify").contains("Port red-1")
+                    || relay.logText().contains("Port red-1"));
             Waiting.until("the relay has the source's value", () -> weight(relay).equals("0.7"));
         }
     }

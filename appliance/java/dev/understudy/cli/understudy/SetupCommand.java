@@ -134,8 +134,8 @@ final class SetupCommand {
                 "# Memory: at most 35 % of the machine. For another limit: -J-Xmx4g"));
         NextSteps steps = new NextSteps(name);
         if (model == DeploymentModel.WITNESS) {
-            model.check(tlsFiles());
             lines.add(Instance.WITNESS);
+            readTls(lines);
             lines.addAll(group(steps));
             write(lines);
             steps.print();

@@ -7,6 +7,7 @@ import dev.understudy.cli.LocalManuals;
 import dev.understudy.cli.LogOptions;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.OptionParser;
+import dev.understudy.cli.TlsOptions;
 import dev.understudy.net.group.GroupException;
 import dev.understudy.net.group.GroupSettings;
 import dev.understudy.net.group.MemberAddress;
@@ -26,6 +27,7 @@ final class WitnessOptions {
     private final String program;
     private final LogOptions logging;
     private final DaemonOptions daemon;
+    private final TlsOptions tls = new TlsOptions();
     private String name;
     private String members;
     private String secret;
@@ -50,6 +52,7 @@ final class WitnessOptions {
                 Option.flag("no-self-repair", () -> repairsItself = false).yielding()));
         options.addAll(daemon.options());
         options.addAll(logging.options());
+        tls.options().forEach(option -> options.add(option.yielding()));
         options.add(Option.answer("help", 'h', () -> LocalManuals.of(MANUAL, program, directories)));
         options.add(Option.answer("version", 'V', () -> Version.lines(program)));
         return options;
@@ -69,7 +72,7 @@ final class WitnessOptions {
         Path directory = operands.isEmpty() ? directories.database().resolve(name + ".vote") : Path.of(operands.getFirst());
         Path control = "none".equals(unixctl) ? null
                 : directories.run().resolve(unixctl == null ? program + "." + ProcessHandle.current().pid() + ".ctl" : unixctl).toAbsolutePath();
-        return new WitnessSettings(group, electorate, directory.toAbsolutePath(), daemon, control, repairsItself);
+        return new WitnessSettings(group, electorate, directory.toAbsolutePath(), daemon, control, repairsItself, tls.settings());
     }
 
     private static void demand(String option, String value, String what) {

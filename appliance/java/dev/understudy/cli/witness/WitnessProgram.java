@@ -13,6 +13,9 @@ import dev.understudy.net.group.GroupException;
 import dev.understudy.net.group.GroupListener;
 import dev.understudy.net.group.Publication;
 import dev.understudy.net.group.Suspicion;
+import dev.understudy.net.tls.Tls;
+import dev.understudy.net.tls.TlsContext;
+import dev.understudy.net.tls.TlsSettings;
 import dev.understudy.pair.vote.VoteSettings;
 import dev.understudy.pair.vote.VotedRegisters;
 import dev.understudy.server.control.Command;
@@ -24,6 +27,7 @@ import dev.understudy.server.control.Version;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,10 +76,23 @@ final class WitnessProgram {
 
     private Group join(WitnessSettings settings) {
         try {
-            return daemon.teardown().add(Group.open(settings.group(), null, () -> PUBLICATION));
+            return daemon.teardown().add(Group.open(settings.group(), certificates(settings.tls()), () -> PUBLICATION));
         } catch (GroupException e) {
             throw new FatalException(e.getMessage(), e);
         }
+    }
+
+    /** Null if it has none. Renewed files are read at the next connection. */
+    private static Supplier<TlsContext> certificates(TlsSettings settings) {
+        if (settings.privateKey() == null && settings.certificate() == null && settings.trust() == null) {
+            return null;
+        }
+        Tls tls = new Tls(Runnable::run);
+        tls.configure(settings);
+        if (tls.obstacle() != null) {
+            throw new FatalException(tls.obstacle());
+        }
+        return tls::current;
     }
 
     private VotedRegisters vote(WitnessSettings settings) {

@@ -11,7 +11,7 @@ public record Provenance(long dateMs, String client, String comment) {
     /** For a transaction that leaves no record. */
     public static final Provenance NONE = new Provenance(0, "", "");
     /** The comment of the change by which a server takes back what it had shown as committed. */
-    public static final String ROLLBACK = "took back the transactions that the active server does not have";
+    public static final String ROLLBACK = "took back the transactions that the database no longer has";
 
     public boolean isRollback() {
         return client.isEmpty() && comment.equals(ROLLBACK);

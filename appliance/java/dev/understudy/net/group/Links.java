@@ -1,9 +1,11 @@
 package dev.understudy.net.group;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.net.SocketException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
@@ -11,6 +13,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLHandshakeException;
 
 /** All connections of this member that carry messages of JGroups, and how such connections are made. Any thread may call. */
 final class Links {
@@ -66,7 +69,10 @@ final class Links {
         } catch (IOException | RuntimeException problem) {
             boolean late = plain.isClosed();
             closeQuietly(plain);
-            if (!late) {
+            if (problem instanceof SSLHandshakeException && !(problem.getCause() instanceof EOFException || problem.getCause() instanceof SocketException)) {
+                complaints.about(to.toString(), "the server at " + text(to) + " fails the TLS handshake (" + problem.getMessage()
+                        + "); all members, witnesses too, need certificates of one CA, or none");
+            } else if (!late) {
                 complaints.about(to.toString(), "the server at " + text(to) + " " + problem.getMessage());
             }
             throw problem;

@@ -6,6 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
 import java.math.BigInteger;
+import java.security.AlgorithmParameters;
 import java.security.InvalidAlgorithmParameterException;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
@@ -16,6 +17,7 @@ import java.security.SignatureException;
 import java.security.SignatureSpi;
 import java.security.interfaces.RSAPrivateCrtKey;
 import java.security.spec.AlgorithmParameterSpec;
+import java.security.spec.InvalidParameterSpecException;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
 import java.util.Set;
@@ -74,6 +76,7 @@ final class OpenSslRsa implements RSAPrivateCrtKey {
 
         private OpenSslRsa key;
         private MessageDigest digest;
+        private AlgorithmParameters chosen;
 
         @Override
         protected void engineSetParameter(AlgorithmParameterSpec parameters) throws InvalidAlgorithmParameterException {
@@ -83,12 +86,20 @@ final class OpenSslRsa implements RSAPrivateCrtKey {
             }
             try {
                 digest = MessageDigest.getInstance(pss.getDigestAlgorithm());
-            } catch (NoSuchAlgorithmException e) {
+                chosen = AlgorithmParameters.getInstance("RSASSA-PSS");
+                chosen.init(pss);
+            } catch (NoSuchAlgorithmException | InvalidParameterSpecException e) {
                 throw new InvalidAlgorithmParameterException(e);
             }
             if (pss.getSaltLength() != digest.getDigestLength()) {
                 throw new InvalidAlgorithmParameterException("not the salt length of TLS");
             }
+        }
+
+        /** TLS offers RSA-PSS only if the first provider answers this. */
+        @Override
+        protected AlgorithmParameters engineGetParameters() {
+            return chosen;
         }
 
         @Override

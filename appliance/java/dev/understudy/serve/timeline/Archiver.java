@@ -3,6 +3,7 @@ package dev.understudy.serve.timeline;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.monitor.HistoryCursor;
 import dev.understudy.data.monitor.HistorySnapshot;
+import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.ServiceModel;
@@ -22,6 +23,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
@@ -29,6 +31,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -75,7 +78,8 @@ public final class Archiver implements AutoCloseable {
     private boolean hasDirectory;
     private CompletableFuture<Void> snapshot = CompletableFuture.completedFuture(null);
 
-    private record Source(ServedDatabase database, HistoryCursor cursor) {}
+    /** @param lastChange as in {@link Continuation}; null before the first steps */
+    private record Source(ServedDatabase database, HistoryCursor cursor, AtomicReference<UuidAtom> lastChange) {}
 
     /** @param file the database's */
     public Archiver(Path directory, Path file, ArchiveLimits limits, WorkerThreads threads) {
@@ -89,7 +93,7 @@ public final class Archiver implements AutoCloseable {
 
     /** Archives this database from now on. A conversion brings another one. */
     public void follow(ServedDatabase database) {
-        sources.add(new Source(database, new HistoryCursor(database.history())));
+        sources.add(new Source(database, new HistoryCursor(database.history()), new AtomicReference<>()));
         database.observe(changes -> {
             if (database.history().head().sequence() % BATCH_TRANSACTIONS == 0) {
                 runSoon();
@@ -147,6 +151,7 @@ public final class Archiver implements AutoCloseable {
             Source last = sources.getLast();
             sources.removeIf(each -> each != last && each != sources.getLast());
             last.cursor().skipAll();
+            last.lastChange().set(UuidAtom.ZERO);
         }
         runSoon();
     }
@@ -237,8 +242,11 @@ public final class Archiver implements AutoCloseable {
             steps = source.cursor().peek(moment.commit());
             contents = moment.snapshot();
         }
-        new Continuation(writer, steps, contents, new Pace(() -> noteProgress(progressMs, true))).append(isSettled);
+        Continuation continuation = new Continuation(writer, steps, contents, Objects.requireNonNullElse(source.lastChange().get(), steps.start()),
+                new Pace(() -> noteProgress(progressMs, true)));
+        continuation.append(isSettled);
         writer.flush();
+        source.lastChange().set(continuation.lastChange(steps.list().size()));
         source.cursor().pass(steps);
         isLinked = steps.end().equals(writer.end());
         if (isSnapshotDue && isLinked && writer.needsSnapshot()) {

@@ -5,7 +5,12 @@ import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.monitor.HistoryCursor;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.archive.Archive;
+import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.store.archive.ArchiveWriter;
+import dev.understudy.store.archive.NetDeltas;
+import dev.understudy.store.archive.RowDelta;
+import dev.understudy.store.archive.RowParser;
 import dev.understudy.store.archive.Segment;
 import dev.understudy.store.archive.TransactionId;
 import dev.understudy.store.record.HashChain;
@@ -13,6 +18,7 @@ import dev.understudy.store.record.Pace;
 import dev.understudy.store.record.PastRows;
 import dev.understudy.store.record.Position;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 
@@ -21,8 +27,9 @@ import java.util.Objects;
  * are skipped until one follows the archive's end. If none can any more, the archive gets a gap.
  *
  * @param contents the database after the steps; may be null if they are {@linkplain #isPlain plain}
+ * @param lastChange the id of the last transaction before the steps that changed rows, as far as it is known
  */
-record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSnapshot contents, Pace pace) {
+record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSnapshot contents, UuidAtom lastChange, Pace pace) {
     /** Whether the steps follow the archive's end one by one. */
     static boolean isPlain(ArchiveWriter writer, HistoryCursor.Steps steps) {
         return steps.start().equals(writer.end()) && steps.list().stream().allMatch(step -> step.provenance() != null);
@@ -37,7 +44,7 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
                 continue;
             } else if (step.provenance() != null) {
                 if (link(i, step.provenance().dateMs() > writer.endMs())) {
-                    writer.append(step.id(), id(step), step.provenance(), step.changes());
+                    writer.append(step.id(), id(step.id(), step.provenance()), step.provenance(), RowDelta.of(step.changes()));
                 }
             } else if (step.id().equals(step.parent()) && step.changes().isPersistent()) {
                 // A fresh copy has corrected the contents.
@@ -53,8 +60,14 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
     }
 
     /** A rollback leads to an earlier position, whose id is taken. */
-    private static String id(HistoryCursor.Step step) {
-        return TransactionId.of(step.provenance().isRollback() ? UuidAtom.of(step.id().high() ^ step.parent().high(), 0) : step.id());
+    private String id(UuidAtom after, Provenance provenance) {
+        return TransactionId.of(provenance.isRollback() ? UuidAtom.of(after.high() ^ writer.end().high(), 0) : after);
+    }
+
+    /** The id of the last transaction before a step that changed rows. A promotion's record changes none, and has no entry in the archive. */
+    UuidAtom lastChange(int step) {
+        return steps.list().subList(0, step).reversed().stream().filter(each -> !each.changes().isEmpty()).map(HistoryCursor.Step::id).findFirst()
+                .orElse(lastChange);
     }
 
     private UuidAtom before(int step) {
@@ -73,10 +86,39 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
             begin(step, Segment.Start.FIRST);
         } else if (step == 0 && isConversion()) {
             begin(step, Segment.Start.CONVERSION);
-        } else if (isNew) {
+        } else if (isNew && !rollBack(step)) {
             begin(step, Segment.Start.GAP);
         }
         return before(step).equals(writer.end());
+    }
+
+    /**
+     * The archive may be ahead of the database for good: after a forced promotion, a power failure, or a return to an older file. If it has the database's last
+     * transaction, it takes back the later ones. Returns whether it has.
+     */
+    private boolean rollBack(int step) throws IOException {
+        if (writer.end() == null) {
+            return false;
+        }
+        NetDeltas back;
+        try {
+            Archive archive = writer.read();
+            back = Timeline.netChanges(archive, archive.end(), archive.find(TransactionId.of(lastChange(step))).after(), new RowParser(contents.schema()));
+        } catch (ArchiveException unknown) {
+            return false;
+        }
+        if (back != null) {
+            Provenance provenance = new Provenance(Math.max(dateBefore(step), writer.endMs()), "", Provenance.ROLLBACK);
+            writer.append(before(step), id(before(step), provenance), provenance,
+                    back.rows().stream().sorted(Comparator.comparingInt(row -> row.table().index())).toList());
+        }
+        return back != null;
+    }
+
+    /** Just before the next transaction, or now if there is none. */
+    private long dateBefore(int step) {
+        return steps.list().stream().skip(step).map(HistoryCursor.Step::provenance).filter(Objects::nonNull).mapToLong(Provenance::dateMs)
+                .filter(ms -> ms > 0).map(ms -> ms - 1).findFirst().orElseGet(System::currentTimeMillis);
     }
 
     /** A conversion is a link of the hash chain, like a transaction. */
@@ -86,10 +128,7 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
     }
 
     private void begin(int step, Segment.Start start) throws IOException {
-        List<HistoryCursor.Step> later = steps.list().subList(step, steps.list().size());
-        long startMs = later.stream().map(HistoryCursor.Step::provenance).filter(Objects::nonNull).mapToLong(Provenance::dateMs).filter(ms -> ms > 0)
-                .map(ms -> ms - 1).findFirst().orElseGet(System::currentTimeMillis);
-        List<Changes> newestFirst = later.reversed().stream().map(HistoryCursor.Step::changes).toList();
-        writer.begin(start, before(step), startMs, contents.schema(), new PastRows(contents, newestFirst, pace), pace);
+        List<Changes> newestFirst = steps.list().stream().skip(step).map(HistoryCursor.Step::changes).toList().reversed();
+        writer.begin(start, before(step), dateBefore(step), contents.schema(), new PastRows(contents, newestFirst, pace), pace);
     }
 }

@@ -1,6 +1,5 @@
 package dev.understudy.store.archive;
 
-import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.SchemaReader;
@@ -16,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.function.LongSupplier;
@@ -172,12 +172,13 @@ public final class ArchiveWriter implements Closeable {
      *
      * @param after the id of the position after it
      * @param id as in {@link TransactionId}
+     * @param rows table by table
      */
-    public void append(UuidAtom after, String id, Provenance provenance, Changes changes) throws IOException {
+    public void append(UuidAtom after, String id, Provenance provenance, List<RowDelta> rows) throws IOException {
         if (open.segment().count() == 0) {
             openedMs = dateMs.getAsLong();
         }
-        open.add(after, id, provenance, RowDelta.of(changes));
+        open.add(after, id, provenance, rows);
         if (limits.isFull(open.segment(), 0, openedMs, openedMs)) {
             roll();
         }
@@ -192,6 +193,12 @@ public final class ArchiveWriter implements Closeable {
             }
         }
         retention.removeOld(dateMs.getAsLong());
+    }
+
+    /** The archive with all that has been added. */
+    public Archive read() throws IOException {
+        flush();
+        return Archive.open(files.directory());
     }
 
     public boolean needsSnapshot() {

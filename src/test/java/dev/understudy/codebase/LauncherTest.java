@@ -98,7 +98,8 @@ class LauncherTest {
     @Test
     void theManualOfUnderstudyHasTheCommandsOfItsLauncher() {
         ManualCheck.commands("understudy", Section.Kind.COMMANDS, List.of("server", "tool", "client", "appctl", "witness", "setup", "remove", "migrate",
-                "status", "history", "promote", "demote", "switchover", "rejoin", "top", "clients", "mirror", "replay", "help"));
+                "status", "history", "promote", "demote", "switchover", "rejoin", "top", "clients", "mirror", "replay", "help",
+                "log", "show", "diff", "undo", "restore", "verify"));
     }
 
     @Test

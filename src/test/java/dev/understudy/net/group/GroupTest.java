@@ -198,7 +198,7 @@ class GroupTest {
         Group c = Group.open(lab.settings("c"), tls(foreign, "client"), () -> Publication.NONE);
         open.add(c);
         Lab.awaitAll(List.of(a, b));
-        lab.awaitRefusal("a", "");
+        lab.awaitRefusal("a", "fails the TLS handshake");
         assertEquals(Presence.UNSEEN, a.member("c").presence(), "its certificate is of another authority");
         assertEquals(Presence.UNSEEN, c.member("a").presence());
     }

@@ -91,7 +91,7 @@ class ArchiveTest {
             UuidAtom id = UuidAtom.of(random.nextLong(), random.nextLong());
             ids.add(TransactionId.of(id));
             states.add(state(Contents.of(database.snapshot())));
-            writer.append(id, ids.getLast(), new Provenance(nowMs, "", ""), changes);
+            writer.append(id, ids.getLast(), new Provenance(nowMs, "", ""), RowDelta.of(changes));
             writer.flush();
         }
         if (writer.needsSnapshot()) {

@@ -47,7 +47,8 @@ public final class VotingPair extends Pair {
 
     @Override
     public void start() throws IOException {
-        witness.start(ofGroup(witness.host()));
+        Stream<String> certificates = options.stream().filter(option -> option.matches("--(private-key|certificate|ca-cert)=.*"));
+        witness.start(Stream.concat(ofGroup(witness.host()).stream(), certificates).toList());
         for (Member member : members()) {
             member.start(ofServer(member));
         }

@@ -1,0 +1,28 @@
+package dev.understudy.endtoend;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.understudy.support.Certificates;
+import dev.understudy.support.pair.VotingPair;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A pair with a witness whose servers have certificates for their clients, and so use them in the group too. */
+class CertifiedGroupTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void aWitnessWithACertificateLetsThePairFailOver() throws IOException {
+        try (PairStage stage = new PairStage(directory)) {
+            VotingPair pair = stage.votingPair(Certificates.makeWithRsa(directory).options("server").toArray(String[]::new));
+            PairStage.write(pair.active(), 1, 3);
+            pair.active().kill();
+            pair.takeOver();
+            pair.awaitWritable();
+            assertEquals(PairStage.numbers(1, 3), PairStage.serials(pair.active()));
+        }
+    }
+}

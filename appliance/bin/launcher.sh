@@ -104,8 +104,9 @@ link_names() {
 
 # Sets detaching and monitoring to yes or no: whether the arguments ask for --detach and for --monitor (or an unambiguous
 # prefix of it), and not only for help or the version. And in_group and in_cluster: whether they name a group, and the file of a clustered database.
+# And is_large: whether they name a file of more than large_file_mib.
 read_daemon_options() {
-    detaching=no monitoring=no in_group=no in_cluster=no
+    detaching=no monitoring=no in_group=no in_cluster=no is_large=no
     for argument in "$@"; do
         case $argument in
             --) break ;;
@@ -113,6 +114,7 @@ read_daemon_options() {
             --group | --group=*) in_group=yes ;;
             [!-]*)
                 [ ! -f "$argument" ] || ! IFS= read -r first < "$argument" || case $first in "OVSDB CLUSTER "*) in_cluster=yes ;; esac
+                [ ! -f "$argument" ] || [ -z "$(find -H "$argument" -size "+${large_file_mib}M" 2> /dev/null)" ] || is_large=yes
                 ;;
             --m | --mo | --mon | --moni | --monit | --monito | --monitor) monitoring=yes ;;
             -h | -V | --h | --he | --hel | --help | --vers | --versi | --versio | --version)
@@ -226,6 +228,7 @@ cluster="$cluster -XX:CompileCommand=CompileThresholdScaling,sun.security.provid
 # The heap's share of the memory. OVN's two servers usually share a host or a container, and both must fit, with what a JVM needs beside its heap.
 shared_heap_percent=35
 own_heap_percent=70
+young="-XX:NewSize=21m -XX:MaxNewSize=64m"
 
 # Whether this process's own control group has a memory limit. A container may see its group as the root.
 has_memory_limit() {
@@ -251,7 +254,23 @@ limit_heap() {
     if [ "${UNDERSTUDY_OWN_CGROUP:-}" = yes ] && has_memory_limit; then percent=$own_heap_percent; fi
     server="$server -XX:MaxRAMPercentage=$percent"
     # Pauses, and the memory that garbage passes through, shall not grow with the database. Of a heap that the user has made small this would take too much.
-    case ${UNDERSTUDY_JVM_OPTIONS:-} in *-Xm* | *Size=* | *RAM*) ;; *) server="$server -XX:NewSize=21m -XX:MaxNewSize=64m" ;; esac
+    case ${UNDERSTUDY_JVM_OPTIONS:-} in *-Xm* | *Size=* | *RAM*) ;; *) server="$server $young" ;; esac
+}
+
+# From this size of a database file on, a full collection by Serial would stop the server for long enough to cause a failover.
+large_file_mib=400
+
+# Gives G1 to a server whose user asks for it, and to one with a large database unless its user has chosen or tuned a collector.
+choose_collector() {
+    case ${UNDERSTUDY_JVM_OPTIONS:-} in
+        *+UseG1GC*) ;;
+        *+Use*GC* | *HeapFreeRatio*) return ;;
+        *) [ "$is_large" = yes ] || return 0 ;;
+    esac
+    server="$server -XX:-UseSerialGC -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -Dunderstudy.g1=true"
+    # G1 would mark without a rest in a heap that is kept as tight as Serial's. The free part is not resident.
+    server="$server -XX:MinHeapFreeRatio=60 -XX:MaxHeapFreeRatio=70 -XX:InitiatingHeapOccupancyPercent=70"
+    young="-XX:NewSize=128m -XX:MaxNewSize=128m"
 }
 
 # A witness: its heap holds next to nothing, and what it does it does in a moment. With -Xms8m the JVM does not start, as the package's archive has no room then.
@@ -279,6 +298,7 @@ launch() {
             cache=server.aot
             [ "$in_cluster" = no ] || cache=cluster.aot server="$server $cluster"
             [ "$in_group" = no ] || cache=member.aot
+            choose_collector
             limit_heap
             start "$cache" dev.understudy.cli.server.ServerMain "$server" "$@"
             ;;

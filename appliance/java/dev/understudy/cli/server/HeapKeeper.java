@@ -9,7 +9,8 @@ import org.slf4j.LoggerFactory;
  * Keeps the memory of the process near what lives in it. The Serial collector enlarges the old generation for as long as it may instead of collecting it, so a
  * database whose rows change all day would take most of the machine's memory. This asks for a full collection when the heap has doubled, and after peaks.
  * A full collection stops the server, so there is none in the first minute, when clients come back, unless the heap doubles.
- */
+  * G1, which large databases get, collects beside the server. It reserves far more than it touches, so there the heap's size is what is in use.
+  */
 final class HeapKeeper {
     /** How often the heap is looked at, in milliseconds. */
     static final long LOOK_INTERVAL_MS = 5_000;
@@ -24,7 +25,10 @@ final class HeapKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger("memory");
 
-    private long limitBytes;
+    /** Set by the launcher together with the collector. Asking the JVM would load its management classes. */
+        private static final boolean IS_CONCURRENT = Boolean.getBoolean("understudy.g1");
+
+        private long limitBytes;
     private long liveBytes;
     /** How many more looks are left until the heap is collected whatever its size; 0 when it need not be. */
     private int looksLeft;
@@ -49,7 +53,7 @@ final class HeapKeeper {
                 Thread.sleep(LOOK_INTERVAL_MS);
                 server.awaitSteady();
                 Runtime runtime = Runtime.getRuntime();
-                new HeapKeeper(runtime.totalMemory() - runtime.freeMemory(), runtime.totalMemory()).keep(runtime, server);
+                new HeapKeeper(usedBytes(runtime), heapBytes(runtime)).keep(runtime, server);
             } catch (InterruptedException e) {
                 LOG.debug("the heap is no longer looked after");
             }
@@ -61,20 +65,31 @@ final class HeapKeeper {
         while (true) {
             long commits = server.commitCount();
             Thread.sleep(LOOK_INTERVAL_MS);
-            long before = runtime.totalMemory();
+            long before = heapBytes(runtime);
             long droppedDirectBytes = Monitors.droppedDirectBytes();
             if (isDue(before, droppedDirectBytes - freedDirectBytes, server.commitCount() != commits)) {
                 freedDirectBytes = droppedDirectBytes;
                 System.gc();
-                long after = runtime.totalMemory();
-                collected(after - runtime.freeMemory(), after);
+                if (IS_CONCURRENT) {
+                                    Thread.sleep(LOOK_INTERVAL_MS); // G1 has only marked so far. Its next pauses free the garbage.
+                                }
+                                long after = heapBytes(runtime);
+                                collected(usedBytes(runtime), after);
                 LOG.debug("collected a heap of {} MiB, which is now of {} MiB", before >> 20, after >> 20);
             }
         }
     }
 
-    /**
-     * Looks at a heap of this size; returns whether a full collection is due.
+    private static long usedBytes(Runtime runtime) {
+            return runtime.totalMemory() - runtime.freeMemory();
+        }
+
+        private static long heapBytes(Runtime runtime) {
+            return IS_CONCURRENT ? usedBytes(runtime) : runtime.totalMemory();
+        }
+
+        /**
+         * Looks at a heap of this size; returns whether a full collection is due.
      *
      * @param releasedBytes what has been released outside the heap since the last collection
      * @param isBusy whether anything was committed since the last look

@@ -315,7 +315,11 @@ launch() {
             case "$*" in *ssl:*) cache=client-tls.aot tool="$tool -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining" ;; esac
             start "$cache" dev.understudy.cli.client.ClientMain "$tool" "$@"
             ;;
-        understudy) start understudy.aot dev.understudy.cli.understudy.UnderstudyMain "$tool" "$@" ;;
+        understudy)
+            # A restore reads a whole database, which is long enough for the second compiler.
+            [ "$1" != restore ] || tool="$tool -XX:TieredStopAtLevel=4"
+            start understudy.aot dev.understudy.cli.understudy.UnderstudyMain "$tool" "$@"
+            ;;
         # It reads the logs of clusters with what would otherwise make the JVM complain.
         tool) start tool.aot dev.understudy.cli.tool.ToolMain "$tool --sun-misc-unsafe-memory-access=allow" "$@" ;;
         appctl)

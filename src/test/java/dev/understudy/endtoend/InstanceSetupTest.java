@@ -80,7 +80,7 @@ class InstanceSetupTest {
         assertTrue(said.contains("'a/b' is no name") && said.contains("one.conf is there already") && said.contains("'some' is none of alone, pair")
                 && said.contains("'/nowhere': no such file") && said.contains("port 6641 is that of the instance one") && said.contains("'70000' is no port")
                 && said.contains("not reached yet: 127.0.0.1:" + partner + ": Connection refused") && said.contains("yes or no?"), said);
-        assertEquals(List.of("--remote=ptcp:" + port, "--server-name=" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip(),
+        assertEquals(List.of("--archive", "--remote=ptcp:" + port, "--server-name=" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip(),
                 "--sync-from=tcp:127.0.0.1:" + partner, "--active", "--pair-model=clustered"), options("two"));
     }
 

@@ -9,8 +9,8 @@ import org.slf4j.LoggerFactory;
  * Keeps the memory of the process near what lives in it. The Serial collector enlarges the old generation for as long as it may instead of collecting it, so a
  * database whose rows change all day would take most of the machine's memory. This asks for a full collection when the heap has doubled, and after peaks.
  * A full collection stops the server, so there is none in the first minute, when clients come back, unless the heap doubles.
-  * G1, which large databases get, collects beside the server. It reserves far more than it touches, so there the heap's size is what is in use.
-  */
+ * G1, which large databases get, collects beside the server. It reserves far more than it touches, so there the heap's size is what is in use.
+ */
 final class HeapKeeper {
     /** How often the heap is looked at, in milliseconds. */
     static final long LOOK_INTERVAL_MS = 5_000;
@@ -24,11 +24,10 @@ final class HeapKeeper {
     static final long RELEASED_BYTES = 64L << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger("memory");
-
     /** Set by the launcher together with the collector. Asking the JVM would load its management classes. */
-        private static final boolean IS_CONCURRENT = Boolean.getBoolean("understudy.g1");
+    private static final boolean IS_CONCURRENT = Boolean.getBoolean("understudy.g1");
 
-        private long limitBytes;
+    private long limitBytes;
     private long liveBytes;
     /** How many more looks are left until the heap is collected whatever its size; 0 when it need not be. */
     private int looksLeft;
@@ -71,25 +70,25 @@ final class HeapKeeper {
                 freedDirectBytes = droppedDirectBytes;
                 System.gc();
                 if (IS_CONCURRENT) {
-                                    Thread.sleep(LOOK_INTERVAL_MS); // G1 has only marked so far. Its next pauses free the garbage.
-                                }
-                                long after = heapBytes(runtime);
-                                collected(usedBytes(runtime), after);
+                    Thread.sleep(LOOK_INTERVAL_MS); // G1 has only marked so far. Its next pauses free the garbage.
+                }
+                long after = heapBytes(runtime);
+                collected(usedBytes(runtime), after);
                 LOG.debug("collected a heap of {} MiB, which is now of {} MiB", before >> 20, after >> 20);
             }
         }
     }
 
     private static long usedBytes(Runtime runtime) {
-            return runtime.totalMemory() - runtime.freeMemory();
-        }
+        return runtime.totalMemory() - runtime.freeMemory();
+    }
 
-        private static long heapBytes(Runtime runtime) {
-            return IS_CONCURRENT ? usedBytes(runtime) : runtime.totalMemory();
-        }
+    private static long heapBytes(Runtime runtime) {
+        return IS_CONCURRENT ? usedBytes(runtime) : runtime.totalMemory();
+    }
 
-        /**
-         * Looks at a heap of this size; returns whether a full collection is due.
+    /**
+     * Looks at a heap of this size; returns whether a full collection is due.
      *
      * @param releasedBytes what has been released outside the heap since the last collection
      * @param isBusy whether anything was committed since the last look

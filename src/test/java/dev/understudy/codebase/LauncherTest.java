@@ -51,23 +51,23 @@ class LauncherTest {
     }
 
     @Test
-        void aLargeDatabaseGetsG1UnlessTheUserHasChosenACollector() throws Exception {
-            String java = javaSaying("25", "for argument; do echo \"<$argument>\"; done").toString();
-            Path small = Files.writeString(directory.resolve("small.db"), "OVSDB JSON\n");
-            Path large = Files.writeString(directory.resolve("large.db"), "OVSDB JSON\n");
-            try (RandomAccessFile file = new RandomAccessFile(large.toFile(), "rw")) {
-                file.setLength(401L << 20);
-            }
-            String g1 = "<-XX:-UseSerialGC>\n<-XX:+UseG1GC>";
-            assertFalse(run(Map.of("UNDERSTUDY_JAVA", java), "ovsdb-server", small.toString()).output().contains(g1));
-            assertTrue(run(Map.of("UNDERSTUDY_JAVA", java), "ovsdb-server", large.toString(), small.toString()).output().contains(g1));
-            assertTrue(run(Map.of("UNDERSTUDY_JAVA", java, "UNDERSTUDY_JVM_OPTIONS", "-XX:+UseG1GC"), "ovsdb-server", small.toString()).output().contains(g1));
-            Map<String, String> another = Map.of("UNDERSTUDY_JAVA", java, "UNDERSTUDY_JVM_OPTIONS", "-XX:-UseSerialGC -XX:+UseZGC");
-            assertFalse(run(another, "ovsdb-server", large.toString()).output().contains(g1));
+    void aLargeDatabaseGetsG1UnlessTheUserHasChosenACollector() throws Exception {
+        String java = javaSaying("25", "for argument; do echo \"<$argument>\"; done").toString();
+        Path small = Files.writeString(directory.resolve("small.db"), "OVSDB JSON\n");
+        Path large = Files.writeString(directory.resolve("large.db"), "OVSDB JSON\n");
+        try (RandomAccessFile file = new RandomAccessFile(large.toFile(), "rw")) {
+            file.setLength(401L << 20);
         }
+        String g1 = "<-XX:-UseSerialGC>\n<-XX:+UseG1GC>";
+        assertFalse(run(Map.of("UNDERSTUDY_JAVA", java), "ovsdb-server", small.toString()).output().contains(g1));
+        assertTrue(run(Map.of("UNDERSTUDY_JAVA", java), "ovsdb-server", large.toString(), small.toString()).output().contains(g1));
+        assertTrue(run(Map.of("UNDERSTUDY_JAVA", java, "UNDERSTUDY_JVM_OPTIONS", "-XX:+UseG1GC"), "ovsdb-server", small.toString()).output().contains(g1));
+        Map<String, String> another = Map.of("UNDERSTUDY_JAVA", java, "UNDERSTUDY_JVM_OPTIONS", "-XX:-UseSerialGC -XX:+UseZGC");
+        assertFalse(run(another, "ovsdb-server", large.toString()).output().contains(g1));
+    }
 
-        @Test
-        void theProgramIsCalledWhatTheUserCalledIt() throws Exception {
+    @Test
+    void theProgramIsCalledWhatTheUserCalledIt() throws Exception {
         Path home = javaSaying("25", "for argument; do echo \"<$argument>\"; done");
         Path link = Files.createSymbolicLink(directory.resolve("ovsdb-server-sb"), bin.resolve("ovsdb-server"));
         Outcome outcome = run(Map.of("UNDERSTUDY_JAVA", home + "/bin/java"), link, List.of());

@@ -267,9 +267,9 @@ public final class ClusterFile implements AutoCloseable {
         return next;
     }
 
-    /** The name that {@link #prepare} uses. */
+    /** The name that {@link #prepare} uses. It is hidden, because start scripts run {@code chmod DIRECTORY/*}, which fails if a file goes away meanwhile. */
     public Path unfinished(String ending) {
-        return path.resolveSibling(path.getFileName() + ending);
+        return path.resolveSibling("." + path.getFileName() + ending);
     }
 
     /**

@@ -34,7 +34,7 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 
 /** The snapshot in a member's database file. A new one is written as a standalone file beside that, turned into a member's file, and renamed. */
 final class FileSnapshots implements Snapshots {
-    private static final String COMPACTED = ".tmp";
+    static final String COMPACTED = ".tmp";
     private static final String RECEIVED = ".received.tmp";
     /** How often a compaction copies and syncs the entries that came meanwhile, before writes have to wait for the rest. */
     private static final int CATCH_UP_ROUNDS = 2;

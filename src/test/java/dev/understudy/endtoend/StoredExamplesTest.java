@@ -144,7 +144,7 @@ class StoredExamplesTest {
         byte[] converted = Files.readAllBytes(directory.resolve("cluster/2.db"));
         Program.of("rm", "-r", "cluster").in(directory).output();
         unpack(version, "cluster");
-        Files.write(directory.resolve("cluster/1.db.converted.tmp"), Arrays.copyOf(converted, converted.length / 2));
+        Files.write(directory.resolve("cluster/.1.db.converted.tmp"), Arrays.copyOf(converted, converted.length / 2));
         Files.write(directory.resolve("cluster/2.db"), converted);
         Program.of("find", "cluster/2.db.raft", "-name", "snapshot*", "-delete").in(directory).output();
         try (ServerProcess one = serve("c1", "cluster/1.db"); ServerProcess two = serve("c2", "cluster/2.db")) {
@@ -153,6 +153,7 @@ class StoredExamplesTest {
             }
         }
         assertEquals("1.db\n2.db\n3.db\n3.db.raft\n", Program.of("ls", "cluster").in(directory).output());
+        assertFalse(Files.exists(directory.resolve("cluster/.1.db.converted.tmp")));
     }
 
     @ParameterizedTest

@@ -82,7 +82,8 @@ class JoinAndRepairTest {
             int joined = cluster.join();
             assertEquals(WRITTEN, cluster.entries(joined));
             cluster.server(0).awaitLog("is damaged; writing another snapshot");
-            assertFalse(Files.exists(Path.of(cluster.member(joined).file() + ".received.tmp")));
+            Path joinedFile = cluster.member(joined).file();
+            assertFalse(Files.exists(joinedFile.resolveSibling("." + joinedFile.getFileName() + ".received.tmp")));
         }
     }
 

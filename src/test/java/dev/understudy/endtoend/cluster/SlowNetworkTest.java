@@ -104,7 +104,8 @@ class SlowNetworkTest {
         try (Wiring wiring = new Wiring(directory); Member first = member(wiring, "s0", "create-cluster")) {
             fillAndSlowDown(first);
             try (Member second = member(wiring, "s1", "join-cluster", address(first.host()))) {
-                Waiting.until(LIMIT, () -> Files.exists(Path.of(second.database() + ".received.tmp")), () -> "is sent nothing: " + second);
+                Path received = second.database().resolveSibling("." + second.database().getFileName() + ".received.tmp");
+                Waiting.until(LIMIT, () -> Files.exists(received), () -> "is sent nothing: " + second);
                 String before = Cluster.snapshotLine(first.database());
                 String sent = snapshotHash(first);
                 write(first, 2, LOG_DUE_ROWS);

@@ -50,8 +50,9 @@ public final class Archiver implements AutoCloseable {
     private static final long STALL_MS = 10_000;
     private static final int MOMENT_LIMIT_MS = 2_000;
     private static final int FLUSH_LIMIT_MS = 5_000;
-    /** On the database's file system, the archive leaves this much free, and room for two more copies of the database. */
+    /** On the database's file system, the archive leaves this much free (a share of a small one), and room for two more copies of the database. */
     private static final long RESERVE_BYTES = 64 << 20;
+    private static final int RESERVE_LIMIT_PERCENT = 20;
     private static final int RESERVE_COPIES = 2;
     private static final Logger LOG = LoggerFactory.getLogger("archive");
 
@@ -212,7 +213,7 @@ public final class Archiver implements AutoCloseable {
         if (Files.notExists(directory)) {
             throw new IOException("the directory is missing");
         }
-        long reserveBytes = RESERVE_BYTES + RESERVE_COPIES * file.toFile().length();
+        long reserveBytes = Math.min(RESERVE_BYTES, directory.toFile().getTotalSpace() / 100 * RESERVE_LIMIT_PERCENT) + RESERVE_COPIES * file.toFile().length();
         if (directory.toFile().getUsableSpace() < reserveBytes
                 && Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(FilePaths.directory(file), "unix:dev"))) {
             throw new IOException("the disk is nearly full, and the rest is left to the database");

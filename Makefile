@@ -29,14 +29,19 @@ help:
 	@echo "make drill SEED=1 ROUNDS=10    build, then do to pairs what operators do to them, at random, under writers, as root; nothing may be lost"
 	@echo "make nemesis SEED=1 MINUTES=120    build, then overlap operator actions with faults on pairs and clusters and check the history, as root"
 	@echo "make test-upgrade  as root: build earlier releases from git, then upgrade a cluster and a pair with a witness from them under writers"
-	@echo "make build  compile and package into target/, without tests"
+	@echo "make build  compile into target/ and train the ahead-of-time caches, without running tests"
 	@echo "make packages  build target/*.deb and target/*.rpm, with a Java runtime of their own"
 	@echo "make class-lists  note anew which classes the programs load, for the archives in the packages"
 	@echo "make man    write the man pages of docs/man, from the manuals in appliance/resources"
 	@echo "make clean  remove target/"
 
-run: build
+run: tools target/understudy.jar
 	@exec appliance/bin/sample $(PORT)
+
+# Only the programs: no tests, and no ahead-of-time caches.
+target/understudy.jar: pom.xml $(shell find appliance)
+	$(MVN) -B -q process-classes
+	@touch $@
 
 # Some tests end programs by signals that they would ignore under nohup, or in the background of a script.
 test test-all: tools

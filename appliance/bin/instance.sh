@@ -14,71 +14,20 @@
 case $0 in */*) self=$0 ;; *) self=./$0 ;; esac
 [ ! -h "$self" ] || self=$(readlink -f "$self")
 . "${self%/*}/launcher.sh"
-. "${self%/*}/instance-file.sh"
 
 mode=run
 case ${1:-} in --jsvc | --reload | --show) mode=${1#--} && shift ;; esac
 [ $# -ge 1 ] || die "which one? usage: instance.sh [--jsvc] NAME [OPTION]..."
 name=$1
 shift
-configuration=${UNDERSTUDY_CONFDIR:-/etc/understudy}/$name.conf
-[ -r "$configuration" ] || die "$configuration is not there, or not readable: 'understudy setup' makes one"
-lines=$(instance_lines) || exit
 export OVS_RUNDIR="${OVS_RUNDIR:-/run/understudy}" OVS_LOGDIR="${OVS_LOGDIR:-/var/log/understudy}" OVS_DBDIR="${OVS_DBDIR:-/var/lib/understudy}"
 
-if [ "$mode" = reload ]; then
-    "${self%/*}/ovs-appctl" -T 60 -t "$name" vlog/reopen
-    ! echo "$lines" | grep -q '^--config-file' || "${self%/*}/ovs-appctl" -T 60 -t "$name" ovsdb-server/reload
-    exit
-fi
-
-kind=server database=$OVS_DBDIR/$name.db remote=--remote=punix:$OVS_RUNDIR/$name.sock added=$#
-while read -r line; do
-    case $line in
-        '') ;;
-        witness | member) kind=$line ;;
-        --config-file*) database='' remote='' && set -- "$@" "$line" ;;
-        --no-dbs) database='' && set -- "$@" "$line" ;;
-        -J*) UNDERSTUDY_JVM_OPTIONS="${UNDERSTUDY_JVM_OPTIONS:-} ${line#-J}" ;;
-        -*) set -- "$@" "$line" ;;
-        *) database='' && set -- "$@" "$line" ;;
-    esac
-done << END
-$lines
-END
-[ "$kind" = witness ] || set -- ${remote:+"$remote"} "$@" ${database:+"$database"}
-
-if [ "$mode" = show ]; then
-    printf '%s\n' "$kind" "$@"
-    exit
-fi
-
-# Whether the server can repair the loss of a database file: a member from the others, a backup from the active server.
-# usage: is_repairable FILE OPTION...
-is_repairable() {
-    case " $* " in
-        *' --no-self-repair '*) return 1 ;;
-        *' --sync-from'*) [ ! -e "$1.understudy" ] || return 0 ;;
-    esac
-    set -- "${1%/*}/.${1##*/}.member" "$1".raft*/*/identity
-    [ -e "$1" ] || [ -e "$2" ]
-}
-
-# What the caller has added comes first, and may have values that are no databases.
-[ -z "$remote" ] || added=$((added + 1))
-for argument; do
-    added=$((added - 1))
-    [ "$added" -lt 0 ] || continue
-    case $kind:$argument in
-        witness:* | *:-* | *:relay:*) ;;
-        *)
-            # One that may not be looked at is another trouble, which the server names.
-            [ -e "$argument" ] || is_repairable "$argument" "$@" || case $(LC_ALL=C stat "$argument" 2>&1) in
-                *'No such file'*) die "$argument is missing: 'understudy setup $name $([ "$kind" = member ] && echo --join=HOST || echo --schema=FILE)' makes it anew" ;;
-            esac
-            ;;
-    esac
-done
+case $mode in reload | show) launch_class instance.InstanceMain "$mode" "$name" "$@" ;; esac
+kind='' jvm_options=''
+# It prints the commands that set these two and the arguments.
+commands=$(launch_class instance.InstanceMain "$mode" "$name" "$@") || exit
+eval "$commands"
+UNDERSTUDY_JVM_OPTIONS="${UNDERSTUDY_JVM_OPTIONS:-} $jvm_options"
 
 # The program is called like the instance, and so are its pidfile, its log file and its control socket: 'understudy status -t NAME' finds it.
 # shellcheck disable=SC2034 # launcher.sh reads it.

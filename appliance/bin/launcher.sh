@@ -284,7 +284,7 @@ reopen_log_without_java() {
         exec perl "${self%/*}/reopen-log.pl" "$@"
 }
 
-# Starts a program: its cache and its main class have its name.
+# Starts a program. Those that mostly send control commands share the cache of ovs-appctl.
 # usage: launch server|tool|client|appctl|witness|understudy ARGUMENT...
 launch() {
     function=$1
@@ -318,7 +318,7 @@ launch() {
         understudy)
             # A restore reads a whole database, which is long enough for the second compiler.
             [ "$1" != restore ] || tool="$tool -XX:TieredStopAtLevel=4"
-            start understudy.aot dev.understudy.cli.understudy.UnderstudyMain "$tool" "$@"
+            start appctl.aot dev.understudy.cli.understudy.UnderstudyMain "$tool" "$@"
             ;;
         # It reads the logs of clusters with what would otherwise make the JVM complain.
         tool) start tool.aot dev.understudy.cli.tool.ToolMain "$tool --sun-misc-unsafe-memory-access=allow" "$@" ;;
@@ -327,4 +327,13 @@ launch() {
             start appctl.aot dev.understudy.cli.appctl.AppctlMain "$tool -Xrs" "$@"
             ;;
     esac
+}
+
+# Becomes the Java part of one of the appliance's scripts. The JVM options in the environment are meant for the server.
+# usage: launch_class CLASS ARGUMENT...       CLASS is relative to dev.understudy.cli
+launch_class() {
+    function=understudy class=$1 detaching=no monitoring=no
+    shift
+    unset UNDERSTUDY_JVM_OPTIONS UNDERSTUDY_AOT_OUTPUT
+    start appctl.aot "dev.understudy.cli.$class" "$tool" "$@"
 }

@@ -29,13 +29,22 @@ public final class FatalSignals {
     /** Handles the signals from now on; of several that arrive, the first decides. */
     public static void handle(Teardown teardown) {
         AtomicBoolean dying = new AtomicBoolean();
+        install(received -> {
+            if (dying.compareAndSet(false, true)) {
+                die(received, teardown);
+            }
+        });
+    }
+
+    /** Sets a flag instead of dying, for a program that has to roll back first. */
+    public static void note(AtomicBoolean isSignalled) {
+        install(_ -> isSignalled.set(true));
+    }
+
+    private static void install(SignalHandler handler) {
         for (String name : NAMES) {
             Signal signal = new Signal(name);
-            SignalHandler before = Signal.handle(signal, received -> {
-                if (dying.compareAndSet(false, true)) {
-                    die(received, teardown);
-                }
-            });
+            SignalHandler before = Signal.handle(signal, handler);
             if (before == SignalHandler.SIG_IGN) {
                 Signal.handle(signal, before);
             }

@@ -32,6 +32,12 @@ public final class Posix {
 
     private static final int AF_UNIX = 1;
     private static final int MSG_DONTWAIT = 0x40;
+    /** SOCK_STREAM and SOCK_CLOEXEC. */
+    private static final int STREAM = 1 | 0x80000;
+    private static final int SOL_SOCKET = 1;
+    private static final int SO_PEERCRED = 17;
+    /** The size of struct ucred, which begins with the process id. */
+    private static final int UCRED_BYTES = 12;
     /** SOCK_DGRAM and SOCK_CLOEXEC. */
     private static final int DATAGRAM = 2 | 0x80000;
     /** The offset of sun_path in struct sockaddr_un, and how long the path may be. */
@@ -103,13 +109,32 @@ public final class Posix {
             if (descriptor < 0) {
                 return false;
             }
-            MemorySegment address = arena.allocate(SOCKET_PATH + path.length);
-            address.set(ValueLayout.JAVA_SHORT, 0, (short) AF_UNIX);
-            MemorySegment.copy(path, 0, address, ValueLayout.JAVA_BYTE, SOCKET_PATH, path.length);
+            MemorySegment address = socketAddress(arena, path);
             MemorySegment text = arena.allocateFrom(ValueLayout.JAVA_BYTE, message);
             int sent = call("sendto", descriptor, text, (long) message.length, MSG_DONTWAIT, address, (int) address.byteSize());
             call("close", descriptor);
             return sent == message.length;
+        }
+    }
+
+    private static MemorySegment socketAddress(Arena arena, byte[] path) {
+        MemorySegment address = arena.allocate(SOCKET_PATH + path.length);
+        address.set(ValueLayout.JAVA_SHORT, 0, (short) AF_UNIX);
+        MemorySegment.copy(path, 0, address, ValueLayout.JAVA_BYTE, SOCKET_PATH, path.length);
+        return address;
+    }
+
+    /** The process that listens on a unix socket, or 0 if that is unknown. */
+    public static long listener(Path socket) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment address = socketAddress(arena, socket.toString().getBytes(StandardCharsets.UTF_8));
+            MemorySegment credentials = arena.allocate(UCRED_BYTES);
+            int descriptor = call("socket", AF_UNIX, STREAM, 0);
+            if (call("connect", descriptor, address, (int) address.byteSize()) == 0) {
+                call("getsockopt", descriptor, SOL_SOCKET, SO_PEERCRED, credentials, arena.allocateFrom(ValueLayout.JAVA_INT, UCRED_BYTES));
+            }
+            call("close", descriptor);
+            return credentials.get(ValueLayout.JAVA_INT_UNALIGNED, 0);
         }
     }
 

@@ -200,19 +200,21 @@ final class PairOptionsReader {
         return serverCertificates;
     }
 
-    private Path registerProgram(UnaryOperator<String> lasting) {
+    private String registerProgram(UnaryOperator<String> lasting) {
         if (registerProgram == null) {
             return null;
         } else if (mode != FailoverMode.EXTERNAL) {
             throw wrong("--register-program", registerProgram, "there is no --failover=external");
         } else if (members == null) {
             throw wrong("--register-program", registerProgram, "there is no --group whose members could be compared");
+        } else if (registerProgram.matches(FailoverSettings.PACEMAKER_PREFIX + "[\\p{L}\\p{N}_.-]+")) {
+            return registerProgram;
         }
         Path program = Path.of(lasting.apply(registerProgram));
         if (!Files.isExecutable(program) || Files.isDirectory(program)) {
             throw wrong("--register-program", registerProgram, "is no program that can be run");
         }
-        return program;
+        return program.toString();
     }
 
     private Path voteDirectory(UnaryOperator<String> lasting, Supplier<List<Path>> files) {

@@ -1,6 +1,7 @@
 package dev.understudy.cli.understudy;
 
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.instance.Instances;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -2,7 +2,10 @@ package dev.understudy.cli.understudy;
 
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.ProgramRunner;
 import dev.understudy.cli.SchemaFile;
+import dev.understudy.cli.instance.Instance;
+import dev.understudy.cli.instance.ServiceAccount;
 import dev.understudy.data.schema.Identifier;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.store.disk.IoErrors;

@@ -6,6 +6,7 @@ import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.Timeout;
+import dev.understudy.cli.instance.Instances;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.client.Dialer;
 import dev.understudy.net.client.RpcConnection;

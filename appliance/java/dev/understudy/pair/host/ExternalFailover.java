@@ -9,11 +9,11 @@ import dev.understudy.pair.protocol.RegisterStore;
 import dev.understudy.pair.protocol.Timeouts;
 import dev.understudy.pair.register.ProgramRegisters;
 import dev.understudy.serve.configuration.FailoverMode;
+import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.role.CommitPolicy;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -32,8 +32,8 @@ final class ExternalFailover implements SharedRegisters {
     private final ProgramRegisters registers;
     private final GroupView group;
 
-    ExternalFailover(Path program, GroupView group) {
-        this.registers = ProgramRegisters.of(program);
+    ExternalFailover(FailoverSettings settings, GroupView group) {
+        this.registers = ProgramRegisters.of(settings.registerProgram(), settings.serverName());
         this.group = group;
     }
 

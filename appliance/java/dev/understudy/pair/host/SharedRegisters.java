@@ -27,7 +27,7 @@ interface SharedRegisters extends AutoCloseable {
         if (settings.mode() == FailoverMode.VOTE) {
             return VotedFailover.open(settings, repairsItself, group);
         }
-        return settings.registerProgram() == null ? null : new ExternalFailover(settings.registerProgram(), group);
+        return settings.registerProgram() == null ? null : new ExternalFailover(settings, group);
     }
 
     /**

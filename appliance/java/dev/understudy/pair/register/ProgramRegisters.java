@@ -1,9 +1,9 @@
 package dev.understudy.pair.register;
 
 import dev.understudy.pair.protocol.RegisterStore;
+import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.role.Register;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class ProgramRegisters implements AutoCloseable {
     /** @param next what is proposed, or null when the value is only asked for */
     private record Question(String database, Register next, Consumer<Register> answer) {}
 
-    private final RegisterProgram program;
+    private final RegisterBackend backend;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("register").factory());
     private final Map<String, Consumer<String>> listeners = new ConcurrentHashMap<>();
     /** Used by the thread. */
@@ -49,17 +49,15 @@ public final class ProgramRegisters implements AutoCloseable {
     /** What the program is being asked. */
     private List<Question> asked = List.of();
 
-    private ProgramRegisters(RegisterProgram program) {
-        this.program = program;
+    ProgramRegisters(RegisterBackend backend) {
+        this.backend = backend;
     }
 
-    /** Has a program asked that keeps the registers; its form is that of {@code --register-program} in the manual of ovsdb-server. */
-    public static ProgramRegisters of(Path program) {
-        return of(program, RUN_LIMIT_MS);
-    }
-
-    static ProgramRegisters of(Path program, long limitMs) {
-        return new ProgramRegisters(new RegisterProgram(program, limitMs));
+    /** @param program the value of {@code --register-program} */
+    public static ProgramRegisters of(String program, String serverName) {
+        String prefix = FailoverSettings.PACEMAKER_PREFIX;
+        return new ProgramRegisters(program.startsWith(prefix) ? new PacemakerRegisters(program.substring(prefix.length()), serverName)
+                : new RegisterProgram(program, RUN_LIMIT_MS));
     }
 
     /** The register of a database; it begins as {@link Register#NONE}. */
@@ -126,48 +124,23 @@ public final class ProgramRegisters implements AutoCloseable {
             // Who is in sync for one database only can never be promoted for all: the program sees to that, and has to know what belongs together.
             listeners.keySet().forEach(database -> proposals.putIfAbsent(database, Register.NONE));
         }
-        StringBuilder text = new StringBuilder();
-        proposals.forEach((database, next) ->
-                text.append(next.version() == 0 ? RegisterText.read(database) : RegisterText.propose(database, next)));
-        Map<String, Register> answers = new HashMap<>();
-        Map<String, String> missing = new HashMap<>();
-        String general = "the program has not said it";
+        Map<String, RegisterBackend.Answer> answers = new HashMap<>();
         try {
-            general = understand(program.ask(text.toString()), answers, missing, general);
+            answers.putAll(backend.ask(proposals));
         } catch (IOException e) {
-            general = e.getMessage();
+            proposals.keySet().forEach(database -> answers.put(database, new RegisterBackend.Answer(null, e.getMessage())));
         }
         answered();
         for (String database : proposals.keySet()) {
-            tell(database, answers.containsKey(database) ? null : missing.getOrDefault(database, general));
+            tell(database, answers.get(database).fault());
         }
         for (Question question : questions) {
-            Register value = answers.get(question.database);
+            Register value = answers.get(question.database).value();
             boolean isAnswered = value != null && (question.next == null || question.next.equals(proposals.get(question.database)));
             if (isAnswered) {
                 question.answer.accept(value);
             }
         }
-    }
-
-    /** Sorts what the program says; returns why there is no answer where it does not say so. */
-    private static String understand(String said, Map<String, Register> answers, Map<String, String> missing, String silence) {
-        String general = silence;
-        for (String line : said.lines().toList()) {
-            String[] parts = line.split(" ", 2);
-            try {
-                if (parts.length == 2 && parts[1].startsWith("- ")) {
-                    missing.put(parts[0], parts[1].substring(2));
-                } else if (parts.length == 2) {
-                    answers.put(parts[0], RegisterText.parse(parts[1]));
-                } else {
-                    general = line;
-                }
-            } catch (IllegalArgumentException e) {
-                general = line;
-            }
-        }
-        return general;
     }
 
     /** Tells of a register that it cannot be reached and why, or that it can again (null), if that is news. */
@@ -195,6 +168,6 @@ public final class ProgramRegisters implements AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
-        program.close();
+        backend.close();
     }
 }

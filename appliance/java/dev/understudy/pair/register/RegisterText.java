@@ -5,6 +5,9 @@ import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -13,17 +16,41 @@ import java.util.stream.Collectors;
  * VALUE}; answered is {@code DATABASE VALUE}, or {@code DATABASE - WHY} when the register cannot be reached. A value is {@code VERSION EPOCH ACTIVE
  * SERVER[,SERVER]... [HELD]}: those in sync, and up to where they had everything on disk, {@code LINEAGE:INDEX:ID}. Before the first promotion it is {@code 0}.
  */
-final class RegisterText {
+public final class RegisterText {
     private static final int LEAST_VALUE_WORDS = 4;
+    private static final String FAULT_PREFIX = "- ";
 
     private RegisterText() {}
 
-    static String read(String database) {
-        return "read " + database + "\n";
+    static String questions(Map<String, Register> proposals) {
+        StringBuilder text = new StringBuilder();
+        proposals.forEach((database, next) -> text.append(next.version() == 0 ? "read " + database : "propose " + database + " " + value(next)).append('\n'));
+        return text.toString();
     }
 
-    static String propose(String database, Register next) {
-        return "propose " + database + " " + value(next) + "\n";
+    /** @throws IllegalArgumentException if a line is not a question */
+    public static Map<String, Register> parseQuestions(String text) {
+        Map<String, Register> proposals = new LinkedHashMap<>();
+        for (String line : text.lines().toList()) {
+            List<String> words = List.of(line.split(" ", 3));
+            if (words.size() == 2 && words.getFirst().equals("read")) {
+                proposals.put(words.get(1), Register.NONE);
+            } else if (words.size() == 3 && words.getFirst().equals("propose")) {
+                proposals.put(words.get(1), parse(words.get(2)));
+            } else {
+                throw new IllegalArgumentException(line + ": is neither 'read DATABASE' nor 'propose DATABASE VALUE'");
+            }
+        }
+        return proposals;
+    }
+
+    public static String answer(RegisterBackend.Answer answer) {
+        return answer.value() == null ? FAULT_PREFIX + answer.fault() : value(answer.value());
+    }
+
+    static RegisterBackend.Answer parseAnswer(String text) {
+        return text.startsWith(FAULT_PREFIX) ? new RegisterBackend.Answer(null, text.substring(FAULT_PREFIX.length()))
+                : new RegisterBackend.Answer(parse(text), null);
     }
 
     static String value(Register register) {

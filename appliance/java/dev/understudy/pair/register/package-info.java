@@ -1,12 +1,11 @@
 /**
- * The registers of databases as a program outside keeps them, for servers whose roles are decided by other software, such as Pacemaker
- * ({@code --register-program}).
+ * The registers of servers whose roles another program decides ({@code --register-program}).
  *
- * <p>{@link dev.understudy.pair.register.ProgramRegisters} gives each database its {@link dev.understudy.pair.protocol.RegisterStore}. What is asked waits in
- * one queue, and the program is run for all that waits at once, one run at a time: {@link dev.understudy.pair.register.RegisterProgram} is one such run, {@link
- * dev.understudy.pair.register.RegisterText} what is said to the program and by it.
+ * <p>{@link dev.understudy.pair.register.ProgramRegisters} gives each database its {@link dev.understudy.pair.protocol.RegisterStore}, and sends all queued
+ * questions to a backend in one request. The backend is Pacemaker's CIB ({@link dev.understudy.pair.register.PacemakerRegisters}) or a user's program
+ * ({@link dev.understudy.pair.register.RegisterProgram}).
  *
- * <p>Invariants: nobody who asks ever waits; a run has a limit, after which it is killed with all that it has started; a program that fails, hangs or talks
- * nonsense is a register that cannot be reached, and never an answer. The package knows neither who should be active nor what the program does.
+ * <p>Invariants: a caller never waits. Each request has a time limit, at which its processes are killed. A backend that fails, hangs or returns nonsense
+ * counts as unreachable, never as an answer. The package does not decide which server should be active.
  */
 package dev.understudy.pair.register;

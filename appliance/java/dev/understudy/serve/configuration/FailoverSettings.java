@@ -21,7 +21,9 @@ import java.util.TreeSet;
  * @param registerProgram the program that keeps the registers in {@link FailoverMode#EXTERNAL}, or null when each server keeps them for itself
  */
 public record FailoverSettings(String serverName, FailoverMode mode, GroupSettings group, SortedSet<String> voters, String remote,
-        CommitPolicy policy, PairModel model, Path voteDirectory, Path registerProgram) {
+        CommitPolicy policy, PairModel model, Path voteDirectory, String registerProgram) {
+    /** A register program named by this prefix and a resource id is the built-in one for Pacemaker. */
+    public static final String PACEMAKER_PREFIX = "pacemaker:";
     /** With fewer there is no majority once one is lost. */
     public static final int LEAST_VOTERS = 3;
     /** A voter listens for other voters on the port that is higher than its port in the group by this. */

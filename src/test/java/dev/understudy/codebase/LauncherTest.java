@@ -140,6 +140,7 @@ class LauncherTest {
         assertEquals(meant, instance(plain.replace("\n", "\r\n")));
         assertEquals(meant, instance(plain.replace("ptcp:6641", "\"ptcp:6641\"").replace(database.toString(), "'" + database + "'")));
         assertEquals(meant, instance(plain.replaceAll("([^e])\n", "$1 \t # it's \"checked\"\n")));
+        assertTrue(instance("--unixctl=it's $HOME `a`\n" + database).output().contains("<--unixctl=it's $HOME `a`>\n"));
         Path odd = Files.createFile(directory.resolve("a #1.db"));
         assertTrue(instance(odd + "\n").output().endsWith("<" + odd + ">\n"), "a file of that name is there");
     }
@@ -184,7 +185,13 @@ class LauncherTest {
     private Outcome instance(String contents) throws Exception {
         Files.writeString(directory.resolve("one.conf"), contents);
         Files.write(directory.resolve("one.db"), new byte[0]);
-        String home = javaSaying("25", "for argument; do echo \"<$argument>\"; done").toString();
+        String home = javaSaying("25", """
+                case $* in *InstanceMain*)
+                    until [ "$1" = -cp ]; do shift; done
+                    shift 2
+                    exec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s/target/understudy.jar' "$@" ;;
+                esac
+                for argument; do echo "<$argument>"; done""".formatted(System.getProperty("java.home"), Repository.ROOT)).toString();
         return run(Map.of("UNDERSTUDY_JAVA", home, "UNDERSTUDY_CONFDIR", directory.toString(), "OVS_RUNDIR", directory.toString()), "instance.sh", "one");
     }
 

@@ -32,7 +32,7 @@ class LayersTest {
             "cluster file raft host",
             "pair protocol peering,vote,register host",
             "server session assembly control,metrics http",
-            "cli manual . appctl,client,server,tool,understudy,witness");
+            "cli manual . instance agent,appctl,client,migrate,server,tool,understudy,witness");
     private static final Map<String, Integer> LAYERS = layers();
 
     /** Any mention of a class of ours, whether as a class, in a descriptor or in a generic signature. */

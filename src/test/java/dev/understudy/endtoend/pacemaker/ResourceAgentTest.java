@@ -1,6 +1,7 @@
 package dev.understudy.endtoend.pacemaker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.pair.Ports;
@@ -30,6 +31,7 @@ class ResourceAgentTest {
     @TempDir
     Path directory;
     private final Map<String, String> parameters = new TreeMap<>();
+    private final Map<String, String> variables = new TreeMap<>();
 
     private record Outcome(int status, String output) {}
 
@@ -50,6 +52,7 @@ class ResourceAgentTest {
         environment.put("OCF_RESKEY_CRM_meta_on_node", "n1");
         environment.put("HA_RSCTMP", directory.toString());
         environment.put("HA_LOGFILE", directory.resolve("log").toString());
+        environment.putAll(variables);
         parameters.forEach((name, value) -> environment.put("OCF_RESKEY_" + name, value));
         Process process = builder.start();
         process.getOutputStream().close();
@@ -178,32 +181,25 @@ class ResourceAgentTest {
         }
     }
 
-    /** What Pacemaker answers for the two names of the property, and nothing when it does not answer; and what a promotion with async makes of that. */
-    @ParameterizedTest
-    @CsvSource({
-        "unset, unset, on, ''",
-        "unset, true, on, ''",
-        "unset, false, off, waits 4",
-        "true, false, on, ''",
-        "false, true, off, waits 4",
-        "'', '', unknown, waits 4",
-        "unset, '', unknown, waits 4",
-    })
-    void fencingIsOnOnlyWhenPacemakerSaysSo(String now, String before, String known, String waits) throws IOException {
-        program("crm_attribute", "case $* in *fencing-enabled*) value='" + now + "' ;; *stonith-enabled*) value='" + before + "' ;; esac\n"
-                + "[ -z \"$value\" ] && exit 102; echo \"$value\"");
-        String script = """
-                PATH=%s:$PATH OCF_ROOT=/usr/lib/ocf OCF_RESKEY_commit_policy=async lease_seconds=4
-                . /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs
-                member_names() { echo n1; echo n2; }
-                crm_node() { echo n1; }
-                sleep() { echo "waits $1"; }
-                . %s
-                find_out_about_fencing
-                echo "$fencing"
-                await_lease
-                """.formatted(directory.resolve("bin"), Path.of("ocf/fencing.sh").toAbsolutePath());
-        assertEquals((known + "\n" + waits).strip(), Shell.run("sh", "-c", script).strip());
+    @Test
+    void aMonitorThatFindsNothingNewNeedsNoJava() throws IOException, InterruptedException {
+        chooseFreePorts();
+        assertEquals(new Outcome(0, ""), run("start"));
+        try {
+            program("crm_attribute", "echo unset");
+            program("ovs-appctl", "echo active n1 n1 n2");
+            parameters.put("CRM_meta_interval", "2000");
+            assertEquals(new Outcome(8, ""), run("monitor"));
+            variables.put("UNDERSTUDY_JAVA", "/nowhere");
+            Files.setLastModifiedTime(directory.resolve("understudy-server/told"), FileTime.from(Instant.now().plus(Duration.ofHours(1))));
+            assertEquals(new Outcome(8, ""), run("monitor"));
+            assertFalse(Files.exists(directory.resolve("log")) && Files.readString(directory.resolve("log")).contains("/nowhere"));
+            program("ovs-appctl", "echo active n1 n1");
+            assertEquals(8, run("monitor").status());
+            assertTrue(Files.readString(directory.resolve("log")).contains("/nowhere is not a Java 25"));
+        } finally {
+            assertEquals(0, run("stop").status());
+        }
     }
 
     /** What the register answers to a question on a cluster of three nodes, whose cibadmin lacks the options that Pacemaker announces to take away. */

@@ -39,7 +39,7 @@ class ProgramRegistersTest {
     private ProgramRegisters registers(String... lines) throws IOException {
         Path program = Files.writeString(directory.resolve("program"), "#!/bin/sh\ncd '" + directory + "' || exit\n" + String.join("\n", lines) + "\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-        ProgramRegisters registers = ProgramRegisters.of(program, RUN_LIMIT_MS);
+        ProgramRegisters registers = new ProgramRegisters(new RegisterProgram(program.toString(), RUN_LIMIT_MS));
         registers.store("nb").listen(trouble -> troubles.add(String.valueOf(trouble)));
         return registers;
     }

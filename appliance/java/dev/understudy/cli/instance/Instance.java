@@ -1,4 +1,4 @@
-package dev.understudy.cli.understudy;
+package dev.understudy.cli.instance;
 
 import dev.understudy.cluster.file.ClusterHeader;
 import dev.understudy.cluster.file.MemberSummary;
@@ -17,36 +17,41 @@ import java.util.stream.Stream;
 /**
  * A server or a witness that a file in /etc/understudy describes.
  *
- * @param kind how instance.sh calls what it is: {@link #SERVER}, {@link #MEMBER} or {@link #WITNESS}
+ * @param kind {@link #SERVER}, {@link #MEMBER} or {@link #WITNESS}
  * @param arguments with which its program is started
  */
-record Instance(String name, String kind, List<String> arguments) {
-    static final String SERVER = "server";
+public record Instance(String name, String kind, List<String> arguments, List<String> jvmOptions) {
+    public static final String SERVER = "server";
     /** Its database is one of a cluster. */
-    static final String MEMBER = "member";
-    static final String WITNESS = "witness";
+    public static final String MEMBER = "member";
+    public static final String WITNESS = "witness";
 
     private static final Pattern LISTENING = Pattern.compile("--remote=p(?:tcp|ssl):(\\d+)(?::.*)?|--http=(?:.*:)?(\\d+)");
     private static final Pattern CLUSTER_PORT = Pattern.compile("(?:tcp|ssl):.*:(\\d+)");
 
     /** The files of its databases; of a witness, the directory with its vote, if it has one of its own. */
-    List<Path> databases() {
+    public List<Path> databases() {
         return arguments.stream().filter(argument -> !argument.startsWith("-") && !argument.startsWith("relay:")).map(Path::of).toList();
     }
 
     /** The databases that are not there. */
-    List<Path> missing() {
+    public List<Path> missing() {
         return kind.equals(WITNESS) ? List.of() : databases().stream().filter(Files::notExists).toList();
     }
 
+    /** The command that recreates a missing database. */
+    String setupCommand() {
+        return "understudy setup " + name + (kind.equals(MEMBER) ? " --join=HOST" : " --schema=FILE");
+    }
+
     /** The value of an option, or null. */
-    String option(String name) {
+    public String option(String name) {
         String start = "--" + name + "=";
         return arguments.stream().filter(argument -> argument.startsWith(start)).map(argument -> argument.substring(start.length())).findFirst().orElse(null);
     }
 
     /** The TCP ports on which it listens when it runs, as far as its options and its databases say. */
-    SortedSet<Integer> ports() {
+    public SortedSet<Integer> ports() {
         SortedSet<Integer> ports = new TreeSet<>();
         for (String argument : arguments) {
             Matcher listening = LISTENING.matcher(argument);
@@ -73,13 +78,13 @@ record Instance(String name, String kind, List<String> arguments) {
     }
 
     /** Who this server is in the cluster of a database; null when the file is none of a cluster, or cannot be read. */
-    static ClusterHeader membership(Path database) {
+    public static ClusterHeader membership(Path database) {
         MemberSummary member = summary(database);
         return member == null ? null : member.identity().header();
     }
 
     /** The same, with whether it has left. */
-    static MemberSummary summary(Path database) {
+    public static MemberSummary summary(Path database) {
         try {
             return MemberSummary.read(database);
         } catch (OvsdbException e) {

@@ -1,4 +1,4 @@
-package dev.understudy.cli.understudy;
+package dev.understudy.cli.instance;
 
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
@@ -18,22 +18,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The instances of this machine: the servers and witnesses that files in /etc/understudy describe. */
-final class Instances {
+public final class Instances {
     private static final String DESCRIPTION = ".conf";
     /** More than a start that fails writes into the log. */
     private static final int LOG_END_BYTES = 1 << 16;
     private static final Pattern COMPLAINT = Pattern.compile("[^|]*\\|\\d+\\|[^|]*\\|(?:WARN|ERR|EMER)\\|(.*)");
 
     private final DefaultDirectories directories;
-    private final ProgramRunner programs;
 
-    Instances(DefaultDirectories directories, ProgramRunner programs) {
+    public Instances(DefaultDirectories directories) {
         this.directories = directories;
-        this.programs = programs;
     }
 
     /** Their names, in order; none where nothing was set up. */
-    List<String> names() {
+    public List<String> names() {
         List<String> names = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directories.instances(), "*" + DESCRIPTION)) {
             files.forEach(file -> names.add(file.getFileName().toString().replace(DESCRIPTION, "")));
@@ -45,18 +43,38 @@ final class Instances {
     }
 
     /** The file that describes one. */
-    Path description(String name) {
+    public Path description(String name) {
         return directories.instances().resolve(name + DESCRIPTION);
     }
 
-    /** What one is, as its service would start it. */
-    Instance read(String name) {
-        List<String> lines = programs.ask(programs.own("instance.sh", "--show", name));
-        return new Instance(name, lines.getFirst(), lines.subList(1, lines.size()));
+    /** An instance as its service would start it. A database and a socket that the file does not name get their defaults. */
+    public Instance read(String name) {
+        if (!Files.isReadable(description(name))) {
+            throw new FatalException(description(name) + " is not there, or not readable: 'understudy setup' makes one");
+        }
+        String kind = Instance.SERVER;
+        List<String> arguments = new ArrayList<>();
+        List<String> jvmOptions = new ArrayList<>();
+        for (String word : InstanceFile.read(description(name))) {
+            if (word.equals(Instance.WITNESS) || word.equals(Instance.MEMBER)) {
+                kind = word;
+            } else if (word.startsWith("-J")) {
+                jvmOptions.add(word.substring("-J".length()));
+            } else {
+                arguments.add(word);
+            }
+        }
+        if (!kind.equals(Instance.WITNESS) && arguments.stream().noneMatch(word -> word.startsWith("--config-file"))) {
+            if (arguments.stream().allMatch(word -> word.startsWith("-") && !word.equals("--no-dbs"))) {
+                arguments.add(directories.instancesData().resolve(name + ".db").toString());
+            }
+            arguments.addFirst("--remote=punix:" + directories.instancesRun().resolve(name + ".sock"));
+        }
+        return new Instance(name, kind, arguments, jvmOptions);
     }
 
     /** The process of one, or 0 when it does not run. */
-    long process(String name) {
+    public long process(String name) {
         return Posix.lockOwner(directories.instancesRun().resolve(name + ".pid"));
     }
 
@@ -65,7 +83,7 @@ final class Instances {
      *
      * @throws FatalException which says why, and how to start it
      */
-    void checkStarted(String name) {
+    public void checkStarted(String name) {
         // One that was killed has left its pidfile; who may not write there cannot tell.
         Path pidfile = directories.instancesRun().resolve(name + ".pid");
         if (!Files.exists(description(name)) || Files.exists(pidfile) && (!Files.isWritable(pidfile) || process(name) != 0)) {
@@ -73,8 +91,8 @@ final class Instances {
         }
         Instance instance = read(name);
         if (!instance.missing().isEmpty()) {
-            throw new FatalException(name + " does not run, and " + instance.missing().getFirst() + " is missing; make it anew with: understudy setup " + name
-                    + (instance.kind().equals(Instance.MEMBER) ? " --join=HOST" : " --schema=FILE"));
+            throw new FatalException(name + " does not run, and " + instance.missing().getFirst() + " is missing; make it anew with: "
+                    + instance.setupCommand());
         }
         String failure = failure(directories.instancesLog().resolve(name + ".log"));
         throw new FatalException(name + " does not run" + (failure.isEmpty() ? "" : ", because its last start failed: " + failure)

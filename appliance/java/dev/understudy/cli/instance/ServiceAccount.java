@@ -1,6 +1,7 @@
-package dev.understudy.cli.understudy;
+package dev.understudy.cli.instance;
 
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,14 +10,14 @@ import java.nio.file.attribute.UserPrincipalLookupService;
 import java.util.List;
 
 /** The account under which servers run: the user that the packages make, if root sets them up; else whoever does. */
-final class ServiceAccount {
+public final class ServiceAccount {
     private static final String USER = "understudy";
 
     private final ProgramRunner programs;
     private final boolean isOther;
 
     /** @throws FatalException when root has no such user */
-    ServiceAccount(ProgramRunner programs) {
+    public ServiceAccount(ProgramRunner programs) {
         this.programs = programs;
         try {
             isOther = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
@@ -28,17 +29,22 @@ final class ServiceAccount {
         }
     }
 
+    /** Whether this process runs as root. */
+    public boolean isRoot() {
+        return isOther;
+    }
+
     private static UserPrincipalLookupService users() {
         return Path.of("/").getFileSystem().getUserPrincipalLookupService();
     }
 
     /** Whether it may read a file. */
-    boolean mayRead(Path file) {
+    public boolean mayRead(Path file) {
         return isOther ? succeeds("-r", file) : Files.isReadable(file);
     }
 
     /** Whether it may write to a directory. */
-    boolean mayWrite(Path directory) {
+    public boolean mayWrite(Path directory) {
         return isOther ? succeeds("-w", directory) : Files.isWritable(directory);
     }
 
@@ -47,7 +53,7 @@ final class ServiceAccount {
     }
 
     /** Gives it a file or a directory. */
-    void own(Path file) {
+    public void own(Path file) {
         if (isOther && Files.exists(file)) {
             try {
                 PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);

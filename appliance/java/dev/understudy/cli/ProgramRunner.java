@@ -1,6 +1,5 @@
-package dev.understudy.cli.understudy;
+package dev.understudy.cli;
 
-import dev.understudy.cli.FatalException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -8,23 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runs other programs to their end: those of the system, and those beside this one. */
-final class ProgramRunner {
-    private final Path directory;
-
-    /** @param directory where the launchers of this installation are */
-    ProgramRunner(Path directory) {
-        this.directory = directory;
-    }
+public final class ProgramRunner {
+    /** The launchers of this installation. */
+    private final Path directory = Path.of(System.getProperty("understudy.bin", ""));
 
     /** The command line of a program of this installation. */
-    List<String> own(String program, String... arguments) {
+    public List<String> own(String program, String... arguments) {
         List<String> command = new ArrayList<>(List.of(directory.resolve(program).toString()));
         command.addAll(List.of(arguments));
         return command;
     }
 
     /** Runs a program that has to succeed, and returns the lines that it printed; if it fails, what it complained about is the message of the exception. */
-    List<String> ask(List<String> command) {
+    public List<String> ask(List<String> command) {
         try {
             Process process = new ProcessBuilder(command).start();
             process.getOutputStream().close();
@@ -43,8 +38,17 @@ final class ProgramRunner {
         }
     }
 
+    /** The lines that a program prints, or none if it fails. */
+    public List<String> answerOrNothing(List<String> command) {
+        try {
+            return ask(command);
+        } catch (FatalException e) {
+            return List.of();
+        }
+    }
+
     /** Whether a program succeeds. */
-    boolean succeeds(List<String> command) {
+    public boolean succeeds(List<String> command) {
         try {
             ask(command);
             return true;

@@ -1,0 +1,83 @@
+package dev.understudy.cli.instance;
+
+import dev.understudy.cli.FatalException;
+import dev.understudy.store.disk.IoErrors;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Parses an instance file as people save it: with a byte order mark, Windows line ends, quoted values and trailing comments. */
+final class InstanceFile {
+    /** An option and a value with blanks between them, as on a command line. */
+    private static final Pattern TWO_WORDS = Pattern.compile("(--[^ \t=]*|-[^ \t=])[ \t]+(.*)", Pattern.DOTALL);
+    private static final Pattern COMMENT = Pattern.compile("[ \t]+#.*", Pattern.DOTALL);
+
+    private InstanceFile() {}
+
+    /** The options and databases in the file, each as one word. */
+    static List<String> read(Path file) {
+        String[] lines;
+        try {
+            lines = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).replaceFirst("^\ufeff", "").split("\r?\n|\r\\z");
+        } catch (IOException e) {
+            throw new FatalException(file + ": " + IoErrors.reason(e));
+        }
+        List<String> words = new ArrayList<>();
+        for (int i = 0; i < lines.length; i++) {
+            try {
+                words.add(word(lines[i]));
+            } catch (IllegalArgumentException e) {
+                throw new FatalException(file + ", line " + (i + 1) + ": " + e.getMessage());
+            }
+        }
+        words.removeIf(String::isEmpty);
+        return words;
+    }
+
+    private static String word(String text) {
+        if (text.contains("\r")) {
+            throw new IllegalArgumentException("there is a carriage return in the middle: save the file with the line ends of Unix");
+        } else if (text.contains("\0")) {
+            throw new IllegalArgumentException("there is a null character: save the file as UTF-8");
+        }
+        String line = text.strip();
+        if (line.isEmpty() || line.startsWith("#")) {
+            return "";
+        } else if (line.startsWith("-")) {
+            return option(line);
+        }
+        // A file name may contain what looks like a comment.
+        return Files.exists(Path.of(line)) ? line : value(line);
+    }
+
+    private static String option(String line) {
+        Matcher words = TWO_WORDS.matcher(line);
+        if (words.matches()) {
+            String name = words.group(1);
+            return words.group(2).startsWith("#") ? name : name + (name.startsWith("--") ? "=" : "") + value(words.group(2));
+        }
+        int valueStart = line.indexOf('=') + 1;
+        return line.substring(0, valueStart) + value(line.substring(valueStart));
+    }
+
+    /** Removes the quotes around a value and the comment after it. */
+    private static String value(String text) {
+        if (!text.startsWith("\"") && !text.startsWith("'")) {
+            return COMMENT.matcher(text).replaceFirst("");
+        }
+        int end = text.indexOf(text.charAt(0), 1);
+        if (end < 0) {
+            throw new IllegalArgumentException("the quotation mark " + text.charAt(0) + " is not closed");
+        }
+        String rest = text.substring(end + 1).strip();
+        if (!rest.isEmpty() && !rest.startsWith("#")) {
+            throw new IllegalArgumentException("'" + rest + "' follows the closing quotation mark");
+        }
+        return text.substring(1, end);
+    }
+}

@@ -1,0 +1,199 @@
+package dev.understudy.cli.migrate;
+
+import dev.understudy.cli.ControlClient;
+import dev.understudy.cli.FatalException;
+import dev.understudy.cli.TextFiles;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Moves a database and its clients to an empty cluster on the same hosts. One of the two clusters is Open vSwitch's.
+ *
+ * <p>The first host does everything that could lose a write. It removes the other members from the old cluster, so that only its own server can
+ * acknowledge writes there. The other hosts only move their remotes.
+ */
+final class ClusterMigration {
+    private static final Duration KICK_LIMIT = Duration.ofSeconds(30);
+    private static final Duration ELECTION_LIMIT = Duration.ofSeconds(5);
+    private static final Pattern OTHER_MEMBER = Pattern.compile("(?!.*\\(self\\)) {4}.* at ([^)]*)\\).*");
+    private static final String LEADER = "Role: leader";
+    /** Lines of cluster/status. A member whose removal is not committed could come back. */
+    private static final List<String> SETTLED_LEADER = List.of(LEADER, "Entries not yet committed: 0", "Entries not yet applied: 0");
+    private static final String SOURCE_SUFFIX = ".migrate-from";
+
+    private final Target target;
+    private final ControlClient source;
+    private final ControlClient destination;
+    /** Sockets for the migration alone. */
+    private final Path sourceSocket;
+    private final Path destinationSocket;
+    private final String database;
+    private final List<String> remotes;
+    private final SocketHandover sockets;
+
+    private ClusterMigration(Target target, Path otherControl, boolean isToInstance) {
+        this.target = target;
+        ControlClient other = Target.controlOf(otherControl.toString());
+        source = isToInstance ? other : target.control;
+        destination = isToInstance ? target.control : other;
+        sourceSocket = (isToInstance ? otherControl : target.socket).resolveSibling(target.name + SOURCE_SUFFIX);
+        destinationSocket = (isToInstance ? target.socket : otherControl).resolveSibling(target.name + ".migrate-to");
+        database = databases(destination).stream().findFirst().orElseThrow(() -> new FatalException("the new server has no database"));
+        if (!databases(source).stream().allMatch(database::equals)) {
+            throw new FatalException("the old server has other databases than " + database);
+        }
+        remotes = source.ask("ovsdb-server/list-remotes").stream().filter(remote -> !remote.endsWith(SOURCE_SUFFIX)).toList();
+        sockets = new SocketHandover(target, remotes);
+    }
+
+    static void toInstance(Target target, Path control) {
+        ClusterMigration migration = new ClusterMigration(target, control, true);
+        migration.run();
+        migration.sockets.link();
+        TextFiles.append(target.configuration, migration.sockets.otherRemoteOptions());
+        System.out.println(target.unit() + " serves " + migration.database
+                + ". Stop and mask the service of the other server (systemctl mask --now UNIT), and continue on the next host.");
+    }
+
+    static void fromInstance(Target target, Path control) {
+        ClusterMigration migration = new ClusterMigration(target, control, false);
+        migration.run();
+        migration.sockets.returnTo(migration.destination);
+        target.systemctl("disable", "--now", target.unit());
+        System.out.println(target.unit() + " is stopped, and the server at " + control + " serves " + migration.database
+                + ". Go on with the next host. From its next start on it needs:");
+        migration.sockets.otherRemoteOptions().forEach(System.out::println);
+        System.err.println("Running clients reject this cluster as stale until they restart. For OVN: ovn-appctl -t DAEMON sb-cluster-state-reset (or nb-...)");
+    }
+
+    private static List<String> databases(ControlClient server) {
+        return server.ask("ovsdb-server/list-dbs").stream().filter(name -> !name.equals("_Server")).toList();
+    }
+
+    private void run() {
+        try {
+            destination.ask("ovsdb-server/add-remote", "punix:" + destinationSocket);
+            boolean isFirstHost = !databases(source).isEmpty();
+            if (isFirstHost) {
+                moveDatabase();
+            } else if (isDestinationEmpty()) {
+                throw new FatalException("the database has not moved yet: do that on the host that leads Open vSwitch's cluster");
+            } else {
+                prepareTls(destinationSocket);
+                target.checkpoint();
+            }
+            target.attempt(() -> {
+                if (isFirstHost) {
+                    removeFromSource("db", database);
+                } else {
+                    remotes.forEach(remote -> removeFromSource("remote", remote));
+                }
+                sockets.otherRemotes().forEach(remote -> destination.ask("ovsdb-server/add-remote", remote));
+            }, () -> Target.warn("the database has moved, but not all of these remotes: " + String.join(" ", remotes)));
+        } finally {
+            source.attempt("ovsdb-server/remove-remote", "punix:" + sourceSocket);
+            destination.attempt("ovsdb-server/remove-remote", "punix:" + destinationSocket);
+        }
+    }
+
+    private void moveDatabase() {
+        if (!leads(source == target.control ? destination : source)) {
+            throw new FatalException("begin on the host that leads Open vSwitch's cluster");
+        } else if (!isDestinationEmpty()) {
+            throw new FatalException("the new cluster is not empty. If the database has moved already, stop and mask the old server");
+        } else if (!destination.ask("ovsdb-server/list-remotes").stream().allMatch(remote -> remote.startsWith("punix:"))) {
+            throw new FatalException("the new cluster must have no clients yet: remove all its remotes but unix sockets, on each host");
+        }
+        source.ask("ovsdb-server/add-remote", "punix:" + sourceSocket);
+        prepareTls(sourceSocket);
+        // Removing the old leader would cost an election timeout, and clients that want the new leader can reach only this host at first.
+        if (!leads(target.control)) {
+            target.control.ask("cluster/failure-test", "force-election");
+        }
+        Mirror mirror = new Mirror(target.programs, "unix:" + sourceSocket, "unix:" + destinationSocket, database);
+        target.attempt(() -> cutOver(mirror), () -> rollBack(mirror));
+    }
+
+    /** Writes pause from the removal of the remotes until the destination has them. */
+    private void cutOver(Mirror mirror) {
+        if (!mirror.awaitCopy()) {
+            throw new FatalException("the database could not be copied");
+        }
+        System.out.println("the new cluster follows the old one");
+        target.await(ELECTION_LIMIT, "this host does not lead both clusters: try again", () -> leads(source) && leads(destination));
+        target.await(KICK_LIMIT, "the old cluster does not remove its other members", this::kickNext);
+        remotes.forEach(remote -> removeFromSource("remote", remote));
+        if (!mirror.finish()) {
+            throw new FatalException("the last writes could not be copied");
+        }
+        target.checkpoint();
+    }
+
+    private void rollBack(Mirror mirror) {
+        remotes.forEach(remote -> source.attempt("ovsdb-server/add-remote", remote));
+        mirror.finish();
+        if (!clearDestination()) {
+            Target.warn("the new cluster has an outdated copy: make it anew");
+        }
+        Target.warn("the old cluster goes on with all that it has acknowledged. Members that its cluster/status does not list have to join it anew");
+    }
+
+    /** Starts the removal of one other member of the source. Returns true when all are removed. */
+    private boolean kickNext() {
+        List<String> status = source.ask("cluster/status", database);
+        Optional<String> other = status.stream().map(OTHER_MEMBER::matcher).filter(Matcher::matches).map(line -> line.group(1)).findFirst();
+        other.ifPresent(address -> source.attempt("cluster/kick", database, address));
+        return other.isEmpty() && status.containsAll(SETTLED_LEADER);
+    }
+
+    private boolean leads(ControlClient server) {
+        return server.ask("cluster/status", database).contains(LEADER);
+    }
+
+    /** A server whose TLS options name a removed database reports an error although it obeys. */
+    private void removeFromSource(String kind, String name) {
+        try {
+            source.ask("ovsdb-server/remove-" + kind, name);
+        } catch (FatalException e) {
+            if (source.ask("ovsdb-server/list-" + kind + "s").contains(name)) {
+                throw e;
+            }
+        }
+    }
+
+    private boolean isDestinationEmpty() {
+        return !onEachTable("\"op\":\"wait\",\"timeout\":0,\"columns\":[\"_uuid\"],\"until\":\"==\",\"rows\":[]").contains("\"error\"");
+    }
+
+    private boolean clearDestination() {
+        try {
+            return !onEachTable("\"op\":\"delete\"").contains("\"error\"");
+        } catch (FatalException e) {
+            return false;
+        }
+    }
+
+    /** Applies an operation to each table of the destination, and returns the reply. */
+    private String onEachTable(String operation) {
+        String remote = "unix:" + destinationSocket;
+        String operations = target.client("--format=csv", "--no-headings", "list-tables", remote, database).stream()
+                .map(table -> ",{\"table\":\"" + table + "\",\"where\":[]," + operation + "}").collect(Collectors.joining());
+        return String.join("", target.client("transact", remote, "[\"" + database + "\"" + operations + "]"));
+    }
+
+    /** An instance reads its options only when it starts. */
+    private void prepareTls(Path socketWithDatabase) {
+        if (source == target.control) {
+            new TlsHandover(target, destination, "unix:" + socketWithDatabase).require();
+        } else if (new TlsHandover(target, source, "unix:" + socketWithDatabase).adopt()) {
+            target.systemctl("restart", target.unit());
+            destination.ask("ovsdb-server/add-remote", "punix:" + destinationSocket);
+            target.client("wait", "unix:" + destinationSocket, database, "connected");
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package dev.understudy.cli.migrate;
+
+import dev.understudy.cli.FatalException;
+import dev.understudy.cli.TextFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Copies the file of a stopped server to a new instance, or the instance's database to a file. */
+final class FileMigration {
+    private FileMigration() {}
+
+    static void toInstance(Target target, Path file) {
+        target.checkUnused();
+        if (!Files.isReadable(file)) {
+            throw new FatalException("--from=" + file + ": no such file");
+        }
+        target.attempt(() -> {
+            if (target.isClustered(file)) {
+                target.tool("cluster-to-standalone", target.database.toString(), file.toString());
+            } else {
+                target.tool("compact", file.toString(), target.database.toString());
+            }
+            target.checkpoint();
+            target.adoptDatabase();
+            TextFiles.write(target.configuration,
+                    List.of("# Instance " + target.name + ", from " + file + ". One option of ovsdb-server(1) a line, without quotes."));
+        }, target::discard);
+        System.out.println(target.database + " has what is in " + file + ". Add '--remote=ptcp:PORT' to " + target.configuration
+                + ", then: systemctl enable --now " + target.unit());
+    }
+
+    static void fromInstance(Target target, Path file) {
+        if (Files.exists(file)) {
+            throw new FatalException(file + " is there already: put it elsewhere first");
+        } else if (!Files.isDirectory(file.getParent())) {
+            throw new FatalException("there is no directory for " + file);
+        } else if (!Files.exists(target.database)) {
+            throw new FatalException("there is no instance " + target.name + ": " + target.database + " is missing");
+        }
+        boolean wasActive = target.programs.succeeds(List.of("systemctl", "is-active", "--quiet", target.unit()));
+        target.attempt(() -> {
+            target.systemctl("stop", target.unit());
+            target.tool("compact", target.database.toString(), file.toString());
+            target.checkpoint();
+        }, () -> {
+            if (wasActive) {
+                target.systemctl("start", target.unit());
+                Target.warn("nothing was changed; the instance goes on");
+            }
+            TextFiles.delete(file);
+        });
+        target.systemctl("disable", target.unit());
+        new SocketHandover(target, List.of()).forget();
+        System.out.println(target.unit() + " is stopped; " + file + " is for Open vSwitch's server to serve. " + target.database + " stays.");
+    }
+}

@@ -1,0 +1,128 @@
+package dev.understudy.cli.migrate;
+
+import dev.understudy.cli.ControlClient;
+import dev.understudy.cli.FatalException;
+import dev.understudy.cli.TextFiles;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.List;
+
+/** Replaces a running standalone server: the instance follows it, the server's remotes are closed, the copies are compared, and the instance takes over. */
+final class LiveMigration {
+    private static final Duration FOLLOW_LIMIT = Duration.ofMinutes(10);
+    private static final int COMPARE_LIMIT_ATTEMPTS = 20;
+
+    private final Target target;
+    private final ControlClient old;
+    /** A socket of the old server that stays open when its other remotes are closed. */
+    private final Path privateSocket;
+
+    LiveMigration(Target target, Path control) {
+        this.target = target;
+        this.old = Target.controlOf(control.toString());
+        this.privateSocket = control.resolveSibling("understudy-" + target.name + ".sock");
+    }
+
+    void run() {
+        target.checkUnused();
+        String database = soleDatabase();
+        List<String> remotes = old.ask("ovsdb-server/list-remotes");
+        SocketHandover sockets = new SocketHandover(target, remotes);
+        old.ask("ovsdb-server/add-remote", "punix:" + privateSocket);
+        target.attempt(() -> {
+            follow(database, sockets.otherRemoteOptions());
+            takeOver(database, remotes);
+        }, () -> {
+            // Both must never accept writes.
+            target.programs.succeeds(List.of("systemctl", "stop", target.unit()));
+            remotes.forEach(remote -> old.attempt("ovsdb-server/add-remote", remote));
+            old.attempt("ovsdb-server/remove-remote", "punix:" + privateSocket);
+            target.discard();
+            Target.warn("nothing was changed; the other server goes on");
+        });
+        // The instance may have acknowledged writes by now, so nothing below is rolled back.
+        TextFiles.write(target.configuration, TextFiles.read(target.configuration).stream().filter(line -> !line.startsWith("--sync-from=")).toList());
+        target.control.ask("ovsdb-server/set-active-ovsdb-server", "");
+        target.systemctl("enable", "--quiet", target.unit());
+        sockets.link();
+        old.ask("ovsdb-server/remove-remote", "punix:" + privateSocket);
+        System.out.printf("""
+                %s serves %s, with everything that was acknowledged.
+                The other server runs on without clients, and must not come back at the next boot. Stop and mask its service: systemctl mask --now UNIT
+                Disabling it is not enough, because another unit, such as ovn-central, may start it.
+                To go back:  understudy migrate %s --back-to=FILE, and have it serve that file.
+                """, target.unit(), database, target.name);
+    }
+
+    private String soleDatabase() {
+        List<String> databases = old.ask("ovsdb-server/list-dbs").stream().filter(name -> !name.equals("_Server")).toList();
+        if (databases.isEmpty()) {
+            throw new FatalException(old.target() + ": the server has no database");
+        } else if (databases.size() > 1) {
+            throw new FatalException("the server has several databases (" + String.join(" ", databases) + "): move each to a server of its own first");
+        } else if (old.attempt("cluster/status", databases.getFirst())) {
+            throw new FatalException(databases.getFirst() + " is a cluster: see /usr/share/doc/understudy/migration-cluster.md");
+        }
+        return databases.getFirst();
+    }
+
+    private void follow(String database, List<String> remoteOptions) {
+        String source = "unix:" + privateSocket;
+        target.programs.ask(List.of("chgrp", "understudy", privateSocket.toString()));
+        target.programs.ask(List.of("chmod", "g+rw", privateSocket.toString()));
+        Path schema = target.database.resolveSibling("." + target.name + ".ovsschema");
+        try {
+            TextFiles.write(schema, target.client("get-schema", source, database));
+            target.tool("create", target.database.toString(), schema.toString());
+        } finally {
+            TextFiles.delete(schema);
+        }
+        target.adoptDatabase();
+        TextFiles.write(target.configuration, List.of("# Instance " + target.name + ", which took the place of the server at " + old.target()
+                + ". One option of ovsdb-server(1) a line, without quotes."));
+        TextFiles.append(target.configuration, remoteOptions);
+        new TlsHandover(target, old, source).adopt();
+        TextFiles.append(target.configuration, List.of("--sync-from=" + source));
+        System.out.println("following the server at " + old.target());
+        target.systemctl("start", target.unit());
+        target.await(FOLLOW_LIMIT, "the instance does not get the database; /var/log/understudy/" + target.name + ".log says why",
+                () -> target.control.ask("ovsdb-server/sync-status").stream().anyMatch(line -> line.contains("replicating")));
+    }
+
+    /** Writes pause from here on, for as long as two dumps take. */
+    private void takeOver(String database, List<String> remotes) {
+        remotes.forEach(remote -> old.ask("ovsdb-server/remove-remote", remote));
+        for (int attempts = 1; !digest(privateSocket, database).equals(digest(target.socket, database)); attempts++) {
+            target.checkpoint();
+            if (attempts == COMPARE_LIMIT_ATTEMPTS) {
+                throw new FatalException("the two copies do not become equal");
+            }
+        }
+        target.checkpoint();
+        target.control.ask("ovsdb-server/disconnect-active-ovsdb-server");
+    }
+
+    /** Independent of the order of the rows. */
+    private BigInteger digest(Path socket, String database) {
+        try {
+            Process dump = new ProcessBuilder(target.clientCommand("dump", "unix:" + socket, database)).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+            MessageDigest hash = MessageDigest.getInstance("SHA-256");
+            try (BufferedReader output = dump.inputReader()) {
+                BigInteger sum = output.lines().map(line -> new BigInteger(1, hash.digest(line.getBytes(StandardCharsets.UTF_8))))
+                        .reduce(BigInteger.ZERO, BigInteger::add);
+                if (dump.onExit().join().exitValue() != 0) {
+                    throw new FatalException("cannot read the database at unix:" + socket);
+                }
+                return sum;
+            }
+        } catch (IOException | NoSuchAlgorithmException e) {
+            throw new FatalException("cannot read the database at unix:" + socket + ": " + e.getMessage(), e);
+        }
+    }
+}

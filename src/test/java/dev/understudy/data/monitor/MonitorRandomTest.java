@@ -399,13 +399,20 @@ class MonitorRandomTest {
             assertEquals(null, change.finish());
             return;
         }
+        boolean wasCarriedOn = carries && places.size() > client.places;
         HistorySnapshot moment = db.moment();
         DatabaseSnapshot then = moment.snapshot();
         for (int i = random.nextInt(6); i > 0; i--) {
             transaction();
             hold(client);
         }
-        take(client, client.expectation.update(client.place, client.conditions, then, client.conditions), change.catchUp(moment));
+        Update missed = change.catchUp(moment);
+        // The audience may have carried the monitor past an insert that it does not select, so a later change of that row is a modification.
+        if (!wasCarriedOn || client.tellsAll) {
+            take(client, client.expectation.update(client.place, client.conditions, then, client.conditions), missed);
+        } else if (missed != null) {
+            apply(client, missed);
+        }
         for (int i = random.nextInt(6); i > 0; i--) {
             transaction();
             hold(client);

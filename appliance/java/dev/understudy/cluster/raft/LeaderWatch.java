@@ -3,6 +3,7 @@ package dev.understudy.cluster.raft;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -20,8 +21,11 @@ final class LeaderWatch {
     private static final int PROBE_PAUSE_MS = 10;
     /** Members stand one after the other, so that they do not split the votes. One whose log is too short is not elected. */
     private static final int TURN_MS = 40;
-    /** The others may not have noticed yet in the first round. After the last one the election timer has its say. */
+    /** The others may not have noticed yet in the first round. */
     private static final int ROUNDS = 3;
+    /** On a busy host the turns overlap and the votes split. Each retry waits twice as many turns, and after the last only the election timer is left. */
+    private static final int FIRST_RETRY_TURNS = 5;
+    private static final int RETRIES = 5;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final Member member;
@@ -42,6 +46,7 @@ final class LeaderWatch {
             RaftPeerId leader = division.getInfo().getLeaderId();
             if (leader != null && division.getInfo().isFollower() && isGone(leader)) {
                 replace(division, leader, term);
+                retrySplitVote(division, term);
             }
         } catch (IOException closing) {
             LOG.debug("not looking for the leader: {}", closing.getMessage());
@@ -60,6 +65,22 @@ final class LeaderWatch {
             Thread.sleep(PROBE_PAUSE_MS);
         }
         return false;
+    }
+
+    private void retrySplitVote(RaftServer.Division division, long lostTerm) throws InterruptedException {
+        for (int retry = 0; retry < RETRIES; retry++) {
+            int turns = FIRST_RETRY_TURNS << retry;
+            for (int turn = ThreadLocalRandom.current().nextInt(turns, 2 * turns); turn > 0; turn--) {
+                if (division.getInfo().getLeaderId() != null || !division.getInfo().getLifeCycleState().isRunning()) {
+                    return;
+                }
+                Thread.sleep(TURN_MS);
+            }
+            long term = division.getInfo().getCurrentTerm();
+            if (term > lostTerm) {
+                member.internals().stand(term, member.elections()::countTimeout);
+            }
+        }
     }
 
     private void replace(RaftServer.Division division, RaftPeerId leader, long term) throws InterruptedException {

@@ -6,12 +6,13 @@ PORT ?= 6640
 SEED ?= 1
 SECONDS ?= 60
 MINUTES ?= 480
+FORKS ?= 3
 
 help:
 	@echo "make run    build, then serve a sample database by a pair of servers in the foreground (PORT=$(PORT) and the next)"
 	@echo "make demo-failover  build, then kill the active one of a pair under writers, and count what is lost (SERVERS=peer: of Open vSwitch's)"
 	@echo "make test   install the Debian packages that the tests need (as root), then run the tests, but for the long ones"
-	@echo "make test-all  the same with the long ones, as continuous integration does"
+	@echo "make test-all  the same with the long ones (FORKS=$(FORKS) test classes at a time)"
 	@echo "make test-packages  as root: build the packages, then install and use them as the manual says, on machines of their own with a real systemd"
 	@echo "make test-newest  the tests that compare with Open vSwitch, and some with OVN, beside the newest version that Debian has"
 	@echo "make test-pacemaker  as root: the tests with real Pacemaker clusters, which take a quarter of an hour"
@@ -44,9 +45,10 @@ target/understudy.jar: pom.xml $(shell find appliance)
 	@touch $@
 
 # Some tests end programs by signals that they would ignore under nohup, or in the background of a script.
+# Training the ahead-of-time caches pays only with the many servers of the long tests.
 test test-all: tools
 	@src/test/bin/install-packages
-	env --default-signal=HUP,INT,QUIT $(MVN) -B verify $(if $(filter test-all,$@),-DexcludedGroups=)
+	env --default-signal=HUP,INT,QUIT $(MVN) -B verify -DforkCount=$(FORKS) $(if $(filter test-all,$@),-DexcludedGroups=,-Drehearsal.skip)
 
 test-packages: tools
 	@src/test/bin/install-packages packages

@@ -13,6 +13,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <java.release>25</java.release>
     <rehearsal.skip>false</rehearsal.skip>
+    <!-- JVMs that run test classes side by side; at most 4 (Ports). Much of a test is waiting for servers. -->
+    <forkCount>3</forkCount>
     <!-- Tests with this tag are left to "make test-all". -->
     <excludedGroups>long</excludedGroups>
     <!-- The time of every file in the jar and in the packages, so that two builds of one commit give the same bytes. -->
@@ -174,7 +176,7 @@
         <version>3.6.1</version>
         <configuration>
           <runOrder>alphabetical</runOrder>
-          <argLine>--enable-native-access=ALL-UNNAMED</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED -Dunderstudy.fork=${surefire.forkNumber}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <excludes>
             <exclude>**/*$*</exclude>

@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers that should not be together, or not so: state and log name what is wrong, the data stays as it is, and nobody can write who could not before. */
+@Tag("long")
 class BadCompanyTest {
     private static final String SECRET = "what all members know and nobody else";
 

@@ -24,10 +24,12 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts that cannot succeed: one clear line, the peer's exit status, and no file made worse. */
+@Tag("long")
 class BadStartTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final String SCHEMA = """

@@ -21,10 +21,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator finds out who causes the load, and a client that does not read holds up nobody. */
+@Tag("long")
 class ClientLoadTest {
     private static final String SCHEMA = "{'name':'L','tables':{'T':{'columns':{'n':{'type':'integer'},'text':{'type':'string'}}}}}".replace('\'', '"');
     private static final int ROWS = 20_000;

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands about the instances of a machine: by their names, or about all of them. */
+@Tag("long")
 class InstanceNamesTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int FAILED = 4;

@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A pair as docs/install.md sets it up, started as its systemd unit does: whatever is restarted, nobody takes a role that nobody gave. */
+@Tag("long")
 class InstancePairTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** "understudy setup" makes what was asked for, and says what stands in the way before it makes anything; "understudy remove" takes it away. */
+@Tag("long")
 class InstanceSetupTest {
     @TempDir
     Path directory;
@@ -69,8 +71,9 @@ class InstanceSetupTest {
 
     @Test
     void whoIsThereIsAskedUntilTheAnswersWillDo() throws IOException {
-        setup("one", "--listen=6641");
-        List<String> answers = new ArrayList<>(List.of("a/b", "one", "two", "some", "pair", "/nowhere", "d", "6641", "70000"));
+        String taken = Integer.toString(Ports.free());
+        setup("one", "--listen=" + taken);
+        List<String> answers = new ArrayList<>(List.of("a/b", "one", "two", "some", "pair", "/nowhere", "d", taken, "70000"));
         String port = Integer.toString(Ports.free());
         int partner = Ports.free();
         answers.addAll(List.of(port, "", "127.0.0.1:" + partner, "perhaps", "yes"));
@@ -78,7 +81,8 @@ class InstanceSetupTest {
         String command = String.join(" ", understudy("setup").words());
         String said = here(Program.of("script", "-qec", command, "/dev/null")).input(input).output();
         assertTrue(said.contains("'a/b' is no name") && said.contains("one.conf is there already") && said.contains("'some' is none of alone, pair")
-                && said.contains("'/nowhere': no such file") && said.contains("port 6641 is that of the instance one") && said.contains("'70000' is no port")
+                && said.contains("'/nowhere': no such file") && said.contains("port " + taken + " is that of the instance one")
+                && said.contains("'70000' is no port")
                 && said.contains("not reached yet: 127.0.0.1:" + partner + ": Connection refused") && said.contains("yes or no?"), said);
         assertEquals(List.of("--archive", "--remote=ptcp:" + port, "--server-name=" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip(),
                 "--sync-from=tcp:127.0.0.1:" + partner, "--active", "--pair-model=clustered"), options("two"));

@@ -26,10 +26,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A database gets another schema while it is served: nothing is lost, whatever happens meanwhile, and nobody else notices. */
+@Tag("long")
 class OnlineConversionTest {
     private static final String SEED = "understudy.conversion.seed";
     private static final int KILLS = 8;

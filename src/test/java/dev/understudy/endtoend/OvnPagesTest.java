@@ -11,12 +11,14 @@ import dev.understudy.support.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A browser looks at the databases of an OVN with 1,000 switches. It leaves pictures of the pages in target/. */
 @Timeout(240)
+@Tag("long")
 class OvnPagesTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final int SWITCHES = 1_000;

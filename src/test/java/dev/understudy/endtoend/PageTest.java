@@ -10,10 +10,12 @@ import dev.understudy.support.pair.Product;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A browser looks at a pair while its active server is killed. It leaves pictures of the pages in target/. */
+@Tag("long")
 class PageTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final Path PICTURES = Path.of("target").toAbsolutePath();

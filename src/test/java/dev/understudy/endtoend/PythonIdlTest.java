@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs on the {@code ovs.db.idl} library of Debian's python3-openvswitch keep a replica through all changes. */
+@Tag("long")
 class PythonIdlTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String STOP = "1000000";

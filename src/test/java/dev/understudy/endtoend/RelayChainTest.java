@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A source, a relay of it, a relay of that and one more, with 100 monitors at the end. Servers on the way are killed and started again while clients write
  * through the whole chain: no client sees anything but what really changed.
  */
+@Tag("long")
 class RelayChainTest {
     private static final int CLIENTS = 100;
     private static final int KILLS = 3;

@@ -27,12 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients resume after a restart: those that monitor ephemeral columns, and those that were away for longer than the history in memory. */
+@Tag("long")
 class ResumeTest {
     private static final String NO_ID = "00000000-0000-0000-0000-000000000000";
     private static final Duration LIMIT = Duration.ofSeconds(60);

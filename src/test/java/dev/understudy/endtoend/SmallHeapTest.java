@@ -21,10 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A database that fills most of its server's heap is read as a whole: what is sent takes no memory of its own. */
+@Tag("long")
 class SmallHeapTest {
     private static final String HEAP = "-Xmx96m";
     private static final String CLIENT_HEAP = "-Xmx24m";

@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup that is told to follow a server of another kind than before, by a command or by its options: it goes on, with nobody's help. */
+@Tag("long")
 class SourceChangeTest {
     @TempDir
     Path directory;

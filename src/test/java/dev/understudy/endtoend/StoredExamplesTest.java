@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * What earlier builds left on disk opens whole, with the roles that the servers had. The examples of each format version are made by
  * {@code src/test/bin/store-examples}; docs/architecture.md lists the versions.
  */
+@Tag("long")
 class StoredExamplesTest {
     private static final Path EXAMPLES = Path.of("src/test/resources/stored").toAbsolutePath();
     private static final Duration LIMIT = Duration.ofSeconds(30);

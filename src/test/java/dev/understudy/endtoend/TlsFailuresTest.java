@@ -14,11 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Failed handshakes between our programs and Open vSwitch's, in every pairing: the same alerts are sent, and the same errors are printed. */
+@Tag("long")
 class TlsFailuresTest {
     /** With this option our client uses the JDK's TLS; without options, the system's OpenSSL. */
     private static final String BOTH_VERSIONS = "--ssl-protocols=TLSv1.2,TLSv1.3";

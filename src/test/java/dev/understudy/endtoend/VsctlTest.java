@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ovs-vsctl} with the Open_vSwitch schema: what it prints must not tell which server it talks to. */
+@Tag("long")
 class VsctlTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

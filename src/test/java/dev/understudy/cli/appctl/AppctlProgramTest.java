@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** ovs-appctl as scripts see it, beside the peer's: a daemon that says what the test wants, and pidfiles of every kind. */
 @Timeout(120)
+@Tag("long")
 class AppctlProgramTest {
     @TempDir
     Path directory;

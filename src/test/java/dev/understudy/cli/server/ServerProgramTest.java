@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A server process as scripts see it, with the real ovs-appctl: files it makes and removes, exit statuses, texts. */
 @Timeout(120)
+@Tag("long")
 class ServerProgramTest {
     private final List<Process> started = new ArrayList<>();
     private Path directory;

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A lock has one holder, whichever servers of a cluster clients ask for it. */
 @Timeout(180)
+@Tag("long")
 class ClusterLocksTest {
     @TempDir
     Path directory;

@@ -10,12 +10,14 @@ import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Columns whose values outlive any server of a cluster, but not all of them. */
 @Timeout(180)
+@Tag("long")
 class EphemeralColumnsTest {
     private static final String SCHEMA = LedgerSchema.TEXT.replace("\"tables\":{", "\"tables\":{\"Link\":{\"isRoot\":true,\"columns\":{"
             + "\"target\":{\"type\":\"string\"},\"status\":{\"type\":\"string\",\"ephemeral\":true}}},");

@@ -2,6 +2,7 @@ package dev.understudy.endtoend.nemesis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.understudy.support.MachineLock;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A short run of {@code make nemesis}, without Pacemaker. Needs root. */
 @Tag("long")
+@Tag(MachineLock.ALONE)
 class NemesisTest {
     private static final int ROUND_SECONDS = 25;
 

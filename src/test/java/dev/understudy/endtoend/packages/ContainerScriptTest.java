@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The script that a container runs, from the checkout. {@link ContainerIT} runs the image. */
+@Tag("long")
 class ContainerScriptTest {
     @TempDir
     Path directory;
@@ -29,7 +30,6 @@ class ContainerScriptTest {
     }
 
     /** The members are given by name, as in the StatefulSet, or by address, as with hostNetwork. */
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"db-1 db-2", "2001:db8::1 2001:db8::2"})
     void aClusterFormsWithIpv6Alone(String members) throws IOException {

@@ -6,12 +6,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members on three hosts whose links are cut. How long things took is printed. */
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("long")
 class CutLinksTest {
     private static final int ROUNDS = 2;
 

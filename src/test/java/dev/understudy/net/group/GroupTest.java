@@ -23,12 +23,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jgroups.JChannel;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members in one process: coming, telling, leaving. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("long")
 class GroupTest {
     @TempDir
     private Path directory;

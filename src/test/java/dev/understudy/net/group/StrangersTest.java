@@ -35,12 +35,14 @@ import org.jgroups.protocols.pbcast.NAKACK2;
 import org.jgroups.util.Util;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Those who can reach the port but do not know the secret neither join, read, inject nor crash; two members go on beside them. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("long")
 class StrangersTest {
     private static final int KNOCKERS = 200;
 

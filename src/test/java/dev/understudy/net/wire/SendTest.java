@@ -12,11 +12,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** How what is to be sent leaves, and what happens when nobody takes it. */
 @Timeout(60)
+@Tag("long")
 class SendTest extends OneListener {
     @Test
     void aReaderThatNeverReadsIsGivenUpAndOthersAreNot() {

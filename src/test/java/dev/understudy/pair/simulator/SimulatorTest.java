@@ -3,9 +3,11 @@ package dev.understudy.pair.simulator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Thousands of stories, of which none may end badly; and the same seed tells the same story twice. */
+@Tag("long")
 class SimulatorTest {
     private static final long STORIES = Long.getLong("understudy.simulator.stories", 10_000);
     private static final long FIRST_SEED = Long.getLong("understudy.simulator.seed", 1);

@@ -7,9 +7,11 @@ import dev.understudy.pair.vote.SuccessionStory.Change;
 import dev.understudy.pair.vote.SuccessionStory.Member;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many worlds, each from a seed: who is gone is replaced soon, who is well is left alone, and in the end there is peace. */
+@Tag("long")
 class SuccessionStoryTest {
     private static final long STORIES = 300;
     private static final long PAUSE_MS = 10_000;

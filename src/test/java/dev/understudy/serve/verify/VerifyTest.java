@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A value that is altered in one server's file, with the checksum of its record put right, is found and named. */
+@Tag("long")
 class VerifyTest {
     private static final Pattern RECORD = Pattern.compile("(OVSDB \\w+ \\d+ )(\\w{40})\n(.*\n)");
 
@@ -85,7 +86,6 @@ class VerifyTest {
     }
 
     @Test
-    @Tag("long")
     void aPairRaisesTheAlarmUnaskedAndLeavesTheChoiceToAPerson() throws IOException {
         try (Servers servers = start(Servers.Model.PAIR)) {
             restartAltered(servers, 1);
@@ -101,7 +101,6 @@ class VerifyTest {
     }
 
     @Test
-    @Tag("long")
     void aBackupThatAMajorityContradictsIsNotPromoted() throws IOException {
         try (Servers servers = start(Servers.Model.PAIR);
                 ServerProcess third = ServerProcess.plan(ServerKind.OURS, directory).name("third")
@@ -120,7 +119,6 @@ class VerifyTest {
     }
 
     @Test
-    @Tag("long")
     void aMemberThatAMajorityContradictsTakesAFreshCopy() throws IOException {
         try (Servers servers = start(Servers.Model.CLUSTER)) {
             int wrong = (servers.leader() + 1) % servers.count();

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server that waits to take over serves clients of its own, and nobody sees anything of that. */
+@Tag("long")
 class WarmUpTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final int CLIENTS = 12;
@@ -37,7 +38,6 @@ class WarmUpTest {
     Path directory;
 
     @Test
-    @Tag("long")
     void theCommandLeavesNoTraceButOneLineAndOthersAreAnsweredMeanwhile() throws IOException {
         Certificates certificates = Certificates.make(directory);
         Path file = DatabaseFile.create(ServerKind.OURS, directory, "T", TestServer.SCHEMA);

@@ -28,12 +28,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the endpoint answers, to whom, and that bad clients do not keep it from answering good ones. */
 @Timeout(120)
+@Tag("long")
 class HttpEndpointTest {
     private static final String TOKEN = "0123456789abcdef0123";
     private static final int MANY_CONNECTIONS = 10_000;

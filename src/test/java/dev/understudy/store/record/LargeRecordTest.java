@@ -18,12 +18,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.StringJoiner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A snapshot is read in blocks; the result is what reading it as a whole would give. */
+@Tag("long")
 class LargeRecordTest {
     private static final long SEED = Seed.of(LargeRecordTest.class);
     private static final Position POSITION = new Position(UuidAtom.of(1, 2), 3, UuidAtom.of(4, 5));

@@ -7,17 +7,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Ports of the loopback, for servers that are about to be started. */
 public final class Ports {
-    private static final int FIRST = 20_000;
-    /** Linux gives higher ones to connections, and so may take one away before the server listens there. */
-    private static final int END = 32_768;
+    /** All ranges end below 32768, from where Linux gives ports to connections. */
+    private static final int RANGE_PORTS = 3_000;
+    private static final int RANGES = 4;
+    /** Each test JVM of a build has its own range, because a port is free while its server restarts. */
+    private static final int FIRST = 20_000 + Integer.getInteger("understudy.fork", 0) % RANGES * RANGE_PORTS;
+    private static final int END = FIRST + RANGE_PORTS;
 
-    /** How many were given or found taken, all in all; several processes that run tests begin at different places. */
-    private static final AtomicInteger TRIED = new AtomicInteger((int) (ProcessHandle.current().pid() * 97 % (END - FIRST)));
+    /** How many were given or found taken, all in all; other processes with the same range begin elsewhere. */
+    private static final AtomicInteger TRIED = new AtomicInteger((int) (ProcessHandle.current().pid() * 97 % RANGE_PORTS));
 
     private Ports() {
     }
 
-    /** A port that is free, as the next one is, and that this process has not been given before. */
+    /** A port that is free, as the next one is, and that this process has not been given lately. */
     public static int free() {
         for (int attempt = FIRST; attempt < END; attempt += 2) {
             int port = FIRST + TRIED.getAndAdd(2) % (END - FIRST) / 2 * 2;

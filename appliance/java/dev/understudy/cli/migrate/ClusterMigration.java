@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
 final class ClusterMigration {
     private static final Duration KICK_LIMIT = Duration.ofSeconds(30);
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(5);
+    /** Our members learn of their removal by asking, once a second, so the last one has to stay for a while. It serves clients meanwhile. */
+    private static final Duration DEPARTURE_TIME = Duration.ofSeconds(3);
     private static final Pattern OTHER_MEMBER = Pattern.compile("(?!.*\\(self\\)) {4}.* at ([^)]*)\\).*");
     private static final String LEADER = "Role: leader";
     /** Lines of cluster/status. A member whose removal is not committed could come back. */
@@ -127,6 +129,9 @@ final class ClusterMigration {
         System.out.println("the new cluster follows the old one");
         target.await(ELECTION_LIMIT, "this host does not lead both clusters: try again", () -> leads(source) && leads(destination));
         target.await(KICK_LIMIT, "the old cluster does not remove its other members", this::kickNext);
+        if (source == target.control) {
+            target.pause(DEPARTURE_TIME);
+        }
         remotes.forEach(remote -> removeFromSource("remote", remote));
         if (!mirror.finish()) {
             throw new FatalException("the last writes could not be copied");

@@ -14,9 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -24,7 +22,7 @@ import java.util.stream.Stream;
 final class Target {
     private static final Duration CONTROL_LIMIT = Duration.ofSeconds(30);
     private static final int CLIENT_LIMIT_SECONDS = 60;
-    private static final int POLL_MS = 100;
+    private static final Duration POLL_PERIOD = Duration.ofMillis(100);
     /** The service ignores this process's environment, which may describe Open vSwitch's directories. */
     private static final DefaultDirectories DIRECTORIES = new DefaultDirectories(Map.of("OVS_RUNDIR", "/run/understudy"));
 
@@ -116,6 +114,15 @@ final class Target {
         }
     }
 
+    void pause(Duration time) {
+        try {
+            Thread.sleep(time);
+        } catch (InterruptedException e) {
+            isSignalled.set(true);
+        }
+        checkpoint();
+    }
+
     void await(Duration limit, String complaint, BooleanSupplier condition) {
         long startNanos = System.nanoTime();
         checkpoint();
@@ -123,8 +130,7 @@ final class Target {
             if (System.nanoTime() - startNanos > limit.toNanos()) {
                 throw new FatalException(complaint);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
-            checkpoint();
+            pause(POLL_PERIOD);
         }
     }
 

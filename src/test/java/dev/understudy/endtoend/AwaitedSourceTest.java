@@ -16,12 +16,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Relays and backups to which their source connects, as one does that may not be connected to. */
+@Tag("long")
 class AwaitedSourceTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String SCHEMA = """

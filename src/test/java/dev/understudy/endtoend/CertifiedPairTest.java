@@ -17,12 +17,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A pair whose servers have certificates of their own, and a hypervisor with one of the same authority. */
 @Timeout(240)
+@Tag("long")
 class CertifiedPairTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String SCHEMA = "{'name':'D','version':'1.0.0','tables':{'T':{'isRoot':true,'columns':{'n':{'type':'integer'}}}}}";

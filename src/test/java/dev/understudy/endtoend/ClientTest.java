@@ -20,10 +20,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every command of the peer's {@code ovsdb-client}, against the server under test and the peer's. */
+@Tag("long")
 class ClientTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final String SCHEMA = """

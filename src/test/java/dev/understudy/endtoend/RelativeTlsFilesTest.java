@@ -13,11 +13,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Relative names of keys and certificates: files of the directory in which the server was started, and of no other. */
+@Tag("long")
 class RelativeTlsFilesTest {
     @TempDir
     private Path directory;

@@ -17,11 +17,13 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two servers become a pair whose files were made of different versions of one schema, as packages of different versions bring them. */
+@Tag("long")
 class SchemaVersionsTest {
     @TempDir
     Path directory;

@@ -19,12 +19,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Host names with an underscore or a trailing dot, which the JDK refuses as TLS server names (SNI) and OpenSSL does not. */
+@Tag("long")
 class TlsServerNameTest {
     private static final String UNDERSCORE = "ovn_db.test";
     private static final String DOT = "ovn-db.test.";

@@ -18,10 +18,12 @@ import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands about the past, on one standalone server. */
+@Tag("long")
 class UndoTest {
     @TempDir
     Path directory;

@@ -45,11 +45,12 @@ class SampleTest {
         String sample = Repository.ROOT.resolve("appliance/bin/sample").toString();
         Program pair = Program.of(sample, Integer.toString(twoFreePorts()), directory.resolve("files").toString());
         pair.environment("XDG_RUNTIME_DIR", directory.toString());
+        String watch = " > %1$s & until grep -s Hamlet %1$s; do kill -0 $!; sleep 0.1; done; kill $!; rm %1$s".formatted(directory.resolve("watched"));
         for (int time = 0; time < 3; time++) {
             try (Program.Running running = pair.start()) {
                 Waiting.until(Duration.ofSeconds(60), () -> running.outSoFar().contains("Stop both"), running::errSoFar);
                 String commands = running.outSoFar().lines().dropWhile(line -> !line.endsWith("first type")).filter(line -> line.startsWith("  "))
-                        .map(line -> line.contains(" monitor ") ? "timeout 1" + line + " || test $? = 124" : line).collect(Collectors.joining("\n"));
+                        .map(line -> line.contains(" monitor ") ? line + watch : line).collect(Collectors.joining("\n"));
                 String said = Program.of("sh", "-euxc", commands).output();
                 assertTrue(said.contains("Hamlet") && said.contains("[{\"count\":1}]") && said.contains("handed over to"), said);
             }

@@ -143,9 +143,9 @@ final class ClusterMigration {
         remotes.forEach(remote -> source.attempt("ovsdb-server/add-remote", remote));
         mirror.finish();
         if (!clearDestination()) {
-            Target.warn("the new cluster has an outdated copy: make it anew");
+            Target.warn("the new cluster has an outdated copy: recreate it");
         }
-        Target.warn("the old cluster goes on with all that it has acknowledged. Members that its cluster/status does not list have to join it anew");
+        Target.warn("the old cluster continues, with every acknowledged write. Members missing from its cluster/status must rejoin it");
     }
 
     /** Starts the removal of one other member of the source. Returns true when all are removed. */

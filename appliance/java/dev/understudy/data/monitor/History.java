@@ -27,6 +27,7 @@ public final class History {
     /** The oldest commit from which one can continue. Its own changes are no longer of use. Set by the writer only. */
     private volatile Commit oldest;
     private volatile Commit head;
+    private volatile long forgottenSequence = -1;
 
     /** @param baseId the id of the last transaction before those that will be appended, or the zero UUID when there is none */
     public History(UuidAtom baseId) {
@@ -88,8 +89,14 @@ public final class History {
 
     /** Forgets all commits up to the head: nobody can continue from an id of theirs, though monitors that have their place there can. Called by the writer. */
     public void forget() {
+        forgottenSequence = head.sequence();
         byId.clear();
         oldest = head;
+    }
+
+    /** The last commit that {@link #forget} has made useless, or -1. */
+    long forgottenSequence() {
+        return forgottenSequence;
     }
 
     /** Appends a transaction that was read from the file, so that what it did to ephemeral columns is not known. Called by the writer. */

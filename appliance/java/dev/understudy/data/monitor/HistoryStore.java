@@ -16,6 +16,9 @@ public interface HistoryStore {
     /** Adds transactions, oldest first. One caller at a time. */
     void append(List<Step> steps);
 
+    /** Drops all transactions. Not while {@link #append} runs. */
+    void delete();
+
     /** The high words of the ids before a transaction, newest first, as far as it has them without a gap. */
     long[] ancestors(UuidAtom id);
 

@@ -31,6 +31,8 @@ public final class OlderHistory {
     private volatile Commit taken;
     private volatile Commit written;
     private volatile Rebuilt rebuilt;
+    /** The {@link History#forgottenSequence} for which the store has been emptied. */
+    private volatile long deletedSequence = -1;
 
     /**
      * The way from a client's transaction to the history in memory.
@@ -67,10 +69,19 @@ public final class OlderHistory {
 
     /** Gives the store what it lacks. One caller at a time; waits for the disk. */
     public void write() {
+        if (deletedSequence != history.forgottenSequence()) {
+            deleteForgotten();
+        }
         if (history.head().sequence() >= START_TRANSACTIONS || history.head().totalBytes() >= START_BYTES || store.isInUse()) {
             store.append(take());
             written = taken;
         }
+    }
+
+    private synchronized void deleteForgotten() {
+        deletedSequence = history.forgottenSequence();
+        store.delete();
+        rebuilt = null;
     }
 
     /** The result refers to no commit, so a store that hangs does not keep the chain in memory. */
@@ -81,7 +92,7 @@ public final class OlderHistory {
         List<Step> steps = new ArrayList<>();
         for (Commit head = history.head(); from != head; from = from.next()) {
             Commit commit = from.next();
-            if (commit.isPersistent() && commit.totalBytes() - from.totalBytes() <= History.SIZE_LIMIT_BYTES) {
+            if (commit.isPersistent() && from.sequence() > deletedSequence && commit.totalBytes() - from.totalBytes() <= History.SIZE_LIMIT_BYTES) {
                 steps.add(new Step(from.lastPersistentId(), commit.id(), commit.changes()));
             }
         }
@@ -91,6 +102,9 @@ public final class OlderHistory {
 
     /** Finds a transaction that the history in memory has forgotten; null if it cannot. May take seconds. */
     synchronized Past find(UuidAtom id, HistorySnapshot moment) {
+        if (deletedSequence != history.forgottenSequence()) {
+            return null;
+        }
         idle.touch();
         Rebuilt chain = rebuilt;
         if (chain == null || chain.anchor().sequence() > moment.commit().sequence()) {
@@ -118,7 +132,7 @@ public final class OlderHistory {
     private Past findAfter(Commit anchor, UuidAtom id, HistorySnapshot moment) {
         long end = Math.min(history.oldest().sequence(), moment.commit().sequence());
         for (Commit commit = anchor; commit != null && commit.sequence() <= end; commit = commit.next()) {
-            if (isAt(commit, id)) {
+            if (commit.sequence() > deletedSequence && isAt(commit, id)) {
                 return new Past(commit, commit, commit);
             }
         }

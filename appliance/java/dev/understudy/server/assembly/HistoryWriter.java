@@ -32,8 +32,10 @@ final class HistoryWriter implements AutoCloseable {
     /** Null while there is nothing to write. */
     private volatile OlderHistory history;
 
+    /** @param database null for a relay, which has no file */
     HistoryWriter(Path database, WorkerThreads threads) {
-        this.files = new HistoryFiles(database, System::currentTimeMillis);
+        this.files = database != null ? HistoryFiles.beside(database, System::currentTimeMillis)
+                : HistoryFiles.temporary(Path.of(System.getProperty("java.io.tmpdir")), System::currentTimeMillis);
         this.thread = threads.database("history");
         this.timer = threads.timer();
         this.expiry = timer.scheduleWithFixedDelay(this::writeSoon, EXPIRY_PERIOD_MS, EXPIRY_PERIOD_MS, TimeUnit.MILLISECONDS);

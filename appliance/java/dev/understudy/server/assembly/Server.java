@@ -240,11 +240,9 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private void observe(ServedDatabase database) {
         DatabaseHost host = hosts.get(database.name());
         Path file = host != null ? host.path() : clusters.file(database.name());
-        if (file != null && options.tape().isLive()) {
-            histories.computeIfAbsent(database.name(), name -> new HistoryWriter(file, threads)).follow(database);
-        }
         if (options.tape().isLive()) {
             String name = database.name();
+            histories.computeIfAbsent(name, any -> new HistoryWriter(file, threads)).follow(database);
             audits.follow(database, file, host != null ? participations.copies(name) : file != null ? clusters.copies(name) : relays.copies(name));
         }
         database.observe(changes -> {

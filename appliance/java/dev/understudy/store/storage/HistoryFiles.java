@@ -7,21 +7,14 @@ import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.monitor.HistoryStore;
 import dev.understudy.data.value.Interner;
 import dev.understudy.data.value.UuidAtom;
-import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.record.UndoRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -29,15 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The older history of a database in two hidden files beside it, {@code .NAME.history} and {@code .NAME.history.old}. They are a cache, and may be deleted at
- * any time. An entry is found by the id of its transaction, which stands for the contents, so entries of another database or of a lost branch are never used.
- * No failure here reaches a client: it downloads everything instead.
+ * The older history of a database, in two files that are written in turn. They are a cache, and may be deleted at any time. An entry is found by the id of its
+ * transaction, which stands for the contents, so entries of another database or of a lost branch are never used. No failure here reaches a client: it downloads
+ * everything instead.
  */
 public final class HistoryFiles implements HistoryStore {
     /** The current file becomes the old one at this age or size. */
     static final long ROTATION_MS = 20 * 60_000;
     private static final long ROTATION_BYTES = 256L << 20;
-    /** The files are deleted when the disk has less room than this beside twice the database, which a compaction may need. */
+    /** The files are deleted when their location has less room than this. */
     private static final long ROOM_MIN_BYTES = 256L << 20;
     private static final int BLOCK_BYTES = 256 << 10;
     /** What a rebuilt commit, and each row change in it, takes in memory beside the values, and the share of the heap that all may take. */
@@ -48,39 +41,45 @@ public final class HistoryFiles implements HistoryStore {
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
     private static final RateLimit FAILURES = new RateLimit(1, 2);
 
-    private final Path database;
-    private final Path current;
-    private final Path old;
+    private final HistoryLocation location;
     private final LongSupplier dateMs;
     /** Where the next block goes in the current file; -1 until that has been read. */
     private long end = -1;
     private long rotationMs;
 
     /** @param dateMs the time, in ms since 1970 */
-    public HistoryFiles(Path database, LongSupplier dateMs) {
-        this.database = FilePaths.followLinks(database);
-        this.current = this.database.resolveSibling("." + this.database.getFileName() + ".history");
-        this.old = current.resolveSibling(current.getFileName() + ".old");
+    private HistoryFiles(HistoryLocation location, LongSupplier dateMs) {
+        this.location = location;
         this.dateMs = dateMs;
         this.rotationMs = dateMs.getAsLong() + ROTATION_MS;
     }
 
+    /** Hidden files beside a database's own. */
+    public static HistoryFiles beside(Path database, LongSupplier dateMs) {
+        return new HistoryFiles(new HistoryBesideDatabase(database), dateMs);
+    }
+
+    /** Files in a directory that end with this process. */
+    public static HistoryFiles temporary(Path directory, LongSupplier dateMs) {
+        return new HistoryFiles(new TemporaryHistory(directory), dateMs);
+    }
+
     @Override
     public boolean isInUse() {
-        return Files.exists(current) || Files.exists(old);
+        return location.exists();
     }
 
     @Override
     public void append(List<Step> steps) {
         try {
-            if (FilePaths.directory(database).toFile().getUsableSpace() < ROOM_MIN_BYTES + 2 * database.toFile().length()) {
+            if (location.roomBytes() < ROOM_MIN_BYTES) {
                 delete();
                 return;
             } else if (dateMs.getAsLong() >= rotationMs || end >= ROTATION_BYTES) {
                 rotate();
             }
             if (!steps.isEmpty()) {
-                write(steps);
+                location.write(file -> write(file, steps));
             }
         } catch (IOException e) {
             report(e);
@@ -91,36 +90,29 @@ public final class HistoryFiles implements HistoryStore {
     private void rotate() throws IOException {
         rotationMs = dateMs.getAsLong() + ROTATION_MS;
         end = -1;
-        Files.deleteIfExists(old);
-        if (Files.exists(current)) {
-            Files.move(current, old);
-        }
+        location.rotate();
     }
 
-    private void write(List<Step> steps) throws IOException {
-        try (FileChannel file = FileChannel.open(current, Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE,
-                LinkOption.NOFOLLOW_LINKS), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            if (end != file.size()) {
-                List<HistoryBlocks.Extent> extents = HistoryBlocks.extents(file);
-                end = extents.isEmpty() ? 0 : extents.getLast().offset() + extents.getLast().length();
-                file.truncate(end);
-            }
-            HistoryBlocks blocks = new HistoryBlocks();
-            for (Iterator<Step> all = steps.iterator(); all.hasNext(); ) {
-                if (blocks.add(all.next()) >= BLOCK_BYTES || !all.hasNext()) {
-                    for (ByteBuffer block = blocks.take(); block.hasRemaining(); ) {
-                        end += file.write(block, end);
-                    }
+    private void write(FileChannel file, List<Step> steps) throws IOException {
+        if (end != file.size()) {
+            List<HistoryBlocks.Extent> extents = HistoryBlocks.extents(file);
+            end = extents.isEmpty() ? 0 : extents.getLast().offset() + extents.getLast().length();
+            file.truncate(end);
+        }
+        HistoryBlocks blocks = new HistoryBlocks();
+        for (Iterator<Step> all = steps.iterator(); all.hasNext(); ) {
+            if (blocks.add(all.next()) >= BLOCK_BYTES || !all.hasNext()) {
+                for (ByteBuffer block = blocks.take(); block.hasRemaining(); ) {
+                    end += file.write(block, end);
                 }
             }
         }
     }
 
-    /** Deletes the files. Not while {@link #append} runs. */
+    @Override
     public void delete() {
         try {
-            Files.deleteIfExists(current);
-            Files.deleteIfExists(old);
+            location.delete();
         } catch (IOException e) {
             report(e);
         }
@@ -128,7 +120,7 @@ public final class HistoryFiles implements HistoryStore {
 
     private void report(Exception e) {
         if (FAILURES.allows(LOG, Level.WARN)) {
-            LOG.warn("{}: cannot be used, so a client that was away for long downloads everything: {}", current, e.toString());
+            LOG.warn("{}: cannot be used, so a client that was away for long downloads everything: {}", location, e.toString());
         }
     }
 
@@ -162,23 +154,25 @@ public final class HistoryFiles implements HistoryStore {
 
     /** Visits the entry of a transaction, that of its parent, and so on, until one is missing or the visitor returns false. */
     private void walk(UuidAtom id, Predicate<HistoryBlocks.Entry> visitor) {
-        UuidAtom wanted = id;
-        for (Path path : List.of(current, old)) {
-            try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
-                for (HistoryBlocks.Extent extent : HistoryBlocks.extents(file).reversed()) {
-                    for (HistoryBlocks.Entry entry : HistoryBlocks.entries(file, extent).reversed()) {
-                        if (entry.id().equals(wanted) && !visitor.test(entry)) {
-                            return;
+        try {
+            location.read(new HistoryLocation.Reading() {
+                private UuidAtom wanted = id;
+
+                @Override
+                public boolean read(FileChannel file) throws IOException {
+                    for (HistoryBlocks.Extent extent : HistoryBlocks.extents(file).reversed()) {
+                        for (HistoryBlocks.Entry entry : HistoryBlocks.entries(file, extent).reversed()) {
+                            if (entry.id().equals(wanted) && !visitor.test(entry)) {
+                                return false;
+                            }
+                            wanted = entry.id().equals(wanted) ? entry.parent() : wanted;
                         }
-                        wanted = entry.id().equals(wanted) ? entry.parent() : wanted;
                     }
+                    return true;
                 }
-            } catch (NoSuchFileException e) {
-                LOG.debug("{} does not exist", path);
-            } catch (IOException | RuntimeException e) {
-                report(e);
-                return;
-            }
+            });
+        } catch (IOException | RuntimeException e) {
+            report(e);
         }
     }
 }

@@ -142,6 +142,20 @@ class ResumeTest {
         }
     }
 
+    @Test
+    void aClientOfARelayResumesFromBeyondTheMemory() {
+        Endpoint socket = new Endpoint.Unix(directory.resolve("source.sock"));
+        try (ServerProcess source = south().listen(socket).start(); ServerProcess relay = ServerProcess.plan(ServerKind.OURS, directory).name("relay")
+                .option("relay:OVN_Southbound:" + socket.active()).start()) {
+            transact(source, "{'op':'insert','table':'Address_Set','row':{'name':'busy'}},{'op':'insert','table':'Address_Set','row':{'name':'other'}}");
+            Waiting.until(LIMIT, () -> Program.of("ovsdb-client", "dump", relay.remote(), "Address_Set").run().out().contains("busy"), relay::tail);
+            String id = since(relay, SETS, NO_ID).get(1).asText();
+            writeMuch(relay);
+            JsonNode reply = since(relay, SETS, id);
+            assertEquals("true {\"addresses\":\"" + (AWAY_TRANSACTIONS - 2) + "\"}", reply.get(0) + " " + reply.findPath("modify"));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aClientResumesFromBeyondTheMemoryAcrossACompactionAndAKill(boolean isClustered) throws IOException {

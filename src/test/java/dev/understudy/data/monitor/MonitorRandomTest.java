@@ -134,7 +134,7 @@ class MonitorRandomTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new HistoryFiles(file, () -> 0);
+        return HistoryFiles.beside(file, () -> 0);
     }
 
     private void advanceAudience() {

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long the files keep transactions. What they return is checked by {@code MonitorRandomTest}. */
 class HistoryFilesTest {
@@ -24,7 +26,7 @@ class HistoryFilesTest {
     private final AtomicLong nowMs = new AtomicLong();
 
     private HistoryFiles files() {
-        return new HistoryFiles(directory.resolve("db"), nowMs::get);
+        return HistoryFiles.beside(directory.resolve("db"), nowMs::get);
     }
 
     private static UuidAtom id(int number) {
@@ -35,9 +37,10 @@ class HistoryFilesTest {
         return List.of(new HistoryStore.Step(id(parent), id(id), Changes.NONE));
     }
 
-    @Test
-    void aTransactionOutlivesOneRotationAndAnIdleDatabaseEndsWithoutFiles() {
-        HistoryFiles files = files();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTransactionOutlivesOneRotationAndAnIdleDatabaseEndsWithoutFiles(boolean isTemporary) {
+        HistoryFiles files = isTemporary ? HistoryFiles.temporary(directory, nowMs::get) : files();
         files.append(step(1, 2));
         nowMs.addAndGet(HistoryFiles.ROTATION_MS);
         files.append(step(2, 3));
@@ -60,6 +63,16 @@ class HistoryFilesTest {
         restarted.append(step(2, 3));
         assertArrayEquals(new long[] {2, 1}, restarted.ancestors(id(3)));
         assertArrayEquals(new long[] {}, restarted.ancestors(id(4)));
+    }
+
+    @Test
+    void temporaryFilesHaveNoName() {
+        HistoryFiles files = HistoryFiles.temporary(directory, nowMs::get);
+        files.append(step(1, 2));
+        assertArrayEquals(new long[] {1}, files.ancestors(id(2)));
+        assertArrayEquals(new String[0], directory.toFile().list());
+        files.delete();
+        assertArrayEquals(new long[] {}, files.ancestors(id(2)));
     }
 
     @Test

@@ -13,6 +13,8 @@ final class Follower {
     boolean isReplica;
     /** Whether it asked for records and is connected. */
     boolean isStreaming;
+    /** Whether it has asked where the logs part since it asked for records. It discards records until it asks for them again. */
+    boolean isComparing;
     /** Whether it lacks something that it had on disk, as it said. */
     boolean hasLost;
     /** Up to where records were sent. */
@@ -38,6 +40,7 @@ final class Follower {
     void start(boolean replica, long from, long nowMs) {
         isReplica = replica;
         isStreaming = true;
+        isComparing = false;
         sent = from;
         told = 0;
         hasLost |= from < held;

@@ -101,6 +101,10 @@ final class Followers {
     void hear(ServerId from, Message message, long nowMs) {
         switch (message) {
             case Message.Follow(Epoch epoch, long question, List<Position> probes, boolean replica, Position told) when isServed(replica) -> {
+                // Records that arrived after the answer would not join its log, and make it compare again: for as long as writes go on.
+                if (followers.containsKey(from)) {
+                    followers.get(from).isComparing = true;
+                }
                 Position common = lastHeld(probes);
                 long reached = common == null ? probes.getFirst().index() - 1 : common.index();
                 self.send(from, new Message.Common(self.seen(), question, common, !isActive && (!isSure || reached >= self.released())));
@@ -121,7 +125,7 @@ final class Followers {
             case Message.Start _ when followers.containsKey(from) -> askAgain(from, followers.get(from));
             case Message.Held(Epoch epoch, Position upTo) -> {
                 Follower follower = followers.get(from);
-                if (follower == null || !follower.isStreaming) {
+                if (follower == null || !follower.isStreaming || follower.isComparing) {
                     self.send(from, new Message.AskAgain(self.seen()));
                 } else if (upTo.index() < self.log.first().index() || self.log.holds(upTo)) {
                     follower.hold(upTo.index(), upTo.index() >= self.log.last().index(), nowMs);
@@ -155,7 +159,7 @@ final class Followers {
     }
 
     private void feed(ServerId id, Follower follower) {
-        if (!follower.isStreaming) {
+        if (!follower.isStreaming || follower.isComparing) {
             return;
         }
         if (follower.sent < self.log.first().index()) {

@@ -35,6 +35,21 @@ class ParticipantTest extends ParticipantStage {
         assertFalse(server.roleStatus(nowMs).isBroken());
     }
 
+    /** Records behind the answer would leave a gap in its log, so it would compare again and again. */
+    @Test
+    void aBackupThatComparesGetsNoRecordsUntilItAsksForThem() {
+        lead(new CommitPolicy.Sync(1));
+        join(B);
+        Position held = log.last();
+        said(Message.Records.class, write());
+        said(Message.Common.class, hear(B, new Message.Follow(server.epoch(), 1, List.of(held), false, null)));
+        assertFalse(has(Effect.Send.class, write()));
+        Message.Records records = said(Message.Records.class, hear(B, new Message.Start(server.epoch(), false, held)));
+        assertEquals(held, records.before());
+        assertEquals(2, records.entries().size());
+        said(Message.Records.class, write());
+    }
+
     @Test
     void whoeverStartsIsABackup() {
         facts = new PersistentFacts(new Epoch(4, A), register(7, 4, A, A, B), new Epoch(4, A), new TreeSet<>(), null, Epoch.NONE, 1, false, false);

@@ -281,8 +281,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             switch (member.condition()) {
                 case FAILED -> add("role", Health.BROKEN, "this server cannot go on as a member: " + member.failure(),
                         "see where it stands: ovs-appctl cluster/status " + database);
-                case JOINING -> add("role", Health.BROKEN, "no member of the cluster has let this server join yet: " + String.join(" ", member.remotes()),
-                        "start one of them, and see there who leads: ovs-appctl cluster/status " + database);
+                case JOINING -> add("role", Health.BROKEN, "this server has not finished joining the cluster of " + String.join(" ", member.remotes()),
+                        "if this lasts, check that one of them runs, and see there who leads: ovs-appctl cluster/status " + database);
                 case LEAVING -> add("role", Health.DEGRADED, "leaving the cluster" + (silent.isEmpty() ? "" : ": no word from " + String.join(", ", silent)),
                         silent.isEmpty() ? "" : look);
                 case DISCONNECTED -> add("role", Health.BROKEN, "no leader, so nothing can be written"

@@ -23,6 +23,8 @@ final class ClusterDeployment implements Deployment {
     private static final Duration COMMIT_LIMIT = Duration.ofSeconds(3);
     /** Long enough for a joining server to ask for the snapshot before the next write. */
     private static final long QUIET_JOIN_MS = 2_000;
+    /** With longer logs, the time to recover from two joins would measure how slowly six new JVMs share two cores. */
+    private static final long FILES_LIMIT_BYTES = 20 << 20;
     /** A cluster of this many voters can spare one even after another one is removed. */
     private static final int AMPLE_VOTERS = 4;
 
@@ -175,6 +177,16 @@ final class ClusterDeployment implements Deployment {
     private Operation removal(HostedNode removed, HostedNode asked, String... command) {
         removalRequested.add(removed);
         return Deployment.command(asked, command);
+    }
+
+    @Override
+    public void prepareStep() throws IOException {
+        List<Node> members = servers();
+        for (Node member : members) {
+            if (Files.size(member.database()) * members.size() > FILES_LIMIT_BYTES) {
+                member.control(COMMAND_LIMIT, "ovsdb-server/compact");
+            }
+        }
     }
 
     private Operation compactTwice(Workload workload) throws IOException {

@@ -67,6 +67,10 @@ interface Deployment extends AutoCloseable {
     /** Whether the other nodes can take writes without any single one, even while this action runs. */
     boolean canSpareOne(Action action);
 
+    /** Called before each step, while all servers are healthy. */
+    default void prepareStep() throws IOException {
+    }
+
     /** Does the part of an action that needs healthy servers, and returns the rest. */
     Operation prepare(Action action, Node leader, Workload workload, Random random) throws IOException;
 

@@ -107,6 +107,7 @@ final class Round {
         Step step = options.steps().isEmpty() ? Planner.next(deployment, options.actions(), options.faults(), stepRandom)
                 : Step.parse(options.steps().get(steps.size()), stepRandom);
         steps.add(step);
+        deployment.prepareStep();
         history.note("step " + steps.size() + ": " + step + " with " + deployment.nodes());
         StepRunner runner = new StepRunner(deployment, history, violations::add, step, stepRandom);
         runner.run(workload);

@@ -82,8 +82,8 @@ final class MemberLog extends RaftLogBase {
     protected void openImpl(long snapshot, Consumer<LogEntryProto> configurations) throws IOException {
         updateSnapshotIndex(snapshot);
         files.open(snapshot);
-        Optional.ofNullable(files.firstMembers()).ifPresent(configurations);
-        outline.configurations().forEach(configurations);
+        Optional.ofNullable(files.firstMembers()).map(Demotions::complete).ifPresent(configurations);
+        outline.configurations().stream().map(Demotions::complete).forEach(configurations);
         // Before a snapshot that was received, the files may have entries that were never committed.
         outline.dropBefore(snapshot + 1);
         flushed = outline.next() - 1;
@@ -188,7 +188,8 @@ final class MemberLog extends RaftLogBase {
 
     // ---- adding ----
 
-    private synchronized void add(LogEntryProto entry) {
+    private synchronized void add(LogEntryProto offeredEntry) {
+        LogEntryProto entry = Demotions.complete(offeredEntry);
         TermIndex last = getLastEntryTermIndex();
         if (entry.getIndex() != outline.next()) {
             throw violation("entry " + entry.getIndex() + " does not follow entry " + (outline.next() - 1));

@@ -95,6 +95,9 @@ public record MemberStatus(String role, long term, String leader, String vote, l
         for (RaftPeerRole kind : new RaftPeerRole[] {RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER}) {
             for (RaftPeer peer : division.getRaftConf().getAllPeers(kind)) {
                 String id = Member.id(peer.getId());
+                if (peers.stream().anyMatch(listed -> listed.id().equals(id))) {
+                    continue; // The leader that makes a voter a listener has it as both.
+                }
                 int place = followers.indexOf(id);
                 long end = info.isLeader() && id.equals(member.settings().self()) ? division.getRaftLog().getNextIndex() : -1;
                 peers.add(new Peer(id, own.sibling(peer.getAddress()), kind == RaftPeerRole.FOLLOWER,

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member whose disk hangs or fails neither stops the cluster nor promises what it has not stored. */
 @Timeout(180)
@@ -170,6 +171,27 @@ class SickMemberTest {
             cluster.server(leader).start();
             cluster.awaitConnected(leader);
             cluster.write(leader, 1, 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aClusterSurvivesACrashOfItsLeaderWhileAVoterBecomesAListener(int members) throws IOException {
+        try (Cluster cluster = Cluster.withSickDisks(directory, members, 1_000)) {
+            int leader = cluster.leader();
+            int listener = (leader + 1) % members;
+            cluster.disk(leader).slow(Duration.ofMillis(700));
+            long end = logEnd(cluster, leader) + 3;
+            cluster.control(leader, "cluster/add-listener", "Ledger", cluster.member(listener).address());
+            int watched = (leader + members - 1) % members;
+            Waiting.until(Cluster.LIMIT, () -> logEnd(cluster, watched) >= end, () -> cluster.status(watched));
+            cluster.server(leader).kill();
+            cluster.disk(leader).heal();
+            cluster.server(leader).start();
+            cluster.awaitConnected(leader);
+            cluster.write(leader, 1, 1);
+            IntStream.range(0, members).forEach(cluster::awaitOk);
+            IntStream.range(0, members).forEach(member -> assertFalse(cluster.server(member).logText().contains("|ERR|"), cluster.server(member)::tail));
         }
     }
 

@@ -203,6 +203,9 @@ public final class Archive {
      */
     public void scan(Point from, Point to, boolean isNewestFirst, List<Clue> clues, Visitor visitor) {
         int count = to.segment() - from.segment() + 1;
+        int last = isNewestFirst ? from.segment() : to.segment();
+        ReadAhead ahead = new ReadAhead(last, index -> segments.get(index).isOpen() || faults.containsKey(index) || matching(index, clues).isEmpty() ? null
+                : load(index));
         try (LongWork work = LongWork.begin("reading the archive", count)) {
             for (int done = 0; done < count; work.reach(++done)) {
                 int index = isNewestFirst ? to.segment() - done : from.segment() + done;
@@ -214,7 +217,7 @@ public final class Archive {
                 BitSet wanted = new BitSet();
                 wanted.set(0, index == to.segment() ? to.count() : segments.get(index).count());
                 wanted.clear(0, index == from.segment() ? from.count() : 0);
-                if (!visit(index, narrow(index, wanted, clues), isNewestFirst, visitor)) {
+                if (!visit(index, narrow(index, wanted, clues, ahead), isNewestFirst, visitor)) {
                     return;
                 } else if (isBoundary && isNewestFirst) {
                     visitor.boundary(index);
@@ -223,20 +226,26 @@ public final class Archive {
         }
     }
 
-    private BitSet narrow(int index, BitSet wanted, List<Clue> clues) {
+    private BitSet narrow(int index, BitSet wanted, List<Clue> clues, ReadAhead ahead) {
         if (clues == null || wanted.isEmpty()) {
             return wanted;
         }
-        Path file = files.path(segments.get(index).number(), ArchiveFiles.Kind.CLOSED);
-        byte[] filter = segments.get(index).isOpen() ? null : read(file, () -> ClosedSegment.filter(file));
-        BitSet found = new BitSet();
-        for (Clue clue : clues) {
-            if (filter == null || clue.key() == null || SearchKeys.mayHold(filter, clue.key())) {
-                found.or(text(index).holding(clue.text()));
-            }
+        List<Clue> matching = matching(index, clues);
+        SegmentText early = matching.isEmpty() ? null : ahead.take(index);
+        if (early != null) {
+            remember(index, early);
         }
+        BitSet found = new BitSet();
+        matching.forEach(clue -> found.or(text(index).holding(clue.text())));
         found.and(wanted);
         return found;
+    }
+
+    /** The clues that a segment's filter does not rule out. Thread-safe. */
+    private List<Clue> matching(int index, List<Clue> clues) {
+        Path file = files.path(segments.get(index).number(), ArchiveFiles.Kind.CLOSED);
+        byte[] filter = segments.get(index).isOpen() ? null : read(file, () -> ClosedSegment.filter(file));
+        return clues.stream().filter(clue -> filter == null || clue.key() == null || SearchKeys.mayHold(filter, clue.key())).toList();
     }
 
     private boolean visit(int index, BitSet wanted, boolean isNewestFirst, Visitor visitor) {
@@ -262,13 +271,22 @@ public final class Archive {
     private SegmentText text(int index) {
         if (index != readIndex) {
             requireIntact(index);
-            Segment segment = segments.get(index);
-            Path file = files.path(segment.number(), ArchiveFiles.Kind.CLOSED);
-            readText = new SegmentText(index, segment.isOpen() ? openText : read(file, () -> ClosedSegment.text(file, segment)));
-            readParser = parsers.computeIfAbsent(ByteBuffer.wrap(readText.schemaText()), schema -> new RowParser(SchemaReader.read(schema.array())));
-            readIndex = index;
+            remember(index, load(index));
         }
         return readText;
+    }
+
+    /** Thread-safe. */
+    private SegmentText load(int index) {
+        Segment segment = segments.get(index);
+        Path file = files.path(segment.number(), ArchiveFiles.Kind.CLOSED);
+        return new SegmentText(index, segment.isOpen() ? openText : read(file, () -> ClosedSegment.text(file, segment)));
+    }
+
+    private void remember(int index, SegmentText text) {
+        readParser = parsers.computeIfAbsent(ByteBuffer.wrap(text.schemaText()), schema -> new RowParser(SchemaReader.read(schema.array())));
+        readText = text;
+        readIndex = index;
     }
 
     /** Reads rows under the schema that the database had in a segment. */

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -29,6 +30,7 @@ final class HostedNode implements Node {
     private final Host host;
     private final SickDisk disk;
     private final Consumer<Violation> violations;
+    private final BooleanSupplier isCrowded;
     private volatile Path build;
     private List<String> arguments;
     private Process process;
@@ -39,11 +41,15 @@ final class HostedNode implements Node {
     private boolean isServing;
     private volatile boolean isPaused;
 
-    /** @param build a built checkout */
-    HostedNode(Host host, Path build, Consumer<Violation> violations) {
+    /**
+     * @param build a built checkout
+     * @param isCrowded whether so many JVMs share the cores that their optimizing compilers would starve the servers
+     */
+    HostedNode(Host host, Path build, Consumer<Violation> violations, BooleanSupplier isCrowded) {
         this.host = host;
         this.build = build;
         this.violations = violations;
+        this.isCrowded = isCrowded;
         disk = new SickDisk(host.runDirectory().resolve("sick-disk"));
     }
 
@@ -135,6 +141,9 @@ final class HostedNode implements Node {
         builder.environment().put("OVS_RUNDIR", host.runDirectory().toString());
         builder.environment().put("OVS_LOGDIR", host.runDirectory().toString());
         builder.environment().put("OVS_DBDIR", host.disk().toString());
+        if (isCrowded.getAsBoolean()) {
+            builder.environment().putIfAbsent("UNDERSTUDY_JVM_OPTIONS", "-XX:TieredStopAtLevel=1");
+        }
         process = builder.start();
         startNs = System.nanoTime();
     }

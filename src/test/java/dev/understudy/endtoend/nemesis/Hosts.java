@@ -10,6 +10,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The network namespaces, disks and processes of a deployment that runs without Pacemaker. */
 final class Hosts implements AutoCloseable {
+    /** With more, the servers run without the optimizing compiler, which takes half the CPU time of a new JVM. */
+    private static final int HOSTS_PER_CORE = 2;
+
     private final Deployment.Setup setup;
     private final Wiring wiring;
     private final List<HostedNode> nodes = new CopyOnWriteArrayList<>();
@@ -22,7 +25,8 @@ final class Hosts implements AutoCloseable {
     }
 
     HostedNode add(String name) throws IOException {
-        HostedNode node = new HostedNode(wiring.host(name), setup.firstBuild(), setup.violations());
+        HostedNode node = new HostedNode(wiring.host(name), setup.firstBuild(), setup.violations(),
+                () -> nodes.size() > HOSTS_PER_CORE * Runtime.getRuntime().availableProcessors());
         nodes.add(node);
         return node;
     }

@@ -14,8 +14,9 @@ record FleetWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model
     private static final int DOWNLOADS_LIMIT = 1_500;
     private static final int WARM_UP_SECONDS = 10;
     private static final int MEASURED_SECONDS = 10;
-    /** The server releases its caches within this time. */
-    private static final int REST_SECONDS = 20;
+    /** The server releases its caches within this time, and collects its heap, which it avoids in its first minute. */
+    private static final int REST_SECONDS = 70;
+    private static final int RESTARTED_REST_SECONDS = 20;
     private static final int SEQUENCE_ROUNDS = 5;
 
     private enum Row {
@@ -154,7 +155,7 @@ record FleetWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model
         if (model != FleetServers.Model.RELAY) {
             servers.restart();
             reconnect(fleet);
-            fleet.run(List.of(), REST_SECONDS);
+            fleet.run(List.of(), RESTARTED_REST_SECONDS);
             result.accept(Row.RESTARTED, servers.measured().figures().residentMib());
         }
     }

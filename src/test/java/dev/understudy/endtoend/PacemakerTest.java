@@ -108,6 +108,12 @@ class PacemakerTest {
         return cluster.nodes().stream().filter(node -> !node.equals(active)).toList();
     }
 
+    /** The option --wait of newer versions of crm asks systemd whether Pacemaker runs, and the lab has no systemd. */
+    private static void changeAndWait(String node, String command) throws IOException {
+        cluster.lab().on(node, "crm", "resource", command, CLONE);
+        cluster.lab().on(node, "crm_resource", "--wait");
+    }
+
     private static void tell(String command, List<String> nodes) throws IOException {
         cluster.lab().run(Stream.concat(Stream.of(command), nodes.stream()).toArray(String[]::new));
     }
@@ -182,7 +188,7 @@ class PacemakerTest {
         Waiting.until(LIMIT, () -> !status(active).replaceFirst("(?s).*\"in_sync\":\\[([^]]*)].*", "$1").contains(behind),
                 () -> behind + " counts as in sync; " + cluster.lab().lastWords());
         write();
-        cluster.lab().on(active, "crm", "--wait", "resource", "stop", CLONE);
+        changeAndWait(active, "stop");
         for (String node : backups(behind)) {
             cluster.lab().on(node, "sh", "-c", "rm -r /var/lib/understudy/* /var/lib/understudy/.[!.]*");
         }
@@ -225,9 +231,9 @@ class PacemakerTest {
     @Test
     void aClusterThatWasSetUpAnewServesTheOldDatabases() throws IOException {
         Set<Ledger.Entry> written = Set.of(write());
-        cluster.lab().on("n1", "crm", "--wait", "resource", "stop", CLONE);
+        changeAndWait("n1", "stop");
         cluster.lab().on("n1", "cibadmin", "--delete", "--xpath", REGISTERS);
-        cluster.lab().on("n1", "crm", "--wait", "resource", "start", CLONE);
+        changeAndWait("n1", "start");
         cluster.awaitReady();
         checkPresent(written);
     }

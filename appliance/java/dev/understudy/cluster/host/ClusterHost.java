@@ -190,6 +190,11 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     }
 
     @Override
+        public long term() {
+            return progress.term();
+        }
+
+        @Override
     public MemberStatus status() {
         return contacts.status();
     }
@@ -282,6 +287,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         isLoaded = true;
         needsSnapshot = false;
         compaction.restored(log.snapshot().layout().lengthBytes());
+                locks.termBegan(this, term - 1);
         if (next.database().schema() == schema) {
             CompletableFuture<DatabaseSnapshot> present = new CompletableFuture<>();
             served().model().withSnapshot(present::complete, null);
@@ -342,7 +348,8 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     @Override
     public void termBegan(long term, long index) {
         writer.execution().executeInOrderHere(false, () -> {
-            copy.termBegan(term, index);
+            locks.termBegan(this, progress.term());
+                        copy.termBegan(term, index);
             termPassed(index);
         });
     }

@@ -14,7 +14,7 @@ final class CommitProgress {
     /** Actions by the index of the database's history that they wait for. */
     private final TreeMap<Long, List<Runnable>> waiting = new TreeMap<>();
     private Position committed;
-    private long term;
+    private volatile long term;
     private long leading = NO_TERM;
 
     /** Up to where everything is committed. */
@@ -26,7 +26,7 @@ final class CommitProgress {
         committed = position;
     }
 
-    /** The last term that has begun. */
+    /** The last term that has begun. Any thread may call. */
     long term() {
         return term;
     }

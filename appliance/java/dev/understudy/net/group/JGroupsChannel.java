@@ -35,8 +35,8 @@ final class JGroupsChannel {
     /** How long others may take to confirm a view, or to take leave. */
     private static final long VIEW_LIMIT_MS = 1_000;
     /** Members that found no view in common, after a cut or because they were started at once, find each other within this time. */
-    private static final long MERGE_MIN_MS = 500;
-    private static final long MERGE_MAX_MS = 1_500;
+    private static final long MERGE_MIN_MS = 250;
+    private static final long MERGE_MAX_MS = 750;
     /** No message is longer: 64 databases with 5 texts each. */
     static final int MESSAGE_LIMIT_BYTES = 512 << 10;
     /** So many messages may wait for a member that does not acknowledge; then the next is dropped, as it will be said again. */

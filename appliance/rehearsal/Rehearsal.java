@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * <p>With a second argument, a directory, it makes no caches, but writes there which classes the programs loaded: for the packages, whose archives of
  * classes shall not depend on how one run went ({@code make class-lists}).
  *
- * <p>With {@code --package DIRECTORY} it trains only the servers, of the package that is installed there.
+ * <p>With {@code --package DIRECTORY} it trains the package that is installed there.
  */
 public final class Rehearsal {
     /** How many actors are in the file that the server loads, so that loading is part of what is learnt. */
@@ -60,12 +60,10 @@ public final class Rehearsal {
     }
 
     public static void main(String[] arguments) throws Exception {
-        Stage.Yield yield = arguments.length == 1 ? Stage.Yield.CACHES : arguments[0].equals("--package") ? Stage.Yield.SERVER_CACHES : Stage.Yield.CLASS_LISTS;
-        try (Stage stage = new Stage(Path.of(arguments[yield == Stage.Yield.SERVER_CACHES ? 1 : 0]).toAbsolutePath(), yield)) {
+        Stage.Yield yield = arguments.length == 1 ? Stage.Yield.CACHES : arguments[0].equals("--package") ? Stage.Yield.PACKAGE_CACHES : Stage.Yield.CLASS_LISTS;
+        try (Stage stage = new Stage(Path.of(arguments[yield == Stage.Yield.PACKAGE_CACHES ? 1 : 0]).toAbsolutePath(), yield)) {
             Rehearsal rehearsal = new Rehearsal(stage);
-            if (!stage.isPackage()) {
-                rehearsal.tool();
-            }
+            rehearsal.tool();
             rehearsal.server();
             rehearsal.group();
             rehearsal.cluster();
@@ -105,11 +103,9 @@ public final class Rehearsal {
                     client.transact("{'op':'mutate','table':'Role','where':[['name','==','Viola']],'mutations':[['lines','+=',1]]}");
                 }
             }
-            if (!stage.isPackage()) {
-                client(server);
-                clientOverTls(certificate, listening.group(1));
-                appctl(server);
-            }
+            client(server);
+                        clientOverTls(certificate, listening.group(1));
+                        appctl(server);
             backup.start("ovsdb-server", List.of(writeDatabase("backup.db").toString(), "--remote=punix:" + backup.socket(),
                     "--sync-from=unix:" + server.socket()));
             changePlaces(server, backup);
@@ -122,7 +118,7 @@ public final class Rehearsal {
     /** A server and a witness of a group that decides by vote, who have caches of their own: much is loaded for this that others do without. */
     private void group() throws Exception {
         Group group = new Group(stage, "witness", "member", "other");
-        try (Daemon witness = new Daemon(stage, "witness", stage.isPackage() ? null : stage.newCache("witness"));
+        try (Daemon witness = new Daemon(stage, "witness", stage.newCache("witness"));
                 Daemon member = new Daemon(stage, "member", stage.newCache("member")); Daemon other = new Daemon(stage, "other", null)) {
             witness.start("understudy-witness", group.options("witness"));
             for (Daemon server : List.of(member, other)) {

@@ -14,8 +14,8 @@ final class Stage implements AutoCloseable {
         CACHES,
         /** Lists of the classes that the programs of a checkout load. */
         CLASS_LISTS,
-        /** A cache for each kind of server of an installed package. Its name ends in ".new", so that no server uses it before it is whole. */
-        SERVER_CACHES
+        /** A cache for each program of an installed package. Its name ends in ".new", so that no program uses it before it is whole. */
+        PACKAGE_CACHES
     }
 
     /** A step that takes longer than this has failed. */
@@ -32,8 +32,8 @@ final class Stage implements AutoCloseable {
         this.directory = Files.createTempDirectory("rehearsal");
     }
 
-    boolean isPackage() {
-        return yield == Yield.SERVER_CACHES;
+    private boolean isPackage() {
+        return yield == Yield.PACKAGE_CACHES;
     }
 
     Path resolve(String name) {
@@ -80,7 +80,7 @@ final class Stage implements AutoCloseable {
         builder.environment().put("UNDERSTUDY_JAVA", System.getProperty("java.home"));
         if (cache != null) {
             switch (yield) {
-                case CACHES, SERVER_CACHES -> builder.environment().put("UNDERSTUDY_AOT_OUTPUT", cache.toString());
+                case CACHES, PACKAGE_CACHES -> builder.environment().put("UNDERSTUDY_AOT_OUTPUT", cache.toString());
                 case CLASS_LISTS -> builder.environment().put("UNDERSTUDY_JVM_OPTIONS", "-XX:DumpLoadedClassList=" + cache);
             }
         }

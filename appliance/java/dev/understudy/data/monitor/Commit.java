@@ -7,6 +7,7 @@ import dev.understudy.data.engine.TableChanges;
 import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.value.UuidAtom;
 import java.util.Arrays;
+import java.util.List;
 
 /** One committed transaction in a {@link History}, and the way to the next. All but that way and an index is immutable; any thread may read it. */
 public final class Commit {
@@ -92,7 +93,9 @@ public final class Commit {
     }
 
     Changes changes() {
-        return new Changes(Arrays.stream(touched).map(Touched::changes).toList());
+        TableChanges[] tables = new TableChanges[touched.length];
+                Arrays.setAll(tables, i -> touched[i].changes());
+                return new Changes(List.of(tables));
     }
 
     /** The segment of the commits that follow, which must all be there. Two threads may both build it. */

@@ -23,7 +23,7 @@ final class HistoryBlocks {
     private static final int ENTRY_BYTES = 4 * Long.BYTES + Integer.BYTES;
     private static final byte[] ROOM = new byte[ENTRY_BYTES];
 
-    private JsonWriter block = begin();
+    private final JsonWriter block = new JsonWriter().append(ROOM, 0, HEADER_BYTES);
 
     /** Where a block's entries lie. */
     record Extent(long offset, int length, int checksum) {}
@@ -32,10 +32,6 @@ final class HistoryBlocks {
         JsonReader record() {
             return new JsonReader(block, from, to);
         }
-    }
-
-    private static JsonWriter begin() {
-        return new JsonWriter().append(ROOM, 0, HEADER_BYTES);
     }
 
     /** Adds an entry to the block that is being made; returns the block's size. */
@@ -47,16 +43,20 @@ final class HistoryBlocks {
         return block.length();
     }
 
-    /** Returns the block, and begins the next. */
+    /** Returns the block, which is valid until the next entry is added, and begins the next. */
     ByteBuffer take() {
         int length = block.length() - HEADER_BYTES;
         ByteBuffer bytes = ByteBuffer.wrap(block.array(), 0, block.length());
         bytes.putInt(MAGIC).putInt(length).putInt(checksum(block.array(), HEADER_BYTES, length)).rewind();
-        block = begin();
+        block.truncate(HEADER_BYTES);
         return bytes;
     }
 
-    private static int checksum(byte[] bytes, int from, int length) {
+    int capacityBytes() {
+            return block.array().length;
+        }
+
+        private static int checksum(byte[] bytes, int from, int length) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, from, length);
         return (int) crc.getValue();

@@ -80,7 +80,17 @@ public final class Archive {
         files = new ArchiveFiles(directory);
     }
 
-    public static Archive open(Path directory) {
+    /** The same archive, for another thread. */
+        Archive copy() {
+            Archive copy = new Archive(files.directory());
+            copy.segments.addAll(segments);
+            copy.faults.putAll(faults);
+            copy.snapshots = snapshots;
+            copy.openText = openText;
+            return copy;
+        }
+
+        public static Archive open(Path directory) {
         for (int listing = 1; ; listing++) {
             Archive archive = new Archive(directory);
             try {

@@ -60,7 +60,8 @@ public final class Rehearsal {
     }
 
     public static void main(String[] arguments) throws Exception {
-        Stage.Yield yield = arguments.length == 1 ? Stage.Yield.CACHES : arguments[0].equals("--package") ? Stage.Yield.PACKAGE_CACHES : Stage.Yield.CLASS_LISTS;
+        Stage.Yield yield = arguments.length == 1 ? Stage.Yield.CACHES
+                : arguments[0].equals("--package") ? Stage.Yield.PACKAGE_CACHES : Stage.Yield.CLASS_LISTS;
         try (Stage stage = new Stage(Path.of(arguments[yield == Stage.Yield.PACKAGE_CACHES ? 1 : 0]).toAbsolutePath(), yield)) {
             Rehearsal rehearsal = new Rehearsal(stage);
             rehearsal.tool();

@@ -105,8 +105,8 @@ public final class Rehearsal {
                 }
             }
             client(server);
-                        clientOverTls(certificate, listening.group(1));
-                        appctl(server);
+            clientOverTls(certificate, listening.group(1));
+            appctl(server);
             backup.start("ovsdb-server", List.of(writeDatabase("backup.db").toString(), "--remote=punix:" + backup.socket(),
                     "--sync-from=unix:" + server.socket()));
             changePlaces(server, backup);

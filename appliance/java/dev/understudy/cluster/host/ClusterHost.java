@@ -190,11 +190,11 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     }
 
     @Override
-        public long term() {
-            return progress.term();
-        }
+    public long term() {
+        return progress.term();
+    }
 
-        @Override
+    @Override
     public MemberStatus status() {
         return contacts.status();
     }
@@ -287,7 +287,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         isLoaded = true;
         needsSnapshot = false;
         compaction.restored(log.snapshot().layout().lengthBytes());
-                locks.termBegan(this, term - 1);
+        locks.termBegan(this, term - 1);
         if (next.database().schema() == schema) {
             CompletableFuture<DatabaseSnapshot> present = new CompletableFuture<>();
             served().model().withSnapshot(present::complete, null);
@@ -349,7 +349,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     public void termBegan(long term, long index) {
         writer.execution().executeInOrderHere(false, () -> {
             locks.termBegan(this, progress.term());
-                        copy.termBegan(term, index);
+            copy.termBegan(term, index);
             termPassed(index);
         });
     }

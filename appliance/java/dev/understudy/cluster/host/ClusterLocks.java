@@ -43,8 +43,8 @@ final class ClusterLocks {
     private final Map<String, Other> others = new ConcurrentHashMap<>();
     private volatile boolean leads;
     private long leadsSinceMs;
-        /** The last term whose leader has confirmed the holders here. */
-        private long confirmedTerm;
+    /** The last term whose leader has confirmed the holders here. */
+    private long confirmedTerm;
     // What the leader was told last.
     private boolean isTelling;
     private boolean isAsked;
@@ -62,9 +62,9 @@ final class ClusterLocks {
         boolean leads();
 
         /** The last term that has begun in this server's copy. */
-                long term();
+        long term();
 
-                /** Null when this server is no member. */
+        /** Null when this server is no member. */
         MemberStatus status();
 
         long nowMs();
@@ -91,10 +91,10 @@ final class ClusterLocks {
     private final class Remote implements LockTable.Client {
         private final Other other;
         private final String lock;
-                /** Whether the client lost the lock and may not know it. It must hear {@code stolen} before it holds the lock again. */
-                private volatile boolean isLossUnheard;
+        /** Whether the client lost the lock and may not know it. It must hear {@code stolen} before it holds the lock again. */
+        private volatile boolean isLossUnheard;
 
-                Remote(Other other, String lock) {
+        Remote(Other other, String lock) {
             this.other = other;
             this.lock = lock;
         }
@@ -106,13 +106,13 @@ final class ClusterLocks {
 
         @Override
         public void stolen(String name) {
-                    isLossUnheard = true;
-                    tell();
-                }
+            isLossUnheard = true;
+            tell();
+        }
 
-                boolean holds() {
-                    return table.isHeldBy(this, lock) && !isLossUnheard;
-                }
+        boolean holds() {
+            return table.isHeldBy(this, lock) && !isLossUnheard;
+        }
 
         private void tell() {
             soon(() -> {
@@ -156,8 +156,8 @@ final class ClusterLocks {
             table.setDecidedElsewhere(true);
             others.values().forEach(Other::leave);
             others.clear();
-                        table.noteReleases(leads);
-                        confirmedTerm = leads ? cluster.term() : confirmedTerm;
+            table.noteReleases(leads);
+            confirmedTerm = leads ? cluster.term() : confirmedTerm;
             // The rest can wait for the next look, unlike the writes behind this one.
             return;
         }
@@ -170,9 +170,9 @@ final class ClusterLocks {
                 return isSilent;
             });
             table.setDecidedElsewhere(nowMs - leadsSinceMs < GATHERING_LIMIT_MS && lacksReport(cluster));
-                        if (nowMs - leadsSinceMs > SILENCE_LIMIT_MS) {
-                            table.noteReleases(false);
-                        }
+            if (nowMs - leadsSinceMs > SILENCE_LIMIT_MS) {
+                table.noteReleases(false);
+            }
         } else {
             table.setDecidedElsewhere(true);
             if (nowMs - toldAtMs > HOLD_LIMIT_MS) {
@@ -183,18 +183,18 @@ final class ClusterLocks {
     }
 
     /**
-         * A term begins. Holders here keep their locks only if the previous leader knew of them: otherwise it may have granted those locks to others.
-         *
-         * @param previous the latest earlier term that may have had a leader
-         */
-        synchronized void termBegan(Decider cluster, long previous) {
-            if (confirmedTerm < previous && cluster == decider.get()) {
-                table.lose();
-            }
-            isAsked = true;
+     * A term begins. Holders here keep their locks only if the previous leader knew of them: otherwise it may have granted those locks to others.
+     *
+     * @param previous the latest earlier term that may have had a leader
+     */
+    synchronized void termBegan(Decider cluster, long previous) {
+        if (confirmedTerm < previous && cluster == decider.get()) {
+            table.lose();
         }
+        isAsked = true;
+    }
 
-        /** Whether a member that is reachable, or has confirmed an entry of this term, has yet to report its clients. */
+    /** Whether a member that is reachable, or has confirmed an entry of this term, has yet to report its clients. */
     private boolean lacksReport(Decider cluster) {
         MemberStatus status = cluster.status();
         return status == null || status.members().stream()
@@ -212,8 +212,8 @@ final class ClusterLocks {
         }
         isTelling = true;
         isAsked = false;
-                // A member that lags may be talking to the leader of a later term, which says nothing about the terms in between.
-                long term = member.term() == cluster.term() ? member.term() : confirmedTerm;
+        // A member that lags may be talking to the leader of a later term, which says nothing about the terms in between.
+        long term = member.term() == cluster.term() ? member.term() : confirmedTerm;
         JsonWriter report = new JsonWriter().beginObject().name(ClusterMessage.LOCKS.word()).beginArray();
         report.value(cluster.self().id()).value(cluster.self().origin()).value(++reports);
         for (LockTable.Claim claim : lines.claims()) {
@@ -238,8 +238,8 @@ final class ClusterLocks {
             Set<Long> holders = readNumbers(reader);
             reader.nextElement();
             if (table.decided(version, holders, readNumbers(reader))) {
-                            confirmedTerm = Math.max(confirmedTerm, term);
-                        }
+                confirmedTerm = Math.max(confirmedTerm, term);
+            }
             soon(this::look);
         }
     }
@@ -305,14 +305,14 @@ final class ClusterLocks {
             report.nextElement();
             there.add(number);
             Remote known = other.clients.computeIfAbsent(number, unknown -> {
-                            Remote client = new Remote(other, lock);
-                            client.isLossUnheard = state == LockTable.ClaimState.HOLDS && !table.isUntouched(lock);
+                Remote client = new Remote(other, lock);
+                client.isLossUnheard = state == LockTable.ClaimState.HOLDS && !table.isUntouched(lock);
                 table.enter(client, new LockTable.Claim(number, lock, state, stole));
                 return client;
             });
-                            if (state == LockTable.ClaimState.WAITS) {
-                                known.isLossUnheard = false;
-                            }
+            if (state == LockTable.ClaimState.WAITS) {
+                known.isLossUnheard = false;
+            }
         }
         other.clients.entrySet().removeIf(client -> {
             boolean isGone = !there.contains(client.getKey());
@@ -328,11 +328,11 @@ final class ClusterLocks {
         JsonWriter gone = new JsonWriter().beginArray();
         other.clients.forEach((number, client) -> {
             if (client.holds()) {
-                            holders.value(number.longValue());
-                        } else if (table.isHeldBy(client, client.lock)) {
-                            // This answer tells it of its loss, and the next one grants the lock again.
-                            client.tell();
-                        } else if (!table.isInLine(client, client.lock)) {
+                holders.value(number.longValue());
+            } else if (table.isHeldBy(client, client.lock)) {
+                // This answer tells it of its loss, and the next one grants the lock again.
+                client.tell();
+            } else if (!table.isInLine(client, client.lock)) {
                 gone.value(number.longValue());
             }
         });
@@ -344,7 +344,7 @@ final class ClusterLocks {
      *
      * @param origin the start of that member
      * @param number its number for the request; one that is not known here is believed, unless its member is late with its first report
-          *     and the lock may have gone to another client
+     *     and the lock may have gone to another client
      */
     boolean isHeldBy(String origin, long number, String lock) {
         Other other = others.get(origin);

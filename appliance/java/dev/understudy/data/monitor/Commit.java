@@ -94,8 +94,8 @@ public final class Commit {
 
     Changes changes() {
         TableChanges[] tables = new TableChanges[touched.length];
-                Arrays.setAll(tables, i -> touched[i].changes());
-                return new Changes(List.of(tables));
+        Arrays.setAll(tables, i -> touched[i].changes());
+        return new Changes(List.of(tables));
     }
 
     /** The segment of the commits that follow, which must all be there. Two threads may both build it. */

@@ -78,8 +78,8 @@ public final class LockTable {
     /** Whether whoever holds a lock keeps it, and others get one only when {@link #decided} says so. */
     private boolean decidedElsewhere;
     private Runnable listener = () -> {};
-        /** The locks that a holder has released since {@link #noteReleases}; null while that is not recorded. */
-        private Set<String> released;
+    /** The locks that a holder has released since {@link #noteReleases}; null while that is not recorded. */
+    private Set<String> released;
 
     /** Has somebody told after each request, under the table's own lock. */
     public synchronized void tellOfRequests(Runnable next) {
@@ -164,13 +164,13 @@ public final class LockTable {
     public synchronized void unlock(Client client, String lock) {
         List<Waiter> line = locks.get(lock);
         Waiter leaving = find(client, lock);
-                if (leaving == null) {
-                    return;
-                }
-                line.removeIf(waiter -> waiter.client == client);
-                if (leaving.holds && released != null) {
-                    released.add(lock);
-                }
+        if (leaving == null) {
+            return;
+        }
+        line.removeIf(waiter -> waiter.client == client);
+        if (leaving.holds && released != null) {
+            released.add(lock);
+        }
         if (line.isEmpty()) {
             locks.remove(lock);
         } else if (isFirstComeFirstServed()) {
@@ -206,16 +206,16 @@ public final class LockTable {
     // ---- with other servers ----
 
     /** Starts or stops recording which locks have had a holder. */
-        public synchronized void noteReleases(boolean isOn) {
-            released = isOn ? new HashSet<>() : null;
-        }
+    public synchronized void noteReleases(boolean isOn) {
+        released = isOn ? new HashSet<>() : null;
+    }
 
-        /** Whether nobody has held a lock since the recording started. False while nothing is recorded. */
-        public synchronized boolean isUntouched(String lock) {
-            return released != null && !released.contains(lock) && !isHeld(lock);
-        }
+    /** Whether nobody has held a lock since the recording started. False while nothing is recorded. */
+    public synchronized boolean isUntouched(String lock) {
+        return released != null && !released.contains(lock) && !isHeld(lock);
+    }
 
-        /** Who is in line, for the server that decides. */
+    /** Who is in line, for the server that decides. */
     public synchronized Lines lines() {
         List<Claim> claims = new ArrayList<>();
         locks.forEach((lock, line) -> line.forEach(waiter -> claims.add(new Claim(waiter.number, lock,
@@ -229,18 +229,18 @@ public final class LockTable {
      * @param version what it knew of the lines; when it is not the latest, nothing happens
      * @param holders the numbers of those who hold their locks
      * @param gone the numbers of those who are not in line any more
-          * @return whether the decision was applied
-          */
-         public synchronized boolean decided(long version, Set<Long> holders, Set<Long> gone) {
-             boolean isCurrent = version == requests && decidedElsewhere;
-             if (isCurrent) {
+     * @return whether the decision was applied
+     */
+    public synchronized boolean decided(long version, Set<Long> holders, Set<Long> gone) {
+        boolean isCurrent = version == requests && decidedElsewhere;
+        if (isCurrent) {
             locks.forEach((lock, line) -> line.forEach(waiter -> {
                 waiter.isNews = false;
                 waiter.set(lock, holders.contains(waiter.number));
             }));
             locks.values().removeIf(line -> line.removeIf(waiter -> gone.contains(waiter.number)) && line.isEmpty());
         }
-                    return isCurrent;
+        return isCurrent;
     }
 
     /** Nobody knows who holds a lock now, so nobody here does. */

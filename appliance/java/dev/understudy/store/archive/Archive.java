@@ -81,16 +81,16 @@ public final class Archive {
     }
 
     /** The same archive, for another thread. */
-        Archive copy() {
-            Archive copy = new Archive(files.directory());
-            copy.segments.addAll(segments);
-            copy.faults.putAll(faults);
-            copy.snapshots = snapshots;
-            copy.openText = openText;
-            return copy;
-        }
+    Archive copy() {
+        Archive copy = new Archive(files.directory());
+        copy.segments.addAll(segments);
+        copy.faults.putAll(faults);
+        copy.snapshots = snapshots;
+        copy.openText = openText;
+        return copy;
+    }
 
-        public static Archive open(Path directory) {
+    public static Archive open(Path directory) {
         for (int listing = 1; ; listing++) {
             Archive archive = new Archive(directory);
             try {

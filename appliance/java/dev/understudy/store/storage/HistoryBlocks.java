@@ -53,10 +53,10 @@ final class HistoryBlocks {
     }
 
     int capacityBytes() {
-            return block.array().length;
-        }
+        return block.array().length;
+    }
 
-        private static int checksum(byte[] bytes, int from, int length) {
+    private static int checksum(byte[] bytes, int from, int length) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, from, length);
         return (int) crc.getValue();

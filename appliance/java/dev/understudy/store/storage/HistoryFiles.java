@@ -46,8 +46,8 @@ public final class HistoryFiles implements HistoryStore {
     /** Where the next block goes in the current file; -1 until that has been read. */
     private long end = -1;
     private long rotationMs;
-        /** Kept from one write for the next, unless it has grown large; or null. */
-        private HistoryBlocks spare;
+    /** Kept from one write for the next, unless it has grown large; or null. */
+    private HistoryBlocks spare;
 
     /** @param dateMs the time, in ms since 1970 */
     private HistoryFiles(HistoryLocation location, LongSupplier dateMs) {
@@ -102,15 +102,15 @@ public final class HistoryFiles implements HistoryStore {
             file.truncate(end);
         }
         HistoryBlocks blocks = spare == null ? new HistoryBlocks() : spare;
-                spare = null;
-                for (Iterator<Step> all = steps.iterator(); all.hasNext(); ) {
+        spare = null;
+        for (Iterator<Step> all = steps.iterator(); all.hasNext(); ) {
             if (blocks.add(all.next()) >= BLOCK_BYTES || !all.hasNext()) {
                 for (ByteBuffer block = blocks.take(); block.hasRemaining(); ) {
                     end += file.write(block, end);
                 }
             }
         }
-                            spare = blocks.capacityBytes() <= 2 * BLOCK_BYTES ? blocks : null;
+        spare = blocks.capacityBytes() <= 2 * BLOCK_BYTES ? blocks : null;
     }
 
     @Override

@@ -63,55 +63,55 @@ class ClusterLocksTest {
     }
 
     @Test
-        void aHolderOnADeposedLeaderHearsThatAnotherClientHadTheLock() {
-            try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
-                int leader = cluster.leader();
-                try (JsonRpcClient there = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect()) {
-                    assertTrue(asks(there, "lock"));
-                    asks(anna, "lock");
-                    signal(cluster, leader, "-STOP");
-                    awaits(anna, "locked");
-                    releaseAndTakeAnother(anna);
-                    signal(cluster, leader, "-CONT");
-                    awaits(there, "stolen");
-                    awaits(there, "locked");
-                    assertTrue(writes(there, 1));
-                }
+    void aHolderOnADeposedLeaderHearsThatAnotherClientHadTheLock() {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            int leader = cluster.leader();
+            try (JsonRpcClient there = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect()) {
+                assertTrue(asks(there, "lock"));
+                asks(anna, "lock");
+                signal(cluster, leader, "-STOP");
+                awaits(anna, "locked");
+                releaseAndTakeAnother(anna);
+                signal(cluster, leader, "-CONT");
+                awaits(there, "stolen");
+                awaits(there, "locked");
+                assertTrue(writes(there, 1));
             }
         }
+    }
 
-        @Test
-        void aHolderHearsOfAStealThatEndedBeforeItsServerLooked() {
-            try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
-                int leader = cluster.leader();
-                int follower = (leader + 1) % 3;
-                try (JsonRpcClient here = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server(follower).connect()) {
-                    asks(anna, "lock");
-                    awaits(anna, "locked");
-                    signal(cluster, follower, "-STOP");
-                    assertTrue(asks(here, "steal"));
-                    here.call("unlock", Json.of("['L']")).expectResult();
-                    signal(cluster, follower, "-CONT");
-                    awaits(anna, "stolen");
-                    awaits(anna, "locked");
-                    assertTrue(writes(anna, 1));
-                }
+    @Test
+    void aHolderHearsOfAStealThatEndedBeforeItsServerLooked() {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            int leader = cluster.leader();
+            int follower = (leader + 1) % 3;
+            try (JsonRpcClient here = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server(follower).connect()) {
+                asks(anna, "lock");
+                awaits(anna, "locked");
+                signal(cluster, follower, "-STOP");
+                assertTrue(asks(here, "steal"));
+                here.call("unlock", Json.of("['L']")).expectResult();
+                signal(cluster, follower, "-CONT");
+                awaits(anna, "stolen");
+                awaits(anna, "locked");
+                assertTrue(writes(anna, 1));
             }
         }
+    }
 
-        private static void signal(Cluster cluster, int member, String signal) {
+    private static void signal(Cluster cluster, int member, String signal) {
         Program.of("kill", signal, Long.toString(cluster.server(member).pid())).output();
     }
 
     /** Releases the lock, and returns once the leader knows that: it hears of a later request no sooner. */
-        private static void releaseAndTakeAnother(JsonRpcClient client) {
-            client.call("unlock", Json.of("['L']")).expectResult();
-            if (!client.call("lock", Json.of("['M']")).expectResult().path("locked").asBoolean()) {
-                assertEquals("locked", client.notification(Cluster.LIMIT).path("method").asText());
-            }
+    private static void releaseAndTakeAnother(JsonRpcClient client) {
+        client.call("unlock", Json.of("['L']")).expectResult();
+        if (!client.call("lock", Json.of("['M']")).expectResult().path("locked").asBoolean()) {
+            assertEquals("locked", client.notification(Cluster.LIMIT).path("method").asText());
         }
+    }
 
-        @Test
+    @Test
     void aLockOutlivesTheLeaderUnlessItsHolderWasThere() {
         try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
             int leader = cluster.leader();

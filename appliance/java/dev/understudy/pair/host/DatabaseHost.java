@@ -87,6 +87,8 @@ public final class DatabaseHost implements AutoCloseable {
     private final Runnable onCompacted;
     private final DatabaseOwner owner;
     private final FactsFile facts;
+    /** Why replication waits for the facts to be saved; or null. */
+    private volatile String saveFailure;
     private final OfflineChange offline;
     /** The promotions in a file that was opened without facts, oldest first. */
     private final List<Fork> forks;
@@ -462,10 +464,14 @@ public final class DatabaseHost implements AutoCloseable {
         damage = file.damage();
     }
 
+    void setSaveFailure(String reason) {
+        saveFailure = reason;
+    }
+
     /** What is known of the file. Any thread; nothing waits. */
     public HealthFacts.Storage storage() {
         OvsdbException failure = failure();
-        return new HealthFacts.Storage(path, failure == null ? null : failure.getMessage(), file.needsRewriting(), isGone, hasRoom,
+        return new HealthFacts.Storage(path, failure == null ? saveFailure : failure.getMessage(), file.needsRewriting(), isGone, hasRoom,
                 discarded, damage);
     }
 

@@ -427,6 +427,11 @@ final class ServedCopy implements LocalCopy {
     }
 
     @Override
+    public void setSaveFailure(String reason) {
+        host.setSaveFailure(reason);
+    }
+
+    @Override
     public String stall() {
         return host.stall();
     }

@@ -198,10 +198,11 @@ final class VotedFailover implements SharedRegisters {
         }
 
         private SuccessionView.Active sightOf(DatabaseReport report, long epoch) {
-            if (report == null || report.epoch() < epoch) {
-                return SuccessionView.Active.PRESENT;
-            } else if (!report.isFit() && report.health() == Health.BROKEN && isDiskHealthy()) {
+            // The report may be from an earlier epoch: a server whose disk fails as it takes over never gets to report the new one.
+            if (report != null && !report.isFit() && report.health() == Health.BROKEN && isDiskHealthy()) {
                 return SuccessionView.Active.UNFIT;
+            } else if (report == null || report.epoch() < epoch) {
+                return SuccessionView.Active.PRESENT;
             }
             boolean isActive = report.role() == DatabaseReport.Role.ACTIVE || report.role() == DatabaseReport.Role.PROMOTING;
             return isActive ? SuccessionView.Active.PRESENT : SuccessionView.Active.RESIGNED;

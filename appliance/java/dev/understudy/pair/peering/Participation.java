@@ -353,8 +353,10 @@ public final class Participation implements CopyEvents {
         try {
             copy.save(facts);
             saved = facts;
+            copy.setSaveFailure(null);
             return true;
         } catch (RuntimeException e) {
+            copy.setSaveFailure(e.getMessage());
             LOG.error("{}: what must be remembered cannot be saved, so nothing goes on: {}", database, e.getMessage());
             return false;
         }

@@ -59,4 +59,8 @@ public interface LocalCopy {
 
     /** As {@link Effect.SaveFacts}: returns when the facts are on disk, or fails. */
     void save(PersistentFacts facts);
+
+    /** Says why replication waits for facts that cannot be saved; null when it goes on. */
+    default void setSaveFailure(String reason) {
+    }
 }

@@ -196,6 +196,28 @@ class SickPairTest {
         assertNothingIsLost();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSwitchoverToAServerWhoseDiskHasJustGoneBadIsTakenBack(boolean hangs) throws IOException {
+        startVotingPair();
+        Node first = active();
+        Node second = otherThan(first);
+        // Without writes, the backup does not notice its disk before it has to save its new role.
+        assertNothingIsLost();
+        if (hangs) {
+            second.disk.hang();
+        } else {
+            second.disk.fail();
+        }
+        try (Program.Running _ = first.command("understudy/switchover", "Ledger").start()) {
+            first.server.awaitLog("handed over to");
+            Waiting.until(LIMIT, first::isActive, () -> first.server.tail() + second.status());
+        }
+        second.disk.heal();
+        startWriters();
+        assertNothingIsLost();
+    }
+
     @Test
     void writesGoOnWhenTheDiskOfTheWitnessHangs() throws IOException {
         SickDisk disk = startVotingPair();

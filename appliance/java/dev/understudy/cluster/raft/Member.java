@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.AccessibleObject;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -317,6 +319,14 @@ public final class Member implements AutoCloseable {
     public MemberSet members() throws IOException {
         RaftConfiguration members = division().getRaftConf();
         return MemberSet.of(members.getCurrentPeers(), members.getCurrentPeers(RaftPeerRole.LISTENER), new Address(settings.address()));
+    }
+
+    /** The ids of the voters, without those that a change is still adding or removing. */
+    public Set<String> establishedVoters() throws IOException {
+        RaftConfiguration members = division().getRaftConf();
+        Collection<RaftPeer> before = members.getPreviousPeers();
+        return members.getCurrentPeers().stream().filter(peer -> before.isEmpty() || before.contains(peer)).map(peer -> id(peer.getId()))
+                .collect(Collectors.toSet());
     }
 
     /** The number of the newest set of members that this one knows of: later ones have greater numbers. */

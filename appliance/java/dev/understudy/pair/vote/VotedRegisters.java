@@ -43,8 +43,6 @@ public final class VotedRegisters implements AutoCloseable {
 
     private static final long CLOSE_LIMIT_MS = 300;
     private static final long WATCH_EVERY_MS = 500;
-    /** For how long a voter may be joining before that is a matter for a person. */
-    private static final long ABSENCE_LIMIT_MS = 10_000;
 
     private final VoteSettings settings;
     private final ScheduledExecutorService thread;
@@ -56,8 +54,6 @@ public final class VotedRegisters implements AutoCloseable {
     private volatile RegisterVoter voter;
     private boolean isReading;
     private int proposals;
-    /** When the voter here was last seen to take part, or began. */
-    private long presentMs;
     private volatile VoterTrouble trouble;
     /** The leader that was asked something last; null when it did not answer. */
     private String greeted;
@@ -94,7 +90,7 @@ public final class VotedRegisters implements AutoCloseable {
                 voter.close();
                 return;
             }
-            presentMs = nowMs();
+            trouble = findTrouble();
             thread.scheduleWithFixedDelay(this::watch, WATCH_EVERY_MS, WATCH_EVERY_MS, TimeUnit.MILLISECONDS);
         }
         if (settings.electorate().isEven()) {
@@ -248,6 +244,8 @@ public final class VotedRegisters implements AutoCloseable {
     }
 
     private VoterTrouble findTrouble() {
+        // Asked first: a voter that finishes joining meanwhile has not lost its directory.
+        boolean isJoining = voter.isJoining();
         boolean isStored;
         try {
             if (!Files.isExecutable(settings.logDirectory())) {
@@ -259,10 +257,10 @@ public final class VotedRegisters implements AutoCloseable {
         } catch (IOException e) {
             isStored = false;
         }
-        return findTrouble(isStored);
+        return findTrouble(isJoining, isStored);
     }
 
-    private VoterTrouble findTrouble(boolean isStored) {
+    private VoterTrouble findTrouble(boolean isJoining, boolean isStored) {
         Member member = voter.member();
         String stall = DiskWatch.stall(settings.directory());
         String failure = voter.failure();
@@ -273,13 +271,24 @@ public final class VotedRegisters implements AutoCloseable {
             return new VoterTrouble("the voter here has stopped: " + failure, "see whether the disk is full or read-only: df -h " + settings.directory());
         } else if (obstacle != null) {
             return new VoterTrouble(obstacle, "check the network and the disks of both voters");
-        } else if (!voter.isJoining()) {
-            presentMs = nowMs();
-            return isStored ? null : new VoterTrouble(settings.directory() + " was removed or emptied, and the voter here keeps "
-                    + "nothing on its disk", "restart this process while all other voters run");
+        } else if (isJoining) {
+            return new VoterTrouble("the voter here has an empty directory, and has not joined the others yet", "start all voters");
+        } else if (!isStored) {
+            return new VoterTrouble(settings.directory() + " was removed or emptied, and the voter here keeps nothing on its disk",
+                    "restart this process while all other voters run");
         }
-        return nowMs() - presentMs < ABSENCE_LIMIT_MS ? null
-                : new VoterTrouble("the voter here has an empty directory, and has not joined the others yet", "start all voters");
+        return member == null ? null : findOutsiders(member);
+    }
+
+    /** Until the others have added a voter again, they can spare none of themselves. */
+    private VoterTrouble findOutsiders(Member member) {
+        TreeSet<String> outsiders = new TreeSet<>(settings.addresses().keySet());
+        try {
+            outsiders.removeAll(member.establishedVoters());
+        } catch (IOException stopping) {
+            return null;
+        }
+        return outsiders.isEmpty() ? null : new VoterTrouble(String.join(", ", outsiders) + " has not joined the voters yet", "start all voters");
     }
 
     /** Null when there is none. Never waits. */

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
+import dev.understudy.serve.role.VoterTrouble;
 import dev.understudy.store.disk.Quarantine;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
@@ -138,8 +140,25 @@ class VotedRegistersTest {
             Trio.wipe(trio.settings("b", new byte[32]).logDirectory());
             trio.open("b");
             assertEquals(VoteStatus.State.JOINING, trio.get("b").status().state());
-            Waiting.until("it asks for a person", () -> trio.get("b").trouble() != null);
             assertEquals("start all voters", trio.get("b").trouble().remedy());
+        }
+    }
+
+    @Test
+    void theOthersReportAVoterThatHasLeftToJoinAgain() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            Waiting.until("all vote", () -> Stream.of("a", "b", "c").allMatch(name -> trio.get(name).trouble() == null));
+            trio.close("c");
+            Trio.wipe(directory.resolve("c"));
+            VoteSettings wiped = trio.settings("c", Trio.SECRET);
+            try (MemberClient others = new MemberClient(wiped.member(wiped.credentials(), false, false))) {
+                Waiting.until("c is removed", () -> new VoterJoining(wiped, others).findWay() == VoterJoining.Way.RETURN);
+            }
+            VoterTrouble expected = new VoterTrouble("c has not joined the voters yet", "start all voters");
+            Waiting.until("a and b say so", () -> Stream.of("a", "b").allMatch(name -> expected.equals(trio.get(name).trouble())));
+            trio.open("c");
+            Waiting.until("all vote again", () -> Stream.of("a", "b", "c").allMatch(name -> trio.get(name).trouble() == null));
         }
     }
 

@@ -356,7 +356,7 @@ final class SuccessionStory {
         for (Member other : all()) {
             if (other != subject) {
                 SuccessionView.Active truth = truth(other, subject);
-                boolean knows = other == member || other.met.contains(subject.name) && other.seen.get(subject.name) != SuccessionView.Active.PRESENT;
+                boolean knows = other.met.contains(subject.name) && other.seen.get(subject.name) != SuccessionView.Active.PRESENT;
                 int takes = reaches(member, other) ? between(5, 80) + (!knows && truth == SuccessionView.Active.SILENT ? PROBE_LIMIT_MS : 0)
                         : (int) Succession.ANSWER_LIMIT_MS;
                 longest = Math.max(longest, takes);

@@ -37,8 +37,6 @@ final class SuccessionStory {
     private long numbers;
     long nowMs = 1_000_000;
     Register register = Register.NONE;
-    /** When the active server was not well last: ended, stopped, not serving, or out of reach for a majority. */
-    long unwellMs;
 
     private record Event(long atMs, long number, Runnable action) {}
 
@@ -61,6 +59,8 @@ final class SuccessionStory {
         /** Whom it has seen since it started; the others it asks when it is asked about them. */
         final TreeSet<String> met = new TreeSet<>();
         private long stoppedMs;
+        /** When it last had no serving active server within reach. */
+        private long missedMs;
         int promotion;
 
         Member(String name, boolean hasData) {
@@ -118,8 +118,11 @@ final class SuccessionStory {
         while (events.element().atMs <= endMs) {
             Event event = events.remove();
             nowMs = event.atMs;
-            if (!isWell(register.epoch().active().name())) {
-                unwellMs = nowMs;
+            Member active = members.get(register.epoch().active().name());
+            for (Member member : members.values()) {
+                if (active == null || active.state != SuccessionView.State.ACTIVE || !reaches(member, active)) {
+                    member.missedMs = nowMs;
+                }
             }
             event.action.run();
         }
@@ -140,9 +143,9 @@ final class SuccessionStory {
         return all().stream().filter(other -> reaches(member, other)).count() > voters.size() / 2;
     }
 
-    private boolean isWell(String name) {
-        Member active = members.get(name);
-        return active != null && active.state == SuccessionView.State.ACTIVE && reachesMajority(active);
+    /** The latest time since which a majority has missed the active server. They need not have missed it at once: each takes time to notice its return. */
+    private long unwellMs() {
+        return all().stream().map(member -> member.missedMs).sorted(Comparator.reverseOrder()).toList().get(voters.size() / 2);
     }
 
     private SuccessionView.Active truth(Member from, Member to) {
@@ -252,6 +255,7 @@ final class SuccessionStory {
         register = new Register(register.version() + 1, register.epoch().next(active), new TreeSet<>(List.of(active)), null);
         member.known = register;
         member.state = SuccessionView.State.ACTIVE;
+        long unwellMs = unwellMs();
         say(member.name + " is active in epoch " + register.epoch() + "; before it " + before + ", last unwell " + (nowMs - unwellMs) + " ms ago");
         changes.add(new Change(nowMs, before, member.name, unwellMs));
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.Shell;
+import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -178,6 +179,40 @@ class ResourceAgentTest {
         } finally {
             server.descendants().forEach(ProcessHandle::destroy);
             server.destroy();
+        }
+    }
+
+    @Test
+    void aPromotionThatWaitsForTheRegisterDoesNotHoldUpPacemaker() throws IOException, InterruptedException {
+        Path value = Files.writeString(directory.resolve("value"), "0\n");
+        Path fault = directory.resolve("fault");
+        program("register", """
+                while read -r what database next; do
+                    [ "$what" != propose ] || [ -e FAULT ] || echo "$next" > VALUE
+                    echo "$database $(cat FAULT 2> /dev/null || cat VALUE)"
+                done""".replace("VALUE", value.toString()).replace("FAULT", fault.toString()));
+        program("crm_attribute", "echo unset");
+        chooseFreePorts();
+        parameters.put("members", "n1=127.0.0.1");
+        parameters.put("options", "--register-program=" + directory.resolve("bin/register"));
+        assertEquals(new Outcome(0, ""), run("start"));
+        try {
+            assertEquals(new Outcome(0, ""), run("promote"));
+            assertEquals(new Outcome(0, ""), run("demote"));
+            Files.writeString(fault, "- the other node is not fenced yet\n");
+            Outcome promotion = run("promote");
+            assertEquals(0, promotion.status(), promotion::toString);
+            assertTrue(Files.readString(directory.resolve("log")).contains("not fenced yet"));
+            parameters.put("CRM_meta_interval", "2000");
+            Path pending = directory.resolve("understudy-server/pending");
+            Files.setLastModifiedTime(pending, FileTime.from(Instant.now().plus(Duration.ofHours(1))));
+            assertEquals(8, run("monitor").status());
+            Files.setLastModifiedTime(pending, FileTime.from(Instant.now().minus(Duration.ofMinutes(1))));
+            assertEquals(0, run("monitor").status(), "its time is up");
+            Files.delete(fault);
+            Waiting.until("the promotion finishes", () -> run("monitor").status() == 8);
+        } finally {
+            assertEquals(0, run("stop").status());
         }
     }
 

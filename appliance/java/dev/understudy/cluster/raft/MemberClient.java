@@ -104,6 +104,11 @@ public final class MemberClient implements AutoCloseable {
         return new Answer(null, leader.isEmpty() ? null : leader);
     }
 
+    /** Whether another voter has ever stored an entry. Only for a voter that has no log: an {@link EmptyMember} takes the question as proof of that. */
+    public boolean hasLog(String id, String address) throws IOException {
+        return cluster(address, header(address).setRequestorId(EmptyMember.requestor(settings.self()))) != null && info(id, address).hasLog();
+    }
+
     /** Asks a voter about itself. */
     public Info info(String id, String address) throws IOException {
         GroupInfoReplyProto reply = GroupInfoReplyProto.parseFrom(call(address, Call.INFO, GroupInfoRequestProto.newBuilder().setRpcRequest(header(id))

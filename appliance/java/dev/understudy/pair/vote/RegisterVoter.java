@@ -124,8 +124,8 @@ final class RegisterVoter implements AutoCloseable {
         try (MemberClient others = new MemberClient(empty)) {
             VoterJoining joining = new VoterJoining(settings, others);
             VoterJoining.Way way;
-            try (EmptyMember _ = new EmptyMember(empty)) {
-                for (way = joining.findWay(); way == null; way = joining.findWay()) {
+            try (EmptyMember standIn = new EmptyMember(empty)) {
+                for (way = joining.findWay(standIn::wasAskedBy); way == null; way = joining.findWay(standIn::wasAskedBy)) {
                     Thread.sleep(JOIN_EVERY_MS);
                 }
             }

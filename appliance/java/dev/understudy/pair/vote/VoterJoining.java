@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +16,8 @@ import org.slf4j.LoggerFactory;
  * How a voter begins whose directory is empty. It cannot know whether it is the first start of all or its disk was replaced; and a voter that has
  * forgotten what it acknowledged, and votes all the same, can undo a decision. So it asks all others first. If none has decided anything, nothing
  * can have been forgotten, and it begins. If one has, it lets the majority remove it and add it again, which gives it everything
- * before its voice counts. The methods block while they ask.
+ * before its voice counts. A log that another voter began after this one's start holds nothing that this one can have forgotten, so the last of the
+ * founders need not leave and return. The methods block while they ask.
  */
 final class VoterJoining {
     private static final Logger LOG = LoggerFactory.getLogger("vote");
@@ -24,10 +26,12 @@ final class VoterJoining {
     private final SortedMap<String, String> voters;
     private final MemberClient others;
     private String said = "";
+    /** Whether the others may have removed this voter already. */
+    private boolean isLeaving;
 
     /** How the voter is to start. */
     enum Way {
-        /** No voter has a log: as one of the founders. */
+        /** No voter has a log from before this one's start: as one of the founders. */
         FOUND,
         /** The others have removed it: as a new member, which they then add. */
         RETURN
@@ -39,12 +43,17 @@ final class VoterJoining {
         this.others = others;
     }
 
-    /** Tries once; null when it has to be tried again. */
-    Way findWay() {
+    /**
+     * Tries once; null when it has to be tried again.
+     *
+     * @param wasEmpty whether a voter is known to have had no log at some time since this one's start
+     */
+    Way findWay(Predicate<String> wasEmpty) {
         List<String> unknown = new ArrayList<>();
         for (String other : otherVoters()) {
             try {
-                if (others.cluster(voters.get(other)) != null && others.info(other, voters.get(other)).hasLog()) {
+                if (others.hasLog(other, voters.get(other)) && (isLeaving || !wasEmpty.test(other))) {
+                    isLeaving = true;
                     say("this voter's directory is empty, but the others have decided something already: it joins as a new one");
                     return change(members -> members.without(self)) ? Way.RETURN : null;
                 }

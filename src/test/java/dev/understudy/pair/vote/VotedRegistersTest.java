@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.cluster.raft.EmptyMember;
 import dev.understudy.cluster.raft.MemberClient;
+import dev.understudy.cluster.raft.MemberSettings;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
@@ -145,6 +147,20 @@ class VotedRegistersTest {
     }
 
     @Test
+    void theLastFounderStaysAVoterAlthoughTheOthersHaveBegun() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            VoteSettings last = trio.settings("c", Trio.SECRET);
+            MemberSettings empty = last.member(last.credentials(), false, false);
+            try (EmptyMember standIn = new EmptyMember(empty); MemberClient others = new MemberClient(empty)) {
+                trio.open("a");
+                trio.open("b");
+                trio.propose("a", "nb", first("a"));
+                assertEquals(VoterJoining.Way.FOUND, new VoterJoining(last, others).findWay(standIn::wasAskedBy));
+            }
+        }
+    }
+
+    @Test
     void theOthersReportAVoterThatHasLeftToJoinAgain() throws Exception {
         try (Trio trio = new Trio(directory)) {
             trio.openAll();
@@ -153,7 +169,7 @@ class VotedRegistersTest {
             Trio.wipe(directory.resolve("c"));
             VoteSettings wiped = trio.settings("c", Trio.SECRET);
             try (MemberClient others = new MemberClient(wiped.member(wiped.credentials(), false, false))) {
-                Waiting.until("c is removed", () -> new VoterJoining(wiped, others).findWay() == VoterJoining.Way.RETURN);
+                Waiting.until("c is removed", () -> new VoterJoining(wiped, others).findWay(_ -> false) == VoterJoining.Way.RETURN);
             }
             VoterTrouble expected = new VoterTrouble("c has not joined the voters yet", "start all voters");
             Waiting.until("a and b say so", () -> Stream.of("a", "b").allMatch(name -> expected.equals(trio.get(name).trouble())));

@@ -110,7 +110,8 @@ final class PacemakerDeployment implements Deployment {
         AtomicLong offlineMs = new AtomicLong(setup.history().nowMs());
         Waiting.until(ONLINE_LIMIT, () -> {
             long lastOfflineMs = offlineMs.getAndSet(setup.history().nowMs());
-            if (View.of(lab.run("view")).online().size() == nodes.size() && !lab.run("status").contains(": off")) {
+            if (nodes.stream().noneMatch(PacemakerNode::isBooting) && View.of(lab.run("view")).online().size() == nodes.size()
+                    && !lab.run("status").contains(": off")) {
                 offlineMs.set(lastOfflineMs);
             }
             return setup.history().nowMs() - offlineMs.get() > STABLE_MS;

@@ -1,6 +1,7 @@
 package dev.understudy.endtoend.nemesis;
 
 import dev.understudy.endtoend.pacemaker.Lab;
+import dev.understudy.endtoend.pacemaker.View;
 import dev.understudy.support.pair.SickDisk;
 import dev.understudy.support.pair.Trouble;
 import dev.understudy.support.pair.Waiting;
@@ -24,6 +25,7 @@ final class PacemakerNode implements Node {
     private final SickDisk disk;
     private volatile boolean isOff;
     private volatile boolean isHeldDown;
+    private volatile boolean isBooting;
 
     /** @param number 1 or 2 */
     PacemakerNode(Lab lab, int number) {
@@ -117,11 +119,22 @@ final class PacemakerNode implements Node {
     public void revive() throws IOException {
         if (isOff) {
             lab.run("boot", toString());
+            isBooting = true;
         } else if (isHeldDown) {
             lab.run("online", toString());
         }
         isOff = false;
         isHeldDown = false;
+    }
+
+    /** After a power cut, the other node can still show this one as online from before, and fence it later. Only this node's own view counts then. */
+    boolean isBooting() {
+        try {
+            isBooting = isBooting && !View.of(on(List.of("crm_mon", "--output-as=xml"))).online().contains(toString());
+            return isBooting;
+        } catch (IOException notRunningYet) {
+            return true;
+        }
     }
 
     @Override

@@ -53,6 +53,16 @@ public final class VotingPair extends Pair {
             member.start(ofServer(member));
         }
         findActive();
+        Waiting.until(LIMIT, this::haveAllJoined, () -> "a voter has not joined: " + this);
+    }
+
+    /** Two voters are enough for the first active server, but not for a failover. */
+    private boolean haveAllJoined() throws IOException {
+        StringBuilder statuses = new StringBuilder(witness.status());
+        for (Member member : members()) {
+            statuses.append(member.control("understudy/status"));
+        }
+        return !statuses.toString().contains("has not joined");
     }
 
     /** They do that themselves: whoever writes finds out when. */

@@ -50,6 +50,10 @@ public final class Witness implements AutoCloseable {
         start(options);
     }
 
+    String status() throws IOException {
+        return Shell.run("/usr/bin/ovs-appctl", "--timeout=20", "-t", host.runDirectory().resolve("ctl").toString(), "understudy/status");
+    }
+
     /** SIGKILL. */
     public void kill() {
         if (process != null) {

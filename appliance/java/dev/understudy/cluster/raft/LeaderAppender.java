@@ -189,6 +189,9 @@ final class LeaderAppender extends LogAppenderBase {
     }
 
     private void step() throws IOException, InterruptedException {
+        if (isJoining()) {
+            leader.admitListener(getFollower());
+        }
         long lingerNs = lingersUntilNs - System.nanoTime();
         if (answers && shouldInstallSnapshot() != null) {
             catchUps.setBehind(this, true);

@@ -51,6 +51,9 @@ enum RatisAccess {
     /** Has a follower stand at once, with a pre-vote; shares the gain of {@link #SET_LEADER}. The division's lock. */
     STAND("RaftServerImpl", "changeToCandidate", new Class<?>[] {boolean.class}),
 
+    /** No speed: Ratis ends the join of a voter, but never that of a listener, which then refuses messages and holds up later joins. No lock. */
+    CATCH_UP("FollowerInfoImpl", "catchUp", new Class<?>[0]),
+
     /** No speed: {@code cluster/change-election-timer} needs it, since Ratis reads its timeouts only once. No lock. */
     TIMEOUT_MIN("DivisionPropertiesImpl", "rpcTimeoutMin", TimeDuration.class),
     /** As {@link #TIMEOUT_MIN}. */

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.ForwardingExecutorService;
@@ -78,6 +79,11 @@ final class RatisInternals {
         if (leader != null) {
             call(RatisAccess.CHECK_READY, leader, entry);
         }
+    }
+
+    /** Has a leader count a server as a member, and not as one that is joining. */
+    void endJoin(FollowerInfo follower) {
+        call(RatisAccess.CATCH_UP, follower);
     }
 
     /** Changes after what silence a follower stands for election. A wait that has begun keeps its length. */

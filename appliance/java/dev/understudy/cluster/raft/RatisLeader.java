@@ -9,8 +9,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
 
 /** What a leader has Ratis do for each entry, on the thread that needs it. Thread-safe. */
 final class RatisLeader {
@@ -43,6 +45,13 @@ final class RatisLeader {
     void wakeAppenders() {
         for (LeaderAppender appender : appenders) {
             appender.notifyLogAppender();
+        }
+    }
+
+    /** Ends the join of a server that the log names as a listener. */
+    void admitListener(FollowerInfo follower) {
+        if (division.getRaftConf().getPeer(follower.getId(), RaftPeerRole.LISTENER) != null) {
+            internals.endJoin(follower);
         }
     }
 

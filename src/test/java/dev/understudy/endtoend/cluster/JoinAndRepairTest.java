@@ -33,13 +33,15 @@ class JoinAndRepairTest {
     @TempDir
     Path directory;
 
-    @Test
-    void aListenerOutlivesAPauseOfTheLeader() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aListenerOutlivesAPauseOfTheLeader(boolean isRepaired) throws IOException {
         try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
             int leader = cluster.leader();
-            int listener = (leader + 1) % 3;
-            cluster.control(leader, "cluster/add-listener", "Ledger", cluster.member(listener).address());
-            Waiting.until(Cluster.LIMIT, () -> cluster.status(listener).contains("(self) (listener)"), () -> cluster.status(listener));
+            int listener = addListener(cluster);
+            if (isRepaired) {
+                damageAndRepair(cluster, listener);
+            }
             signal(cluster, leader, "-STOP");
             Waiting.pause(3_000);
             signal(cluster, leader, "-CONT");
@@ -48,6 +50,41 @@ class JoinAndRepairTest {
             Waiting.until(Cluster.LIMIT, () -> cluster.entries(listener).equals(WRITTEN), () -> cluster.server(listener).tail());
             cluster.awaitOk(listener);
         }
+    }
+
+    @Test
+    void aRepairedListenerAnswersTheOthersAndHoldsUpNoJoin() throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+            int listener = addListener(cluster);
+            damageAndRepair(cluster, listener);
+            cluster.awaitOk(cluster.leader());
+            cluster.server(listener).stop();
+            cluster.write(cluster.join(), 1, 1);
+            cluster.server(listener).start();
+            Waiting.until(Cluster.LIMIT, () -> cluster.entries(listener).equals(WRITTEN), () -> cluster.server(listener).tail());
+        }
+    }
+
+    /** Turns a follower into a listener, and returns its number. */
+    private static int addListener(Cluster cluster) {
+        int leader = cluster.leader();
+        int listener = (leader + 1) % 3;
+        cluster.control(leader, "cluster/add-listener", "Ledger", cluster.member(listener).address());
+        awaitListening(cluster, listener);
+        return listener;
+    }
+
+    private static void awaitListening(Cluster cluster, int listener) {
+        Waiting.until(Cluster.LIMIT, () -> cluster.status(listener).contains("(self) (listener)"), () -> cluster.status(listener));
+    }
+
+    private static void damageAndRepair(Cluster cluster, int listener) throws IOException {
+        cluster.server(listener).stop();
+        cluster.loseEnd(listener);
+        cluster.server(listener).start();
+        cluster.server(listener).awaitLog("|WARN|Ledger: repairing itself: ");
+        cluster.awaitOk(listener);
+        awaitListening(cluster, listener);
     }
 
     private static void signal(Cluster cluster, int member, String signal) {

@@ -84,7 +84,7 @@ class OvnCtlTest {
             change.with("ls-add", "sw0").output();
             ovn.ovnCtl(from[0], from[1], "start_nb_ovsdb");
             assertEquals("running/backup\n", ovn.ovnCtl("status_ovnnb"));
-            Waiting.until(LIMIT, () -> ovn.north("--no-leader-only", "ls-list").contains("(sw0)"), () -> ovn.ovnCtl("status_ovnnb"));
+            awaitCopyOf(ovn, "sw0");
             // Until it is in sync, a backup of one of ours refuses.
             Waiting.until(LIMIT, () -> ovn.program("/usr/share/ovn/scripts/ovn-ctl", "promote_ovnnb").run().status() == 0, () -> "never promoted");
             assertEquals(RUNNING, ovn.ovnCtl("status_ovnnb"));
@@ -93,11 +93,18 @@ class OvnCtlTest {
                 ovn.ovnCtl(from[0], from[1], "demote_ovnnb");
                 assertEquals("running/backup\n", ovn.ovnCtl("status_ovnnb"));
                 Program.of("ovn-nbctl", "--timeout=50", "--db=" + active.remote(), "ls-add", "sw2").output();
-                Waiting.until(LIMIT, () -> ovn.north("ls-list").contains("(sw2)"), () -> ovn.ovnCtl("status_ovnnb"));
+                awaitCopyOf(ovn, "sw2");
                 assertTrue(!ovn.north("ls-list").contains("(sw1)"), "what only a backup had goes when it follows another server");
             }
             ovn.ovnCtl("stop_nb_ovsdb");
         }
+    }
+
+    /** Does not use ovn-nbctl, which tries to insert NB_Global into a backup that is still empty, and fails. */
+    private static void awaitCopyOf(Installation backup, String logicalSwitch) {
+        Program dump = Program.of(ServerKind.PEER.client(), "--no-leader-only", "dump", "unix:" + backup.run().resolve("ovnnb_db.sock"), "OVN_Northbound",
+                "Logical_Switch", "name");
+        Waiting.until(LIMIT, () -> dump.run().out().contains(logicalSwitch), () -> backup.ovnCtl("status_ovnnb"));
     }
 
     @Test

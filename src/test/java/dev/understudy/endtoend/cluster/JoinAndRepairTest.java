@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -146,14 +147,17 @@ class JoinAndRepairTest {
             for (int serial = 1; serial <= 100; serial++) {
                 cluster.write(leader, 1, serial);
             }
-            cluster.control(leader, "ovsdb-server/compact", "Ledger");
+            // Both, because a busy machine may cause an election.
+            List<Integer> running = List.of(leader, (leader + 2) % 3);
+            running.forEach(member -> cluster.control(member, "ovsdb-server/compact", "Ledger"));
             // A mount point cannot be replaced.
             String file = cluster.member(behind).file().toString();
             Program.of("mount", "--bind", file, file).output();
             try {
                 cluster.server(behind).start();
                 cluster.server(behind).awaitLog("this server cannot install the leader's snapshot: ");
-                cluster.server(leader).awaitLog(" does not take the snapshot: ");
+                Waiting.until(Cluster.LIMIT, () -> running.stream().anyMatch(member -> cluster.server(member).tail().contains(" does not take the snapshot: ")),
+                        () -> cluster.server(leader).tail());
             } finally {
                 Program.of("umount", "--lazy", file).output();
             }

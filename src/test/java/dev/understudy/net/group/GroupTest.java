@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.net.tls.TlsContext;
 import dev.understudy.net.tls.TlsSettings;
 import dev.understudy.support.Certificates;
+import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.Waiting;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
@@ -43,6 +44,9 @@ class GroupTest {
     }
 
     private Group open(Lab lab, String name) throws GroupException {
+        // A closed port stays bound until the thread that accepts on it has woken up.
+        int port = lab.address(name).port();
+        Waiting.until("port " + port + " is free", () -> Ports.isFree(port));
         Group group = lab.open(name);
         open.add(group);
         return group;

@@ -31,7 +31,7 @@ public final class Ports {
         throw new Trouble("no port is free from " + FIRST + " to " + END);
     }
 
-    private static boolean isFree(int port) {
+    public static boolean isFree(int port) {
         try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return true;
         } catch (IOException taken) {

@@ -15,6 +15,8 @@ final class Fleet implements AutoCloseable {
     /** How many clients connect before the others are served again. */
     private static final int CONNECTS_AT_ONCE = 16;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** Open vSwitch's client library waits at most this long for a connection and its handshake. The kernel would keep trying for two minutes. */
+    private static final long CONNECT_LIMIT_NS = TimeUnit.SECONDS.toNanos(8);
     private static final long LIMIT_NS = TimeUnit.MINUTES.toNanos(15);
 
     private final Selector selector = Selector.open();
@@ -23,6 +25,8 @@ final class Fleet implements AutoCloseable {
     private final List<FleetClient> clients = new ArrayList<>();
     private final Set<FleetClient> behind = new HashSet<>();
     private final ArrayDeque<FleetClient> toConnect = new ArrayDeque<>();
+    /** Oldest first. */
+    private final ArrayDeque<Connecting> connecting = new ArrayDeque<>();
     private long retryAtNs = System.nanoTime();
     private Action<FleetClient> onGlobalChange = client -> { };
     private Tally tally = new Tally();
@@ -30,6 +34,8 @@ final class Fleet implements AutoCloseable {
     interface Action<T> {
         void run(T argument) throws IOException;
     }
+
+    private record Connecting(FleetClient client, FleetLink link, long deadlineNs) {}
 
     /** Runs an action at a steady rate, with a number that counts up. */
     record Load(double perSecond, Action<Integer> action) {}
@@ -105,6 +111,7 @@ final class Fleet implements AutoCloseable {
                     loads.get(i).action().run(done[i]++);
                 }
             }
+            abandonLateConnects();
             connectSome();
             selector.select(key -> attempt((FleetClient) key.attachment(), FleetClient::serve), 1);
         }
@@ -112,7 +119,22 @@ final class Fleet implements AutoCloseable {
 
     private void connectSome() {
         for (int i = 0; i < CONNECTS_AT_ONCE && !toConnect.isEmpty() && System.nanoTime() >= retryAtNs; i++) {
-            attempt(toConnect.removeFirst(), client -> client.connect(servers.link(client.hypervisor(), selector, client, buffers)));
+            attempt(toConnect.removeFirst(), this::connect);
+        }
+    }
+
+    private void connect(FleetClient client) throws IOException {
+        FleetLink link = servers.link(client.hypervisor(), selector, client, buffers);
+        connecting.add(new Connecting(client, link, System.nanoTime() + CONNECT_LIMIT_NS));
+        client.connect(link);
+    }
+
+    private void abandonLateConnects() {
+        while (!connecting.isEmpty() && System.nanoTime() - connecting.getFirst().deadlineNs() >= 0) {
+            Connecting oldest = connecting.removeFirst();
+            if (oldest.link().isConnecting()) {
+                reconnect(oldest.client());
+            }
         }
     }
 

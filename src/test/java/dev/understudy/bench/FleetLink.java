@@ -56,6 +56,11 @@ final class FleetLink {
         }
     }
 
+    /** Whether the connection or its TLS handshake is still under way. */
+    boolean isConnecting() {
+        return channel.isConnectionPending() || channel.isOpen() && !unwrapped.isEmpty();
+    }
+
     void send(String text) throws IOException {
         (tls == null ? unsent : unwrapped).add(ByteBuffer.wrap(text.replace('\'', '"').getBytes(StandardCharsets.US_ASCII)));
         flush();

@@ -1,6 +1,7 @@
 package dev.understudy.cluster.raft;
 
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
@@ -27,6 +28,7 @@ final class ElectionHistory {
     private final Votes vote;
     /** Silent for voters, whose elections would be taken for those of a cluster. */
     private final Logger log;
+    private final AtomicInteger attempts = new AtomicInteger();
     private long startedAtMs = NEVER;
     private long wonAtMs = NEVER;
     private boolean isTransfer;
@@ -72,6 +74,12 @@ final class ElectionHistory {
         leader = newLeader;
         ledTerm = term;
         timeouts = countTimeouts();
+        attempts.set(0);
+    }
+
+    /** The member has voted for itself. Returns how often it has done so before, since it last knew a leader. */
+    int countAttempt() {
+        return attempts.getAndIncrement();
     }
 
     /** Looks every now and then whether the member asks to be elected, which may last as long as there is no majority. */

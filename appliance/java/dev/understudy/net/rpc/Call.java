@@ -7,7 +7,7 @@ public enum Call {
     /** To take a part of a snapshot. */
     SNAPSHOT('S', 20_000, "RaftServerProtocolService/installSnapshot"),
     /** Its vote. */
-    VOTE('V', 3_000, "RaftServerProtocolService/requestVote"),
+    VOTE('V', 8_000, "RaftServerProtocolService/requestVote"),
     /** To stand for election. */
     ELECTION('E', 3_000, "RaftServerProtocolService/startLeaderElection"),
     /** An answer to a message beside the log. */

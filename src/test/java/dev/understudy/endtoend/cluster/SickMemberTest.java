@@ -98,6 +98,46 @@ class SickMemberTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 2_500})
+    void aLeaderIsElectedThoughEverySyncOutlastsTheElectionTimer(int syncMs) {
+        try (Cluster cluster = Cluster.withSickDisks(directory, 3, 1_000)) {
+            int leader = cluster.leader();
+            int follower = (leader + 1) % 3;
+            IntStream.range(0, 3).forEach(member -> cluster.disk(member).slow(Duration.ofMillis(syncMs)));
+            try {
+                cluster.server(leader).kill();
+                Waiting.until(Cluster.LIMIT, () -> {
+                    cluster.write(follower, 1, 1);
+                    return true;
+                }, () -> cluster.server(follower).tail());
+            } finally {
+                IntStream.range(0, 3).forEach(member -> cluster.disk(member).heal());
+            }
+        }
+    }
+
+    @Test
+    void theOnlyMemberWithTheWholeLogIsElectedByOneWhoseDiskIsSlow() {
+        try (Cluster cluster = Cluster.withSickDisks(directory, 3, 1_000)) {
+            int leader = cluster.leader();
+            int slow = (leader + 1) % 3;
+            cluster.server(slow).stop();
+            cluster.write(leader, 1, 1);
+            cluster.server((leader + 2) % 3).kill();
+            cluster.server(leader).kill();
+            cluster.server(slow).start();
+            cluster.disk(slow).slow(Duration.ofMillis(1_500));
+            try {
+                cluster.server(leader).start();
+                cluster.awaitConnected(leader);
+                cluster.write(leader, 1, 2);
+            } finally {
+                cluster.disk(slow).heal();
+            }
+        }
+    }
+
     @Test
     void anEntryWhoseSyncFailedIsWrittenAgainBeforeItIsConfirmed() {
         try (Cluster cluster = Cluster.withSickDisks(directory, 3, 1_000)) {

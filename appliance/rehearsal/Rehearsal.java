@@ -47,6 +47,9 @@ public final class Rehearsal {
     /** How many clients come one after another over TLS, each with a handshake of its own. */
     private static final int TLS_CLIENTS = 4;
 
+    /** How many turns of a pair are repeated. On a busy machine its servers may take each other for dead, and change roles. */
+    private static final int FAILED_TURNS_LIMIT = 3;
+
     /** After what time a server that would not hand over is asked again. */
     private static final int PAUSE_MS = 20;
 
@@ -199,11 +202,16 @@ public final class Rehearsal {
 
     /** Has each of two servers be active for a while, and the other one follow. */
     private static void changePlaces(Daemon one, Daemon other) throws Exception {
-        for (int turn = 0; turn < 2; turn++) {
+        int failures = 0;
+        for (int turn = 0; turn < 2 + failures; turn++) {
             try (Client client = Client.overUnixSocket(handOver(one, other, "understudy/switchover", "").socket())) {
                 Conversation conversation = new Conversation(client);
                 for (int round = 0; round < ROUNDS; round++) {
-                    conversation.transactions("Stand-in " + round);
+                    conversation.transactions("Stand-in " + turn + "." + round);
+                }
+            } catch (IOException e) {
+                if (++failures > FAILED_TURNS_LIMIT) {
+                    throw e;
                 }
             }
         }

@@ -22,6 +22,8 @@ final class HeapKeeper {
     static final int PEAK_LOOKS = 12;
     /** Only a collection frees the texts that downloads have shared outside the heap. It is due when this much has been released. */
     static final long RELEASED_BYTES = 64L << 20;
+    /** In a large heap it must also be this fraction of the live data, because a collection costs more there. */
+    private static final int RELEASED_SHARE = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger("memory");
     /** Set by the launcher together with the collector. Asking the JVM would load its management classes. */
@@ -95,7 +97,7 @@ final class HeapKeeper {
      */
     boolean isDue(long heapBytes, long releasedBytes, boolean isBusy) {
         looksLeft = isFirst && isBusy ? PEAK_LOOKS + 1 : looksLeft;
-        return heapBytes > limitBytes || releasedBytes >= Math.max(RELEASED_BYTES, liveBytes / 4) || looksLeft > 0 && --looksLeft == 0;
+        return heapBytes > limitBytes || releasedBytes >= Math.max(RELEASED_BYTES, liveBytes / RELEASED_SHARE) || looksLeft > 0 && --looksLeft == 0;
     }
 
     /**

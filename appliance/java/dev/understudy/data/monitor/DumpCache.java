@@ -150,6 +150,8 @@ final class DumpCache {
     synchronized void releaseIdle(long nowMs, long idleMs) {
         if (running == 0 && idle.isIdle(nowMs, idleMs) && !specs.isEmpty()) {
             pieces.values().forEach(this::drop);
+            // G1 would take the old map for live in its next marking, because that has just got a young object: its view of the values.
+            pieces.clear();
             pieces = new HashMap<>();
             specs.clear();
         }

@@ -34,6 +34,13 @@ class HeapKeeperTest {
     }
 
     @Test
+    void aLargeHeapIsCollectedForAFullCacheOfTextsOnly() {
+        keeper.collected(1_200 * MIB, 1_200 * MIB);
+        assertFalse(keeper.isDue(1_200 * MIB, HeapKeeper.RELEASED_BYTES, true));
+        assertTrue(keeper.isDue(1_200 * MIB, 240 * MIB, true));
+    }
+
+    @Test
     void aHeapThatHasGrownPastWhatLivesIsCollected() {
         keeper.collected(200 * MIB, 300 * MIB);
         assertFalse(keeper.isDue(2 * 200 * MIB + HeapKeeper.SLACK_BYTES, 0, true));

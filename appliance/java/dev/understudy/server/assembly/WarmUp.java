@@ -32,8 +32,8 @@ final class WarmUp implements AutoCloseable {
     static final long LONG_REST_MS = 30_000;
     /** The rest before elections are warmed up: a start is over by then. */
     private static final long ELECTIONS_REST_MS = 10_000;
-    /** A server that commits more than this has no time to spare. */
-    private static final long BUSY_COMMITS_PER_SECOND = 500;
+    /** A server that commits more than this has no time to spare. A site of 5,000 hypervisors, which needs the warm-up most, commits about 800. */
+    private static final long BUSY_COMMITS_PER_SECOND = 1_500;
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
 
     private final Databases databases;

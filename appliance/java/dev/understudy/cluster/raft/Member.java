@@ -1,7 +1,6 @@
 package dev.understudy.cluster.raft;
 
 import dev.understudy.net.rpc.Address;
-import dev.understudy.net.rpc.Call;
 import dev.understudy.net.rpc.QuietGrpc;
 import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.DiskWatch;
@@ -64,12 +63,6 @@ public final class Member implements AutoCloseable {
     private static final int PROBE_LIMIT_MS = 3 * DiskWatch.SLOW_MS / 2;
     /** Before the lead changes hands the members get what was gathered for them, while writes still go on. */
     private static final long CATCH_UP_NS = 5_000_000;
-    /** A voter may have to sync a new term and then its vote. The shortest timeout is two fifths of the timer, so this many syncs cover both. */
-    private static final int TIMER_SYNCS = 6;
-    /** Enough to bring the shortest election timer up to the time after which a request for a vote fails. */
-    private static final int TIMER_DOUBLINGS_LIMIT = 8;
-    /** Long enough for a candidate to send its requests and begin to wait. */
-    private static final int LONGER_TIMER_MS = 100;
 
     private final MemberSettings settings;
     private final RaftGroupId group;
@@ -120,7 +113,7 @@ public final class Member implements AutoCloseable {
         ExitUtils.disableSystemExit();
         RaftProperties properties = RatisSettings.properties(settings, storage.ratisDirectory());
         this.log = new MemberLog(RaftGroupMemberId.valueOf(self, group), properties, storage.outline(), storage.log(),
-                new TimedVotes(storage.votes(), self, this::allowForSlowVotes), listener::failed, listener::violated);
+                new ElectionBackoff(storage.votes(), self, this), listener::failed, listener::violated);
         this.delivery = new LogDelivery(settings.kind(), log, listener, told, first -> asLeader().leadsFrom(first));
         this.snapshots = storage.snapshots();
         RatisStateMachine machine = new RatisStateMachine(settings, listener, delivery, snapshots, elections);
@@ -235,21 +228,12 @@ public final class Member implements AutoCloseable {
         applyTimer(0);
     }
 
-    /**
-     * A candidate waits only one election timeout for the votes, and each voter syncs before it answers. If a disk that it needs is slower than that, no
-     * election would ever succeed. So the wait doubles with each attempt, and is long at once if the candidate's own disk is slow. The timer is lengthened only
-     * for a moment: Ratis keeps the length of a wait that has begun.
-     */
-    private void allowForSlowVotes(long syncMs) {
-        long doubledMs = electionTimerMs << Math.min(elections.countAttempt(), TIMER_DOUBLINGS_LIMIT);
-        long timerMs = Math.min(Math.max(doubledMs, TIMER_SYNCS * syncMs), 2L * Call.VOTE.silenceLimitMs());
-        if (timerMs > electionTimerMs) {
-            applyTimer(timerMs);
-            CompletableFuture.delayedExecutor(LONGER_TIMER_MS, TimeUnit.MILLISECONDS, transport.threads()).execute(() -> applyTimer(0));
-        }
+    long electionTimerMs() {
+        return electionTimerMs;
     }
 
-    private synchronized void applyTimer(long leastMs) {
+    /** Gives Ratis the election timer, or a longer one. */
+    synchronized void applyTimer(long leastMs) {
         long timerMs = Math.max(electionTimerMs, leastMs);
         RaftProperties properties = server.getProperties();
         RatisSettings.setTimes(properties, timerMs, false);

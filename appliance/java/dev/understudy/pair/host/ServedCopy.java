@@ -4,6 +4,7 @@ import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.monitor.HistorySnapshot;
+import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.pair.protocol.CopyEvents;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -54,6 +56,7 @@ final class ServedCopy implements LocalCopy {
     private final CopyLog log;
     private final CopyRewriting rewriting;
     private final SyncedPositions synced;
+    private final CopyRecovery recovery = new CopyRecovery();
     private volatile CopyEvents events;
     private volatile PairModel model = PairModel.STANDALONE;
     /** Null until the database takes part in replication or is configured with a partner. */
@@ -72,8 +75,6 @@ final class ServedCopy implements LocalCopy {
     private Releases releases = new Releases();
     /** Whether the database may be ahead of what is released. What follows is used on the writer. */
     private boolean executes = true;
-    /** Whether something has failed because the file cannot be written to, and has not been able to since. */
-    private volatile boolean isUnwritable;
     /** Whether there is a task that applies what is released. */
     private boolean applying;
     /** Up to which index was told that records are written. */
@@ -208,21 +209,30 @@ final class ServedCopy implements LocalCopy {
 
     @Override
     public boolean hasRecovered() {
-        boolean isWritable = isUnwritable && file.failure() == null;
-        if (isWritable) {
-            isUnwritable = false;
+        return recovery.isDue(fileState(), nowMs());
+    }
+
+    private CopyRecovery.FileState fileState() {
+        if (file.failure() == null) {
+            return CopyRecovery.FileState.SOUND;
         }
-        return isWritable;
+        return file.needsRewriting() || !host.storage().hasRoom() ? CopyRecovery.FileState.UNWRITABLE : CopyRecovery.FileState.DOUBTFUL;
+    }
+
+    private static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     /** Something failed that was asked. Any thread. */
     void fail(Throwable failure) {
-        boolean isOfFile = file.failure() != null;
+        CopyRecovery.FileState state = fileState();
         if (!(failure instanceof OvsdbException)) {
             LOG.error("{}: internal error in the own copy", host.served().name(), failure);
         }
         events.failed(String.valueOf(failure.getMessage()));
-        isUnwritable |= isOfFile; // Not before: a recovery is told after the failure.
+        if (state != CopyRecovery.FileState.SOUND || (failure instanceof OvsdbException error && error.tag() == ErrorTag.IO_ERROR)) {
+            recovery.failed(state, nowMs()); // Not before: a recovery is told after the failure.
+        }
     }
 
     @Override
@@ -271,6 +281,7 @@ final class ServedCopy implements LocalCopy {
                 file.appendVerbatim(records);
                 file.flush();
                 written = true;
+                recovery.succeeded();
                 told = file.position().index();
                 synced.sync(file.position());
             }

@@ -64,7 +64,7 @@ public sealed interface Event {
     /** The server that this one is told to follow was found, at these remotes. */
     record Reached(SortedSet<String> remotes) implements Event {}
 
-    /** The own copy, which could not be written to when something had failed, can be again. */
+    /** An I/O error had stopped the own copy, and its cause may be gone. */
     record Recovered() implements Event {}
 
     /**

@@ -120,7 +120,7 @@ final class FollowingRole implements Role {
             }
             case Event.Failed(String reason) -> breakDown(reason);
             case Event.Recovered recovered when phase == FollowerPhase.BROKEN -> {
-                self.say("the own copy can be written to again");
+                self.say("trying to write the own copy again");
                 goOn(FollowerPhase.BROKEN, nowMs);
             }
             case Event.Answered(Register current, long asked) -> {

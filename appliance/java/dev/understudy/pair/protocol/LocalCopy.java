@@ -45,7 +45,7 @@ public interface LocalCopy {
     /** Calls, on any thread, when everything is done in memory and in the file that was asked before. */
     void settle(Runnable then);
 
-    /** Whether it can be written to again, after something had failed because it could not; true once. Any thread. */
+    /** Whether it is time to go on after an I/O error; true once. Any thread. */
     boolean hasRecovered();
 
     /** Describes the stall of the copy's disk; null when there is none. Thread-safe. */

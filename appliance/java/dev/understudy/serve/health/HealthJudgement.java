@@ -1,5 +1,6 @@
 package dev.understudy.serve.health;
 
+import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.net.group.Health;
 import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.health.HealthFacts.DeafRemote;
@@ -29,6 +30,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
     public static final long UNKNOWN = -1;
     /** Of a database that has come since the judgements were made. */
     public static final HealthJudgement NOTHING_KNOWN = new HealthJudgement(false, false, UNKNOWN, List.of());
+    /** How the state of a copy begins when an I/O error has stopped it. */
+    private static final String IO_FAILURE = "broken: " + ErrorTag.IO_ERROR.word();
 
     public HealthJudgement {
         findings = List.copyOf(findings);
@@ -231,7 +234,9 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             boolean isKnown = roleStatus.epoch().number() > 0 && !roleStatus.epoch().active().equals(copy.self());
             String from = isKnown ? roleStatus.epoch().active().name() : copy.partner() == null ? "the active server" : copy.partner();
             switch (roleStatus.condition()) {
-                case BROKEN, REFUSING -> add("role", Health.BROKEN, roleStatus.state(), rejoin());
+                case BROKEN, REFUSING -> add("role", Health.BROKEN, roleStatus.state(), roleStatus.state().startsWith(IO_FAILURE)
+                        ? "the server tries again by itself; see whether the disk is full or read-only: df -h " + copy.storage().path().getParent()
+                        : rejoin());
                 case WORKING -> {
                     if (isBackup && roleStatus.register().version() > 0 && !isInSync) {
                         add("sync", Health.DEGRADED, roleStatus.state() + ", and not in sync yet", "");

@@ -165,6 +165,32 @@ class FullDiskTest {
     }
 
     @Test
+    void aBackupTakesTheCopyThatDidNotFitOnceThereIsSpace() throws IOException {
+        Path source = DatabaseFile.create(ServerKind.PEER, directory, "T", TestServer.SCHEMA);
+        try (ServerProcess earlier = ServerProcess.plan(ServerKind.PEER, directory).database(source).start(); JsonRpcClient writer = earlier.connect()) {
+            for (int k = 0; k < 10; k++) {
+                assertTrue(insert(writer, k, TEXT, ""));
+            }
+        }
+        // Without the records, only a full copy can bring the rows.
+        Program.of(ServerKind.PEER.tool(), "compact", source.toString()).output();
+        Path ballast = Files.write(disk.resolve("ballast"), new byte[DISK_BYTES - 5 * TEXT.length()]);
+        try (ServerProcess active = ServerProcess.plan(ServerKind.OURS, directory).name("a").options(List.of("--server-name=a")).database(source).start();
+                ServerProcess backup = ServerProcess.plan(ServerKind.OURS, directory).name("b")
+                        .options(List.of("--server-name=b", "--sync-from=" + active.remote()))
+                        .database(DatabaseFile.create(ServerKind.OURS, disk, "T", TestServer.SCHEMA)).start()) {
+            Program own = Program.of(ServerKind.OURS.appctl(), "-t", backup.control().toString(), "understudy/status");
+            Waiting.until(TestServer.PATIENCE, () -> own.output().matches("(?s).*writing a copy failed .No space left on device.*df -h .*"), own::output);
+            Files.delete(ballast);
+            try (JsonRpcClient reader = backup.connect()) {
+                Waiting.until(TestServer.PATIENCE, () -> select(reader).equals(acknowledged), backup::tail);
+            }
+            Program status = Program.of(ServerKind.OURS.appctl(), "-t", active.control().toString(), "understudy/status", "--json");
+            Waiting.until(TestServer.PATIENCE, () -> status.output().contains(IN_SYNC), status::output);
+        }
+    }
+
+    @Test
     void aMemberOfAClusterGoesOnOnceThereIsSpaceAndDecidesEachTransactionOnce() throws IOException {
         Program.of("mount", "-o", "remount,size=" + CLUSTER_DISK_BYTES, disk.toString()).output();
         Path contents = DatabaseFile.create(ServerKind.PEER, directory, "T", TestServer.SCHEMA);

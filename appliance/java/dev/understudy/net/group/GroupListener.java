@@ -6,7 +6,7 @@ public interface GroupListener {
     default void changed(Member member) {
     }
 
-    /** A member is suspected from now on; {@link #changed} is called too. */
+    /** A member is suspected from now on; {@link #changed} is called too. Called again if a silent member turns out to have ended. */
     default void suspected(Suspicion suspicion) {
     }
 

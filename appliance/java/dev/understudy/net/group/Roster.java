@@ -35,6 +35,8 @@ final class Roster {
         private Incarnation run = Incarnation.NONE;
         /** The run before it, which views and messages may tell of for a while yet. */
         private Incarnation ended = Incarnation.NONE;
+        /** The cause of the latest suspicion. */
+        private Suspicion.Cause cause;
 
         Entry(Member member) {
             this.member = member;
@@ -170,14 +172,22 @@ final class Roster {
         }
     }
 
-    /** A run of a member did not answer. */
+    /** A run of a member did not answer. A process that ends during a probe seems silent at first, so a later refusal corrects the cause. */
     void suspected(Incarnation run, Suspicion suspicion) {
         Entry entry = entryOf(run);
-        if (entry == null || !run.equals(entry.run) || entry.member.presence() != Presence.PRESENT) {
+        if (entry == null || !run.equals(entry.run)) {
+            return;
+        }
+        boolean isNew = entry.member.presence() == Presence.PRESENT;
+        boolean wasSilent = entry.member.presence() == Presence.SUSPECTED && entry.cause == Suspicion.Cause.SILENT;
+        if (!isNew && !(wasSilent && suspicion.cause() == Suspicion.Cause.CLOSED)) {
             return;
         }
         LOG.warn("member {} {} (noticed {} ms ago)", entry.member.name(), suspicion.cause().text(), suspicion.afterMs());
-        change(entry, Presence.SUSPECTED);
+        entry.cause = suspicion.cause();
+        if (isNew) {
+            change(entry, Presence.SUSPECTED);
+        }
         tellAll(listener -> listener.suspected(suspicion));
     }
 

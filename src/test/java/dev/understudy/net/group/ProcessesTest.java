@@ -76,8 +76,15 @@ class ProcessesTest {
             b.say("ask a");
             b.await("answers {b=false, c=false}");
         }
-        // The cause depends on whether it was being asked at that moment.
-        b.await("a suspected published");
+        b.await("suspicion of a CLOSED");
+    }
+
+    @Test
+    void aMemberThatIsKilledWhileSilentIsReportedAsClosed() throws Exception {
+        a.signal("STOP");
+        b.await("suspicion of a SILENT");
+        a.signal("KILL");
+        b.await("suspicion of a CLOSED");
     }
 
     @Test

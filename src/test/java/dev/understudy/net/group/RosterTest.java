@@ -77,6 +77,24 @@ class RosterTest {
     }
 
     @Test
+    void aSilentMemberThatRefusesConnectionsLaterIsReportedOnceAsClosed() {
+        Suspicion closed = new Suspicion("b", Suspicion.Cause.CLOSED, 0);
+        roster.suspected(b, silence("b"));
+        roster.suspected(b, closed);
+        roster.suspected(b, silence("b"));
+        roster.suspected(b, closed);
+        assertEquals(List.of("b suspected", "suspicion of b SILENT", "suspicion of b CLOSED"), heard);
+    }
+
+    @Test
+    void aSilentMemberThatHasLeftSinceIsNotReportedAsClosed() {
+        roster.suspected(b, silence("b"));
+        roster.left(b);
+        roster.suspected(b, new Suspicion("b", Suspicion.Cause.CLOSED, 0));
+        assertEquals(List.of("b suspected", "suspicion of b SILENT", "b left"), heard);
+    }
+
+    @Test
     void aNewRunOfAMemberMeansThatTheOldOneHasEnded() {
         Incarnation next = Incarnation.of("b", RANDOM);
         roster.viewed(Set.of(a, next, c));

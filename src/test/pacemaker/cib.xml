@@ -9,13 +9,18 @@
     </crm_config>
     <nodes/>
     <resources>
-      <primitive id="fencing" class="stonith" type="fence_lab">
+      <primitive id="fence-NODE" class="stonith" type="fence_lab">
+        <instance_attributes id="fence-NODE-attributes">
+          <nvpair id="fence-NODE-hosts" name="pcmk_host_list" value="NODE"/>
+        </instance_attributes>
         <operations>
-          <op id="fencing-monitor" name="monitor" interval="60s"/>
+          <op id="fence-NODE-monitor" name="monitor" interval="60s"/>
         </operations>
       </primitive>
     </resources>
-    <constraints/>
+    <constraints>
+      <rsc_location id="fence-NODE-elsewhere" rsc="fence-NODE" node="NODE" score="-INFINITY"/>
+    </constraints>
   </configuration>
   <status/>
 </cib>

@@ -13,9 +13,7 @@ import java.util.List;
  * thread may call {@link #start}, {@link #resume} and {@link #cancel}.
  */
 public final class Dump {
-    private static final int FIRST_BUFFER_BYTES = 8 << 10;
     /** Texts that are not shared outside the heap are copied together, up to this size. */
-
     private static final int GATHERED_BYTES = 64 << 10;
     /** After how much text other dumps get a turn, in bytes. */
     private static final int TURN_BYTES = 1 << 20;
@@ -29,8 +27,8 @@ public final class Dump {
     private final DumpSink sink;
     private final PacedWork work;
 
-    private final JsonWriter scratch = new JsonWriter(FIRST_BUFFER_BYTES);
-    private JsonWriter gathered = new JsonWriter(FIRST_BUFFER_BYTES);
+    private JsonWriter scratch = new JsonWriter();
+    private JsonWriter gathered = new JsonWriter();
     private int position;
     /** How much text was made since others had their turn, in bytes. */
     private int made;
@@ -82,6 +80,9 @@ public final class Dump {
             ByteBuffer text = cache.text(view.writer(position), parts.get(position).next(), scratch);
             made += text.remaining();
             if (text.hasRemaining() && !hand(text)) {
+                // Buffers that have grown would reach the old generation while the client reads.
+                scratch = new JsonWriter();
+                gathered = new JsonWriter();
                 return PacedWork.Next.WAIT;
             } else if (made < TURN_BYTES) {
                 return PacedWork.Next.STEP;
@@ -145,8 +146,8 @@ public final class Dump {
         if (gathered.length() == 0) {
             return true;
         }
-        ByteBuffer chunk = ByteBuffer.wrap(gathered.toByteArray());
+        boolean goOn = sink.accept(ByteBuffer.wrap(gathered.array(), 0, gathered.length()));
         gathered.truncate(0);
-        return sink.accept(chunk);
+        return goOn;
     }
 }

@@ -121,7 +121,7 @@ public final class Connection {
         outbox.beginParts();
     }
 
-    /** Sends a part of the message in parts: the bytes between position and limit, which nobody changes any more. From any thread. */
+    /** Sends a part of the message in parts. A part in the heap is copied; nobody may change any other. From any thread. */
     public void sendPart(ByteBuffer part) {
         outbox.sendPart(part);
     }

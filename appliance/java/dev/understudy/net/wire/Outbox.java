@@ -23,7 +23,6 @@ final class Outbox implements SendQueue.Owner {
     private final SendQueue queue = new SendQueue(this);
     /** The message in parts, when it is to be logged; filled by whoever sends the parts. */
     private List<ByteBuffer> loggedParts;
-    private final PartBuffers partBuffers = new PartBuffers();
     /** When it is looked next whether the message in parts is read; null when there is none. */
     private ScheduledFuture<?> nextLook;
     private boolean held;
@@ -110,14 +109,13 @@ final class Outbox implements SendQueue.Owner {
             if (loggedParts != null) {
                 loggedParts.add(ByteBuffer.allocate(part.remaining()).put(part.duplicate()).flip());
             }
-            queue.addPart(part.isDirect() ? part : partBuffers.copy(part, queue.bytes()));
+            queue.addPart(part);
             loop.wake(this);
         }
     }
 
     void endParts() {
         endWatch();
-        partBuffers.clear();
         queue.endParts();
         if (!closed) {
             if (loggedParts != null) {

@@ -1,50 +1,50 @@
 package dev.understudy.net.wire;
 
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Queue;
 
 /**
- * The buffers in which parts of a message wait to be sent. Each is used again once its part has left: otherwise a long message would pass through the heap as
- * garbage, and the process would grow by as much as the heap takes before it is collected. Used by one thread at a time.
+ * The buffers in which parts of long messages wait to be sent. A part often waits long enough to reach the old generation, so buffers of its own would fill
+ * that with garbage during a storm of downloads. All connections therefore share them, and the collector frees them once none uses them. Thread-safe.
  */
 final class PartBuffers {
-    private static final int BUFFER_BYTES = 64 << 10;
-    private static final int SMALL_BUFFER_BYTES = 256;
+    static final int BUFFER_BYTES = 16 << 10;
+    /** A shorter text, such as that between two tables of a dump, gets a buffer of its own length. */
+    private static final int SHARED_MIN_BYTES = 2 << 10;
+    /** How many unused buffers are kept. */
+    private static final int FREE_LIMIT = 1_024;
 
-    /** A buffer that was given away, and how much had been given away with it. */
-    private record Given(byte[] buffer, long total) {}
+    private static WeakReference<PartBuffers> shared = new WeakReference<>(null);
 
-    private final ArrayDeque<Given> given = new ArrayDeque<>(0);
-    private long total;
+    private final Queue<byte[]> free = new ArrayDeque<>();
 
-    /**
-     * A copy of a part, which is added to the queue next.
-     *
-     * @param queuedBytes how much waits in the queue, which parts leave in their order
-     */
-    ByteBuffer copy(ByteBuffer part, long queuedBytes) {
-        int length = part.remaining();
-        byte[] buffer = free(length, queuedBytes);
-        part.duplicate().get(buffer, 0, length);
-        total += length;
-        given.addLast(new Given(buffer, total));
+    static synchronized PartBuffers shared() {
+        PartBuffers buffers = shared.get();
+        if (buffers == null) {
+            buffers = new PartBuffers();
+            shared = new WeakReference<>(buffers);
+        }
+        return buffers;
+    }
+
+    /** Copies as much of a part as fits into one buffer, and advances the part's position. */
+    ByteBuffer copy(ByteBuffer part) {
+        int length = Math.min(part.remaining(), BUFFER_BYTES);
+        byte[] buffer = length < SHARED_MIN_BYTES ? new byte[length] : take();
+        part.get(buffer, 0, length);
         return ByteBuffer.wrap(buffer, 0, length);
     }
 
-    private byte[] free(int length, long queuedBytes) {
-        // The oldest part has left if no more waits than was given away since.
-        if (!given.isEmpty() && total - given.getFirst().total() >= queuedBytes) {
-            byte[] oldest = given.removeFirst().buffer();
-            if (oldest.length >= length) {
-                return oldest;
-            }
-        }
-        // With room for a longer part, but not much for the few bytes around each table of a dump: a thousand clients may be sent these at once.
-        return new byte[Math.max(length, Math.clamp(2L * length, SMALL_BUFFER_BYTES, BUFFER_BYTES))];
+    private synchronized byte[] take() {
+        return free.isEmpty() ? new byte[BUFFER_BYTES] : free.remove();
     }
 
-    /** Gives up all buffers. */
-    void clear() {
-        given.clear();
+    /** Takes back a copy that nobody reads any more. */
+    synchronized void release(ByteBuffer copy) {
+        if (copy.capacity() == BUFFER_BYTES && free.size() < FREE_LIMIT) {
+            free.add(copy.array());
+        }
     }
 }

@@ -46,6 +46,10 @@ final class SendQueue {
     private final ArrayDeque<ByteBuffer> outsideParts = new ArrayDeque<>(0);
     /** What waits for the end of the message that is being sent in parts. */
     private final ArrayDeque<ByteBuffer> deferred = new ArrayDeque<>(0);
+    /** Those of the pieces that are in buffers of {@link #partBuffers}, in their order. */
+    private final ArrayDeque<ByteBuffer> copies = new ArrayDeque<>(0);
+    /** Null unless a message in parts is being made or waits. */
+    private volatile PartBuffers partBuffers;
     private boolean inParts;
     private volatile boolean outsideFilled;
     private final AtomicLong bytes = new AtomicLong();
@@ -89,10 +93,21 @@ final class SendQueue {
     void beginParts() {
         takeOutside();
         inParts = true;
+        partBuffers = PartBuffers.shared();
     }
 
-    /** Adds a part of the message in parts, which nobody changes any more, from any thread. */
+    /** Adds a part of the message in parts, or, if it lies in the heap, a copy of it. From any thread. */
     void addPart(ByteBuffer part) {
+        if (part.isDirect()) {
+            addOutsidePart(part);
+            return;
+        }
+        for (ByteBuffer rest = part.duplicate(); rest.hasRemaining(); ) {
+            addOutsidePart(partBuffers.copy(rest));
+        }
+    }
+
+    private void addOutsidePart(ByteBuffer part) {
         synchronized (outside) {
             bytes.addAndGet(part.remaining());
             outsideParts.add(part);
@@ -106,6 +121,7 @@ final class SendQueue {
         inParts = false;
         pieces.addAll(deferred);
         deferred.clear();
+        leaveUnusedBuffers();
     }
 
     /** Adds a piece, which nobody changes any more. */
@@ -182,6 +198,7 @@ final class SendQueue {
             filling = null;
         }
         pieces.clear();
+        copies.clear();
         deferred.clear();
         synchronized (outside) {
             outside.clear();
@@ -197,6 +214,11 @@ final class SendQueue {
         synchronized (outside) {
             if (!closed) {
                 pieces.addAll(outsideParts);
+                for (ByteBuffer part : outsideParts) {
+                    if (!part.isDirect()) {
+                        copies.add(part);
+                    }
+                }
                 (inParts ? deferred : pieces).addAll(outside);
             }
             outsideParts.clear();
@@ -220,9 +242,22 @@ final class SendQueue {
             chunk.writeBytes(piece);
             piece.limit(end);
             if (!piece.hasRemaining()) {
-                pieces.remove();
+                releaseIfCopy(pieces.remove());
             }
             writeIfFull();
+        }
+    }
+
+    private void releaseIfCopy(ByteBuffer piece) {
+        if (copies.peek() == piece) {
+            partBuffers.release(copies.remove());
+            leaveUnusedBuffers();
+        }
+    }
+
+    private void leaveUnusedBuffers() {
+        if (!inParts && copies.isEmpty()) {
+            partBuffers = null;
         }
     }
 

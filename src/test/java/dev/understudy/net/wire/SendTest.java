@@ -12,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -187,6 +189,36 @@ class SendTest extends OneListener {
             assertEquals("{\"id\":1,\"result\":[\"b\",{\"y\":1,\"x\":2}],\"error\":null}", client.receive());
             wire.awaitLog("jsonrpc\\|DBG\\|unix#0: send reply, result=\\[\"b\",\\{\"x\":2,\"y\":1}], id=1$");
         }
+    }
+
+    @Test
+    void waitingPartsAreNotOverwrittenByThoseOfOtherConnections() {
+        int parts = 100;
+        recorder.reaction = (connection, message) -> {
+            connection.beginParts();
+            connection.sendPart(ByteBuffer.wrap("{\"id\":1,\"result\":[\"".getBytes(StandardCharsets.UTF_8)));
+            for (int i = 0; i < parts; i++) {
+                byte[] reused = partText(i).getBytes(StandardCharsets.UTF_8);
+                connection.sendPart(ByteBuffer.wrap(reused));
+                Arrays.fill(reused, (byte) '?');
+            }
+            connection.sendPart(ByteBuffer.wrap("\"],\"error\":null}".getBytes(StandardCharsets.UTF_8)));
+            connection.endParts();
+        };
+        String expected = IntStream.range(0, parts).mapToObj(SendTest::partText)
+                .collect(Collectors.joining("", "{\"id\":1,\"result\":[\"", "\"],\"error\":null}"));
+        try (RawClient slow = client(); RawClient fast = client()) {
+            slow.send(notification(0));
+            for (int round = 0; round < 3; round++) {
+                fast.send(notification(round));
+                assertEquals(expected, fast.receive());
+            }
+            assertEquals(expected, slow.receive());
+        }
+    }
+
+    private static String partText(int number) {
+        return (number + " ").repeat(1 + 3 * number * number);
     }
 
     @Test

@@ -32,9 +32,9 @@ final class HeapKeeper {
     private long limitBytes;
     private long liveBytes;
     /** How many more looks are left until the heap is collected whatever its size; 0 when it need not be. */
-    private int looksLeft;
-    /** Whether the garbage of the start is still there. It is collected after a minute without commits. */
-    private boolean isFirst;
+    private int looksLeft = PEAK_LOOKS;
+    /** Whether the garbage of the start is still there. It is collected after a minute without commits, unless the heap is small then. */
+    private boolean isFirst = true;
 
     /**
      * Takes the heap after the start for what lives.
@@ -43,8 +43,6 @@ final class HeapKeeper {
      */
     HeapKeeper(long usedBytes, long heapBytes) {
         setLimit(Math.max(usedBytes, SLACK_BYTES / GROWTH_FACTOR), heapBytes);
-        isFirst = heapBytes > SLACK_BYTES;
-        looksLeft = isFirst ? PEAK_LOOKS : 0;
     }
 
     /** Looks after the heap of this process until it ends, on a daemon thread of its own. */
@@ -97,7 +95,8 @@ final class HeapKeeper {
      */
     boolean isDue(long heapBytes, long releasedBytes, boolean isBusy) {
         looksLeft = isFirst && isBusy ? PEAK_LOOKS + 1 : looksLeft;
-        return heapBytes > limitBytes || releasedBytes >= Math.max(RELEASED_BYTES, liveBytes / RELEASED_SHARE) || looksLeft > 0 && --looksLeft == 0;
+        return heapBytes > limitBytes || releasedBytes >= Math.max(RELEASED_BYTES, liveBytes / RELEASED_SHARE)
+                || looksLeft > 0 && --looksLeft == 0 && (!isFirst || heapBytes > SLACK_BYTES);
     }
 
     /**

@@ -12,7 +12,17 @@ class HeapKeeperTest {
 
     @Test
     void aSmallHeapIsLeftAlone() {
-        assertFalse(keeper.isDue(HeapKeeper.SLACK_BYTES, 0, false));
+        for (int look = 0; look < 2 * HeapKeeper.PEAK_LOOKS; look++) {
+            assertFalse(keeper.isDue(HeapKeeper.SLACK_BYTES, 0, false));
+        }
+    }
+
+    @Test
+    void theGarbageOfClientsThatCameAfterASmallStartIsCollected() {
+        for (int look = 1; look < HeapKeeper.PEAK_LOOKS; look++) {
+            assertFalse(keeper.isDue(200 * MIB, 0, false));
+        }
+        assertTrue(keeper.isDue(200 * MIB, 0, false));
     }
 
     @Test

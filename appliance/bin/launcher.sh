@@ -211,6 +211,8 @@ server="$server -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScal
 server="$server -XX:Tier2InvokeNotifyFreqLog=13 -XX:Tier2BackedgeNotifyFreqLog=16"
 # The C library keeps what buffers and compilers have freed, unless it is told to give that back.
 server="$server -XX:TrimNativeHeapInterval=5000"
+# By default a full collection comes when 21 MB of classes were loaded outside a cache, typically as the first TLS clients connect.
+server="$server -XX:MetaspaceSize=128m"
 
 # A member of a cluster. Each write runs through so much code that compiling it with full inlining takes a processor for a minute.
 cluster="-XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"

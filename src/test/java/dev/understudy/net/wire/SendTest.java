@@ -217,6 +217,24 @@ class SendTest extends OneListener {
         }
     }
 
+    @Test
+    void theBuffersOfSentPartsAreUsedAgain() {
+        PartBuffers buffers = PartBuffers.shared();
+        String reply = "{\"id\":1,\"result\":[\"" + "~".repeat(2 * PartBuffers.BUFFER_BYTES) + "\"],\"error\":null}";
+        recorder.reaction = (connection, message) -> {
+            connection.beginParts();
+            connection.sendPart(ByteBuffer.wrap(reply.getBytes(StandardCharsets.UTF_8)));
+            connection.endParts();
+        };
+        try (RawClient client = client()) {
+            client.send(notification(0));
+            assertEquals(reply, client.receive());
+        }
+        // A shorter copy leaves the end of a used buffer as it was. Buffers that other tests have released come first.
+        ByteBuffer half = ByteBuffer.allocate(PartBuffers.BUFFER_BYTES / 2);
+        assertTrue(IntStream.range(0, 2_000).anyMatch(_ -> buffers.copy(half.clear()).array()[PartBuffers.BUFFER_BYTES - 1] == '~'));
+    }
+
     private static String partText(int number) {
         return (number + " ").repeat(1 + 3 * number * number);
     }

@@ -169,11 +169,12 @@ class SickMemberTest {
         }
     }
 
+    /** With a slow leader and writers that arrive steadily, the leader most often has something to propose just as its own removal commits. */
     @ParameterizedTest
-    @CsvSource({"2, 20, 20", "2, 0, 700", "3, 20, 20", "3, 100, 100"})
-    void theLeaderIsKickedThroughAFollowerUnderWrites(int members, int leaderSyncMs, int followerSyncMs) {
-        try (Cluster cluster = Cluster.withSickDisks(directory, members, 1_000); Writers writers = new Writers(cluster.forClients(), 8, 1, 4, Cluster.LIMIT,
-                0)) {
+    @CsvSource({"2, 20, 20, 8, 4, 0", "2, 0, 700, 8, 4, 0", "3, 20, 20, 8, 4, 0", "3, 150, 20, 32, 1, 50", "3, 200, 20, 32, 1, 50", "3, 250, 20, 32, 1, 50"})
+    void theLeaderIsKickedThroughAFollowerUnderWrites(int members, int leaderSyncMs, int followerSyncMs, int writerCount, int inFlight, int restMs) {
+        try (Cluster cluster = Cluster.withSickDisks(directory, members, 1_000);
+                Writers writers = new Writers(cluster.forClients(), writerCount, 1, inFlight, Cluster.LIMIT, restMs)) {
             int kicked = cluster.leader();
             IntStream.range(0, members).forEach(member -> cluster.disk(member).slow(Duration.ofMillis(member == kicked ? leaderSyncMs : followerSyncMs)));
             writers.start();

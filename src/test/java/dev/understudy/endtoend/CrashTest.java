@@ -8,6 +8,7 @@ import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
+import dev.understudy.support.Seed;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
 import java.io.UncheckedIOException;
@@ -30,7 +31,6 @@ class CrashTest {
     private static final int WINDOW = 16;
     private static final int KEPT_ROWS = 40;
     private static final int LONGEST_STREAM_MS = 250;
-    private static final String SEED = "understudy.crash.seed";
     private static final String SCHEMA = """
             {"name":"ledger","version":"1.0.0","tables":{
              "Entry":{"indexes":[["serial"]],"columns":{"serial":{"type":"integer"},"text":{"type":"string"}}},
@@ -47,8 +47,7 @@ class CrashTest {
 
     @Test
     void nothingAcknowledgedIsLost() {
-        long seed = Long.getLong(SEED, new Random().nextLong());
-        System.out.printf("seed %d; again: mvn test -Dtest=CrashTest -D%s=%d%n", seed, SEED, seed);
+        long seed = Seed.of(CrashTest.class);
         Random random = new Random(seed);
         Path file = DatabaseFile.create(ServerKind.underTest(), directory, "ledger", SCHEMA);
         try (ServerProcess server = ServerProcess.plan(ServerKind.underTest(), directory).database(file).start()) {

@@ -3,6 +3,7 @@ package dev.understudy.endtoend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.Seed;
 import dev.understudy.support.pair.Contents;
 import dev.understudy.support.pair.Fault;
 import dev.understudy.support.pair.ManualPair;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class LossTest {
-    private static final String SEED = "understudy.loss.seed";
     private static final int ROUNDS = 2;
 
     @TempDir
@@ -50,9 +50,7 @@ class LossTest {
     }
 
     private void play(List<Fault> faults, Kind kind) throws IOException {
-        long seed = Long.getLong(SEED, new Random().nextLong());
-        System.out.printf("seed %d; again: mvn test -Dtest=LossTest -D%s=%d%n", seed, SEED, seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seed.of(LossTest.class));
         try (Wiring wiring = new Wiring(directory)) {
             List<Member> members = new ArrayList<>();
             for (String name : List.of("a", "b")) {

@@ -12,6 +12,7 @@ import dev.understudy.support.Endpoint;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
+import dev.understudy.support.Seed;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.Waiting;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A database gets another schema while it is served: nothing is lost, whatever happens meanwhile, and nobody else notices. */
 @Tag("long")
 class OnlineConversionTest {
-    private static final String SEED = "understudy.conversion.seed";
     private static final int KILLS = 8;
     private static final int ROWS = 10_000;
     private static final int ROWS_EACH = 1_000;
@@ -100,8 +100,7 @@ class OnlineConversionTest {
 
     @Test
     void aServerKilledMeanwhileLeavesTheOldOrTheNewDatabase() throws IOException {
-        long seed = Long.getLong(SEED, new Random().nextLong());
-        System.out.printf("seed %d; again: mvn test -Dtest=OnlineConversionTest -D%s=%d%n", seed, SEED, seed);
+        long seed = Seed.of(OnlineConversionTest.class);
         Random random = new Random(seed);
         Path file = ledger();
         Set<String> seen = new TreeSet<>();

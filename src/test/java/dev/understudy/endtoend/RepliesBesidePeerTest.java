@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import dev.understudy.support.Json;
+import dev.understudy.support.Seed;
 import dev.understudy.support.ServerProcess;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -144,9 +145,8 @@ class RepliesBesidePeerTest {
 
     @Test
     void repliesComeInTheOrderOfThePeer() throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
-        String replay = "replay with: mvn -q -B test -Dtest=RepliesBesidePeerTest -Dseed=" + seed;
-        System.out.println(replay);
+        long seed = Seed.of(RepliesBesidePeerTest.class);
+        String replay = Seed.replay(RepliesBesidePeerTest.class, seed);
         for (int i = 0; i < CONVERSATIONS; i++) {
             String conversation = randomConversation(seed, i);
             assertEquals(String.join("\n", replies(converse(servers.oracle(), conversation))),

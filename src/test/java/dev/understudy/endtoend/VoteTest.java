@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.Json;
+import dev.understudy.support.Seed;
 import dev.understudy.support.pair.Contents;
 import dev.understudy.support.pair.Fault;
 import dev.understudy.support.pair.LoopbackHost;
@@ -36,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two of our servers and a witness as processes, who decide by themselves who is active. */
 @Tag("long")
 class VoteTest {
-    private static final String SEED = "understudy.vote.seed";
 
     @TempDir
     Path directory;
@@ -60,9 +60,7 @@ class VoteTest {
     }
 
     private void play(Fault fault, int rounds) throws IOException {
-        long seed = Long.getLong(SEED, new Random().nextLong());
-        System.out.printf("seed %d; again: mvn test -Dtest=VoteTest -D%s=%d%n", seed, SEED, seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seed.of(VoteTest.class));
         for (int number = 1; number <= rounds; number++) {
             Member before = pair.active();
             Round.Outcome outcome = Round.play(pair, fault, number, random);

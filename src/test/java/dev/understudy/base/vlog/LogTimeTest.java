@@ -2,6 +2,7 @@ package dev.understudy.base.vlog;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,9 +16,7 @@ class LogTimeTest {
 
     @Test
     void fieldsAgreeWithDate() throws IOException, InterruptedException {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("LogTimeTest: replay with -Dtest=LogTimeTest -Dseed=" + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seed.of(LogTimeTest.class));
         List<Long> seconds = new ArrayList<>(List.of(0L, 951_782_400L, 1_104_537_600L, 1_230_768_000L, 1_609_459_199L, 4_102_444_800L));
         for (int year = 0; year < 60; year++) {
             seconds.add(year * 31_556_952L + random.nextInt(5 * 86_400));

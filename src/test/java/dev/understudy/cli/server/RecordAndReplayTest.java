@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.Seed;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
@@ -68,10 +69,8 @@ class RecordAndReplayTest {
 
     /** Starts a server on a database file; its log has everything that is said. */
     private Process server(Path database, String name, String... options) throws IOException {
-        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "--enable-native-access=ALL-UNNAMED", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
-                ServerMain.class.getName(), "--remote=punix:s", "--remote=db:D,Remote,target", "--unixctl=c", "-vconsole:off", "-vjsonrpc:file:dbg",
-                "-vunixctl:file:dbg", "--log-file=" + directory.resolve(name + ".log"), database.toString()));
+        List<String> command = new ArrayList<>(List.of(ServerKind.OURS.server(), "--remote=punix:s", "--remote=db:D,Remote,target", "--unixctl=c",
+                "-vconsole:off", "-vjsonrpc:file:dbg", "-vunixctl:file:dbg", "--log-file=" + directory.resolve(name + ".log"), database.toString()));
         command.addAll(List.of(options));
         return process(directory.resolve(name + ".out"), command.toArray(String[]::new));
     }
@@ -136,8 +135,7 @@ class RecordAndReplayTest {
 
     @Test
     void manyClientsAtOnce() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("RecordAndReplayTest seed " + seed + "; replay: mvn -q -B test -Dtest=RecordAndReplayTest -Dseed=" + seed);
+        long seed = Seed.of(RecordAndReplayTest.class);
         assertReplays(() -> {
             List<Thread> clients = new ArrayList<>();
             List<Throwable> failures = new ArrayList<>();

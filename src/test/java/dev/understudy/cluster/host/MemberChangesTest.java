@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.cluster.raft.MemberSet;
-import dev.understudy.store.record.Seed;
+import dev.understudy.support.Seed;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

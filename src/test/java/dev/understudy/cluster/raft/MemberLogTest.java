@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.rpc.QuietGrpc;
-import dev.understudy.store.record.Seed;
+import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.Seed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -26,9 +27,9 @@ class RandomTransactionTest {
     private final Set<String> used = new TreeSet<>();
     private Random random;
 
-    static Stream<Long> seeds() {
-        String seed = System.getProperty("seed");
-        return seed == null ? Stream.of(1L, 2L, 3L, 4L) : Stream.of(Long.valueOf(seed));
+    static LongStream seeds() {
+        long first = Seed.of(RandomTransactionTest.class);
+        return LongStream.range(first, first + 4);
     }
 
     @ParameterizedTest
@@ -43,7 +44,7 @@ class RandomTransactionTest {
                 committed += step(operations, before) ? 1 : 0;
             } catch (Throwable e) {
                 throw new AssertionError("transaction " + i + " on\n" + before + String.join("\n", operations)
-                        + "\nreplay: mvn -o -q test -Dtest=RandomTransactionTest -Dseed=" + seed, e);
+                        + "\n" + Seed.replay(RandomTransactionTest.class, seed), e);
             }
         }
         assertTrue(committed > TRANSACTIONS / 10, committed + " of " + TRANSACTIONS + " were committed");

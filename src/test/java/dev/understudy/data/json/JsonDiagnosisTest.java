@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ class JsonDiagnosisTest {
         Path schema = Files.writeString(directory.resolve("s"), "{\"name\":\"S\",\"tables\":{}}");
         Path database = directory.resolve("db");
         peer("create", database.toString(), schema.toString());
-        long seed = Long.getLong("seed", new Random().nextLong());
+        long seed = Seed.of(JsonDiagnosisTest.class);
         Random random = new Random(seed);
         for (int i = 0; i < RANDOM_TEXTS; i++) {
             StringBuilder text = new StringBuilder(random.nextBoolean() ? "[" : "{");
@@ -62,7 +63,7 @@ class JsonDiagnosisTest {
             String said = peer("query", database.toString(), text.toString());
             String beginning = "ovsdb-tool: \"" + text + "\": ";
             String expected = said.startsWith(beginning) ? said.substring(beginning.length()).stripTrailing() : null;
-            assertEquals(expected, ours(text.toString()), "mvn test -Dtest=JsonDiagnosisTest -Dseed=" + seed + " text " + text);
+            assertEquals(expected, ours(text.toString()), Seed.replay(JsonDiagnosisTest.class, seed) + " text " + text);
         }
     }
 

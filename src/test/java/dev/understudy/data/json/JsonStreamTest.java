@@ -3,6 +3,7 @@ package dev.understudy.data.json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.understudy.support.Seed;
 import java.io.EOFException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +58,8 @@ class JsonStreamTest {
 
     @Test
     void itDoesNotMatterWhereTheBytesAreCut() {
-        for (int seed = 0; seed < 300; seed++) {
+        long first = Seed.of(JsonStreamTest.class);
+        for (long seed = first; seed < first + 300; seed++) {
             JsonStream stream = comingIn(TEXT, new Random(seed));
             assertEquals(TOLD, tell(stream), "seed " + seed);
             String left = new String(stream.buffer(), stream.position(), stream.limit() - stream.position(), StandardCharsets.UTF_8);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.understudy.support.Seed;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -92,9 +93,7 @@ class JsonTest {
 
     @Test
     void randomTextsReadAsJacksonReadsThem() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("JsonTest seed " + seed + "; replay: mvn test -Dtest=JsonTest -Dseed=" + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seed.of(JsonTest.class));
         ObjectMapper jackson = new ObjectMapper();
         for (int i = 0; i < 2000; i++) {
             JsonWriter writer = new JsonWriter(1);

@@ -18,6 +18,7 @@ import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.Interner;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.storage.HistoryFiles;
+import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -79,9 +80,7 @@ class MonitorRandomTest {
 
     @Test
     void everybodyIsToldWhatHappened() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("replay with: mvn -q -B test -Dtest=MonitorRandomTest -Dseed=" + seed);
-        Random seeds = new Random(seed);
+        Random seeds = new Random(Seed.of(MonitorRandomTest.class));
         int total = 0;
         for (int story = 0; story < STORIES; story++) {
             total += new MonitorRandomTest().run(new Random(seeds.nextLong()), story, directory.resolve("db" + story));

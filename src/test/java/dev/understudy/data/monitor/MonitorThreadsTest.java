@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.engine.Condition;
+import dev.understudy.support.Seed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -36,8 +37,7 @@ class MonitorThreadsTest {
 
     @Test
     void everyClientEndsWithWhatIsThere() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("replay with: mvn -q -B test -Dtest=MonitorThreadsTest -Dseed=" + seed);
+        long seed = Seed.of(MonitorThreadsTest.class);
         TheatreDatabase db = new TheatreDatabase(new Random(seed), history, new MonitorLimits(20, 1 << 20, 1_000, 1 << 20));
         latest.set(db.moment());
         try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {

@@ -9,6 +9,7 @@ import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.DatumReader;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Interner;
+import dev.understudy.support.Seed;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -26,9 +27,7 @@ class RowIndexesTest {
 
     @Test
     void everyRowThatAScanFindsIsFoundOnce() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("replay with: mvn -q -B test -Dtest=RowIndexesTest -Dseed=" + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seed.of(RowIndexesTest.class));
         RandomTexts texts = new RandomTexts(random);
         TheatreDatabase db = new TheatreDatabase();
         TableSchema schema = TheatreDatabase.table("T");

@@ -3,6 +3,7 @@ package dev.understudy.data.schema;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.Seed;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +35,8 @@ class ReferenceOrderTest {
 
     @Test
     void everyReferenceOutOfACircleLeadsForward() {
-        for (int seed = 0; seed < 500; seed++) {
+        long first = Seed.of(ReferenceOrderTest.class);
+        for (long seed = first; seed < first + 500; seed++) {
             Random random = new Random(seed);
             Map<String, Set<String>> references = new TreeMap<>();
             int tables = 1 + random.nextInt(12);

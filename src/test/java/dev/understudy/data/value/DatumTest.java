@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.Seed;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,9 +44,7 @@ class DatumTest {
 
     @Test
     void setsBehaveAsSets() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("DatumTest seed " + seed + "; replay: mvn test -Dtest=DatumTest -Dseed=" + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seed.of(DatumTest.class));
         for (int round = 0; round < 3000; round++) {
             int range = 1 + random.nextInt(random.nextInt(4) == 0 ? 5000 : 12);
             TreeSet<Long> a = random(random, random.nextInt(range + 1), range);
@@ -106,9 +105,7 @@ class DatumTest {
 
     @Test
     void mapsBehaveAsMaps() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("DatumTest seed " + seed + "; replay: mvn test -Dtest=DatumTest -Dseed=" + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seed.of(DatumTest.class));
         for (int round = 0; round < 3000; round++) {
             int range = random.nextInt(4) > 0 ? 6 : 1000;
             Map<Long, Long> a = new HashMap<>();

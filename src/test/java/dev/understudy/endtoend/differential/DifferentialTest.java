@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.Seed;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.Waiting;
@@ -26,12 +27,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Random stories told to two servers at once: they must answer alike. */
 @Tag("long")
 class DifferentialTest {
-    private static final String SEED = "understudy.differential.seed";
     private static final String STORIES = "understudy.differential.stories";
     private static final int TRANSACTIONS = Integer.getInteger("understudy.differential.transactions", 20_000);
     private static final int STORIES_A_SERVER = 8;
     private static final int TRANSACTIONS_A_STORY = 500;
-    private static final long FIRST_SEED = 7048;
+    /** The stories that test the harness itself are the same in every run. */
+    private static final long HARNESS_SEED = 7048;
     private static final Duration CRASH_LIMIT = Duration.ofSeconds(10);
 
     @TempDir
@@ -43,15 +44,14 @@ class DifferentialTest {
     private int abandoned;
 
     static String replay(long seed) {
-        return "mvn test -Dtest=DifferentialTest#serversAgree -D%s=%d -D%s=1 -D%s=%s"
-                .formatted(SEED, seed, STORIES, ServerKind.PROPERTY, ServerKind.underTest().name().toLowerCase(Locale.ROOT));
+        return "mvn test -Dtest=DifferentialTest#serversAgree -Dseed=%d -D%s=1 -D%s=%s"
+                .formatted(seed, STORIES, ServerKind.PROPERTY, ServerKind.underTest().name().toLowerCase(Locale.ROOT));
     }
 
     @Test
     void serversAgree() throws Exception {
-        long first = Long.getLong(SEED, FIRST_SEED);
+        long first = Seed.of(DifferentialTest.class);
         long end = first + Integer.getInteger(STORIES, Integer.MAX_VALUE);
-        System.out.println("first seed " + first + "; one story: " + replay(first));
         long next = first;
         while (next < end && transacted < TRANSACTIONS) {
             int count = (int) Math.min(STORIES_A_SERVER - next % STORIES_A_SERVER, end - next);
@@ -68,7 +68,7 @@ class DifferentialTest {
     /** The harness is quiet when there is nothing to find. */
     @Test
     void peerAgreesWithItself() throws Exception {
-        tell(ServerKind.PEER, FIRST_SEED, 2);
+        tell(ServerKind.PEER, HARNESS_SEED, 2);
         agree();
     }
 
@@ -84,7 +84,7 @@ class DifferentialTest {
     /** The harness notices when one of the servers does something of its own. */
     @Test
     void aDifferenceIsSeen() throws Exception {
-        Story story = new Story(FIRST_SEED, "db0", true, outcomes);
+        Story story = new Story(HARNESS_SEED, "db0", true, outcomes);
         Copies files = Copies.create(ServerKind.PEER, directory, story);
         try (ServerProcess peer = server(ServerKind.PEER, "first", directory, true, List.of(files.peer()));
                 ServerProcess other = server(ServerKind.PEER, "second", directory, true, List.of(files.other()));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.net.tls.TlsContext;
+import dev.understudy.support.Seed;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -110,7 +111,7 @@ class StrangersTest {
 
     @Test
     void noiseIsTurnedAway() throws Exception {
-        Random random = new Random(7);
+        Random random = new Random(Seed.of(StrangersTest.class));
         for (int round = 0; round < 40; round++) {
             try (Socket socket = new Socket()) {
                 socket.connect(door());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.Seed;
 import dev.understudy.support.pair.Waiting;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -141,9 +142,7 @@ class BadInputTest {
 
     @Test
     void noiseOfAnyKindHarmsNobody() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("BadInputTest seed " + seed + "; replay: mvn -q -B test -Dtest=BadInputTest -Dseed=" + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seed.of(BadInputTest.class));
         byte[] valid = ECHO.getBytes(StandardCharsets.UTF_8);
         try (RawClient bystander = RawClient.tcp(listener.boundPort())) {
             for (int i = 0; i < 500; i++) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.Seed;
 import dev.understudy.support.pair.Waiting;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,9 +23,7 @@ class ConnectionTest extends OneListener {
 
     @Test
     void messagesComeInOrderHoweverTheyAreCut() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("ConnectionTest seed " + seed + "; replay: mvn -q -B test -Dtest=ConnectionTest -Dseed=" + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seed.of(ConnectionTest.class));
         StringBuilder stream = new StringBuilder();
         List<String> sent = new ArrayList<>();
         for (int i = 0; i < 2000; i++) {

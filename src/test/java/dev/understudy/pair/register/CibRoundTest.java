@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.endtoend.pacemaker.View;
 import dev.understudy.pair.register.RegisterBackend.Answer;
 import dev.understudy.serve.role.Register;
-import dev.understudy.store.record.Seed;
+import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package dev.understudy.pair.simulator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.Seed;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class SimulatorTest {
     private static final long STORIES = Long.getLong("understudy.simulator.stories", 10_000);
-    private static final long FIRST_SEED = Long.getLong("understudy.simulator.seed", 1);
+    private static final long FIRST_SEED = Seed.of(SimulatorTest.class);
 
     @Test
     void noStoryEndsBadly() {

@@ -8,6 +8,7 @@ import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
+import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -75,7 +76,7 @@ class RegisterTableTest {
         later[0] = 2;
         assertEquals("version 2 of the form of registers is not known here",
                 assertThrows(IOException.class, () -> RegisterCodec.command(later)).getMessage());
-        long seed = 42;
+        long seed = Seed.of(RegisterTableTest.class);
         Random random = new Random(seed);
         int refused = 0;
         for (int i = 0; i < 10_000; i++) {

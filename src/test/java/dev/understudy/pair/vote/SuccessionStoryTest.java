@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.pair.vote.SuccessionStory.Change;
 import dev.understudy.pair.vote.SuccessionStory.Member;
+import dev.understudy.support.Seed;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -20,21 +21,14 @@ class SuccessionStoryTest {
     private static final long REASON_LIMIT_MS = 6_000;
     private static final long CALM_LIMIT_MS = 20_000;
 
-    private static long firstSeed() {
-        return Long.getLong("seed", System.nanoTime() & 0xffff_ffffL);
-    }
-
-    private static void tellMany(String name, Consumer<SuccessionStory> course) {
-        long first = firstSeed();
-        long stories = Long.getLong("seed") == null ? STORIES : 1;
-        for (long seed = first; seed < first + stories; seed++) {
-            long own = seed;
+    private static void tellMany(Consumer<SuccessionStory> course) {
+        long first = Seed.of(SuccessionStoryTest.class);
+        for (long seed = first; seed < first + STORIES; seed++) {
             SuccessionStory story = new SuccessionStory(seed, 2 + (int) (seed % 2), 1 + (int) (seed % 2), PAUSE_MS);
             try {
                 course.accept(story);
             } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError(e.getMessage() + "\nreplay: mvn -q -B test -Dtest=SuccessionStoryTest#" + name + " -Dseed=" + own + "\n"
-                        + story.trace, e);
+                throw new AssertionError(e.getMessage() + "\n" + Seed.replay(SuccessionStoryTest.class, seed) + "\n" + story.trace, e);
             }
         }
     }
@@ -47,7 +41,7 @@ class SuccessionStoryTest {
 
     @Test
     void whoHasEndedIsReplacedWithinAMoment() {
-        tellMany("whoHasEndedIsReplacedWithinAMoment", story -> {
+        tellMany(story -> {
             Member active = activeAfterTheBeginning(story);
             story.kill(active);
             story.play(1_000);
@@ -59,7 +53,7 @@ class SuccessionStoryTest {
 
     @Test
     void whoFallsSilentIsReplacedSoon() {
-        tellMany("whoFallsSilentIsReplacedSoon", story -> {
+        tellMany(story -> {
             Member active = activeAfterTheBeginning(story);
             story.all().stream().filter(other -> other != active).forEach(other -> story.cut(active, other));
             story.play(4_500);
@@ -72,7 +66,7 @@ class SuccessionStoryTest {
 
     @Test
     void oneBadLinkDeposesNobody() {
-        tellMany("oneBadLinkDeposesNobody", story -> {
+        tellMany(story -> {
             Member active = activeAfterTheBeginning(story);
             List<Member> others = story.all().stream().filter(other -> other != active).toList();
             story.cut(active, others.get(story.random.nextInt(others.size())));
@@ -83,7 +77,7 @@ class SuccessionStoryTest {
 
     @Test
     void inTheEndThereIsPeace() {
-        tellMany("inTheEndThereIsPeace", story -> {
+        tellMany(story -> {
             activeAfterTheBeginning(story);
             for (int i = 0; i < TROUBLES; i++) {
                 trouble(story);

@@ -18,6 +18,7 @@ import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.support.Json;
+import dev.understudy.support.Seed;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -40,7 +41,7 @@ class FollowerRandomTest {
     private static final int STORIES = 200;
     private static final int STEPS = 150;
 
-    private final Random random = new Random();
+    private final Random random = new Random(0);
 
     /** One story: the follower with all that its owner would do for it. */
     private final class Story {
@@ -241,14 +242,13 @@ class FollowerRandomTest {
 
     @Test
     void inAnyOrderOfEventsTheCopyIsRight() {
-        long first = Long.getLong("seed", System.nanoTime());
-        int stories = Long.getLong("seed") == null ? STORIES : 1;
-        for (long seed = first; seed < first + stories; seed++) {
+        long first = Seed.of(FollowerRandomTest.class);
+        for (long seed = first; seed < first + STORIES; seed++) {
             random.setSeed(seed);
             try {
                 new Story().play();
             } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError("replay with: mvn -q -B test -Dtest=FollowerRandomTest -Dseed=" + seed, e);
+                throw new AssertionError(Seed.replay(FollowerRandomTest.class, seed), e);
             }
         }
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.Seed;
 import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.Servers;
 import java.io.IOException;
@@ -42,9 +43,7 @@ class RandomHistoryTest {
     @ParameterizedTest
     @EnumSource(Servers.Model.class)
     void everyPositionIsRestored(Servers.Model model) throws IOException {
-        long seed = Long.getLong("seed", 1L + model.ordinal());
-        System.out.println("seed " + seed + "; replay: mvn -o -q test -DexcludedGroups= -Dtest=RandomHistoryTest -Dseed=" + seed);
-        random = new Random(seed);
+        random = new Random(Seed.of(RandomHistoryTest.class) + model.ordinal());
         try (Servers started = new Servers(model, directory, Network.NAME, Network.create(directory))) {
             servers = started;
             List<Runnable> faults = new ArrayList<>(List.of(this::crashOne, servers::failOver, this::compact, this::convert));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.server.assembly.TestServer;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.Seed;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
 import java.nio.file.Files;
@@ -25,9 +26,8 @@ class LocksBesidePeerTest {
 
     @Test
     void bothServersTellTheSame(@TempDir Path directory) throws java.io.IOException {
-        long seed = Long.getLong("understudy.seed", System.nanoTime());
-        String replay = "replay with -Dtest=LocksBesidePeerTest -Dunderstudy.seed=" + seed;
-        System.out.println("LocksBesidePeerTest: " + replay);
+        long seed = Seed.of(LocksBesidePeerTest.class);
+        String replay = Seed.replay(LocksBesidePeerTest.class, seed);
         Path peers = Files.createDirectory(directory.resolve("p"));
         try (ServerProcess peer = ServerProcess.plan(ServerKind.PEER, peers).option("--no-dbs").start();
                 TestServer ours = TestServer.start(directory, 1)) {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.understudy.server.assembly.TestServer;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.Seed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,9 +120,8 @@ class LoopsTest {
 
     @Test
     void replicasOfAllLoopsEndEqual() throws Exception {
-        long seed = Long.getLong("understudy.seed", System.nanoTime());
-        String replay = "replay with -Dtest=LoopsTest -Dunderstudy.seed=" + seed;
-        System.out.println("LoopsTest: " + replay);
+        long seed = Seed.of(LoopsTest.class);
+        String replay = Seed.replay(LoopsTest.class, seed);
         try (TestServer server = TestServer.start(directory, 2); ExecutorService threads = Executors.newCachedThreadPool()) {
             server.serve("T", TestServer.SCHEMA);
             List<Future<Replica>> replicas = new ArrayList<>();

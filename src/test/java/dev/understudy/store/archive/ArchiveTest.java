@@ -25,6 +25,7 @@ import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.store.record.Pace;
 import dev.understudy.store.record.PastRows;
+import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,15 +60,13 @@ class ArchiveTest {
     @TempDir
     Path directory;
 
-    private final long seed = Long.getLong("seed", 1);
-    private final Random random = new Random(seed);
+    private final Random random = new Random(Seed.of(ArchiveTest.class));
     private final Database database = new Database(SCHEMA, new RandomUuids());
     private final List<String> ids = new ArrayList<>();
     private final List<Map<UuidAtom, List<Datum>>> states = new ArrayList<>();
     private long nowMs = STEP_MS;
 
     private void write(ArchiveLimits limits) throws IOException {
-        System.out.println("seed " + seed + "; replay: mvn -o -q test -Dtest=ArchiveTest -Dseed=" + seed);
         while (ids.size() < TRANSACTIONS) {
             try (ArchiveWriter writer = new ArchiveWriter(directory, limits, () -> nowMs)) {
                 if (writer.isEmpty()) {

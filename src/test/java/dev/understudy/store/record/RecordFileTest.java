@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.support.Seed;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -86,7 +87,7 @@ class RecordFileTest {
 
     @Test
     void aLargeRecordIsShownRowByRow() throws IOException {
-        long seed = Long.getLong("seed", new Random().nextLong());
+        long seed = Seed.of(RecordFileTest.class);
         List<String> expected = new ArrayList<>();
         String record = largeRecord(new Random(seed), expected);
         assertTrue(record.length() > 2 * RecordReader.LARGE_BYTES);
@@ -95,7 +96,7 @@ class RecordFileTest {
             for (int time = 0; time < 2; time++) {
                 Shown shown = new Shown();
                 file.visit(shown);
-                assertEquals(expected, shown.lines, "mvn test -Dtest=RecordFileTest -Dseed=" + seed);
+                assertEquals(expected, shown.lines, Seed.replay(RecordFileTest.class, seed));
             }
             assertFalse(file.next());
         }

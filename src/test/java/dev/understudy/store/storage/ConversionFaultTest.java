@@ -12,7 +12,7 @@ import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.store.disk.FaultyDisk;
 import dev.understudy.store.record.Position;
 import dev.understudy.store.record.RandomStory;
-import dev.understudy.store.record.Seed;
+import dev.understudy.support.Seed;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

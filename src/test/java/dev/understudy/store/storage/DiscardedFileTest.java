@@ -19,7 +19,7 @@ import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.store.record.HashChain;
 import dev.understudy.store.record.LogRecord;
 import dev.understudy.store.record.Position;
-import dev.understudy.store.record.Seed;
+import dev.understudy.support.Seed;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import dev.understudy.data.engine.Changes;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.store.disk.FaultyDisk;
 import dev.understudy.store.record.Position;
-import dev.understudy.store.record.Seed;
+import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

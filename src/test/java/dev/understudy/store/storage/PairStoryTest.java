@@ -8,8 +8,8 @@ import dev.understudy.data.engine.Database;
 import dev.understudy.store.record.LogRecord;
 import dev.understudy.store.record.LogView;
 import dev.understudy.store.record.Position;
-import dev.understudy.store.record.Seed;
 import dev.understudy.store.storage.DatabaseFile.History;
+import dev.understudy.support.Seed;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ class PairStoryTest {
             try (Pair pair = new Pair(directory.resolve("a" + i), directory.resolve("b" + i), seed)) {
                 for (int step = 0; step < STEPS; step++) {
                     pair.step();
-                    pair.check("replay with -Dseed=" + seed + ", step " + step);
+                    pair.check("step " + step + " of " + Seed.replay(PairStoryTest.class, seed));
                 }
             }
         }

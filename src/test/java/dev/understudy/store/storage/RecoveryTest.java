@@ -18,7 +18,7 @@ import dev.understudy.store.record.FileReplay;
 import dev.understudy.store.record.HistoryLimits;
 import dev.understudy.store.record.Position;
 import dev.understudy.store.record.RandomStory;
-import dev.understudy.store.record.Seed;
+import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -19,7 +19,7 @@ import dev.understudy.store.record.Contents;
 import dev.understudy.store.record.LogView;
 import dev.understudy.store.record.Position;
 import dev.understudy.store.record.RandomStory;
-import dev.understudy.store.record.Seed;
+import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

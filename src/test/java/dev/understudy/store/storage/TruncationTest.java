@@ -20,7 +20,7 @@ import dev.understudy.store.record.LogRecord;
 import dev.understudy.store.record.LogView;
 import dev.understudy.store.record.Position;
 import dev.understudy.store.record.RecordFile;
-import dev.understudy.store.record.Seed;
+import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

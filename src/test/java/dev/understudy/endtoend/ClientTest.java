@@ -10,6 +10,7 @@ import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
+import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -141,9 +142,10 @@ class ClientTest {
     }
 
     private String hear(ServerProcess server, String... command) {
+        Waiting.until("earlier monitors have ended", () -> !hasMonitor(server));
         try (Program.Running monitor = SideBySide.on(server, "ovsdb-client", "--format=json")
                 .with(SideBySide.on(server, command).words()).start()) {
-            Waiting.pause(300);
+            Waiting.until("the monitor has begun", () -> hasMonitor(server));
             change(server, "insert", "{'name':'Zoë','length':500,'calls':1}");
             change(server, "update", "{'length':700,'calls':['set',[1,2]]}");
             change(server, "update", "{'length':1}");
@@ -152,9 +154,13 @@ class ClientTest {
             change(server, "insert", "{'name':'last Zoë','length':900}");
             Waiting.until(LIMIT, () -> monitor.outSoFar().contains("last Zoë"), monitor::outSoFar);
             change(server, "delete last", null);
-            Waiting.pause(300);
+            Waiting.until(LIMIT, () -> monitor.outSoFar().matches("(?s).*last Zoë.*\"delete\".*\n"), monitor::outSoFar);
             return monitor.outSoFar();
         }
+    }
+
+    private static boolean hasMonitor(ServerProcess server) {
+        return Servers.control(server, "memory/show").matches("(?s).*monitors:[1-9].*");
     }
 
     private static void change(ServerProcess server, String what, String row) {

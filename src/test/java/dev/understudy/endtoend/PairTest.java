@@ -87,20 +87,6 @@ class PairTest {
         assertTrue(active.endsWith(tail) && tail.contains("\"serial\":50"), () -> "records are not the same to the byte: " + tail);
     }
 
-    /** Longer than a backup in sync may leave the active server without an answer that it has everything. */
-    private static final int LONGER_THAN_AN_ANSWER_MS = 3_000;
-
-    @Test
-    void aBackupThatMissedNothingStaysInSyncThoughNobodyWrites() throws IOException, InterruptedException {
-        ManualPair pair = stage.pair(Product.OURS, "--commit-policy=sync");
-        pair.backup().stop();
-        pair.backup().start();
-        pair.awaitReady();
-        int after = pair.active().logText().length();
-        Thread.sleep(LONGER_THAN_AN_ANSWER_MS);
-        assertEquals(List.of(), pair.active().logText().substring(after).lines().filter(line -> line.contains("|failover|")).toList());
-    }
-
     /** Roles have changed since the servers were told theirs. */
     @Test
     void aSettingThatSaysNothingOfRolesChangesNone() throws IOException {
@@ -316,19 +302,21 @@ class PairTest {
         awaitSerials(pair.backup(), numbers(1, 20));
     }
 
-    /** Longer than it takes until a server that seeks another has waited as long as it ever does between two attempts. */
-    private static final int AWAY_MS = 8_000;
+    /** After this many failed attempts, a backoff that doubled each time would be at its longest. */
+    private static final int FAILED_ATTEMPTS = 4;
 
     /** It was told of nobody, but the one that was promoted seeks it, and finds it before it takes writes. */
     @Test
-    void whoReturnsHearsOfItsSuccessorInTime() throws IOException, InterruptedException {
+    void whoReturnsHearsOfItsSuccessorInTime() throws IOException {
         ManualPair pair = stage.pair(Product.OURS);
         Member old = pair.active();
         write(old, 1, 10);
         old.kill();
         pair.takeOver();
         write(pair.active(), 11, 20);
-        Thread.sleep(AWAY_MS);
+        pair.active().control("vlog/set", "reconnect:file:dbg");
+        String failure = old.remote() + ": connection attempt failed";
+        Waiting.until(PairStage.LIMIT, () -> pair.active().logText().lines().filter(line -> line.contains(failure)).count() >= FAILED_ATTEMPTS, pair::toString);
         old.start();
         awaitSerials(old, numbers(1, 20));
         assertFalse(old.logText().contains("goes on after a restart"), old::toString);

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class JoinAndRepairTest {
     private static final Set<Ledger.Entry> WRITTEN = Set.of(new Ledger.Entry(1, 1));
+    private static final Pattern LOST_ELECTION = Pattern.compile("round \\d+: result (REJECTED|TIMEOUT)");
 
     @TempDir
     Path directory;
@@ -44,7 +46,9 @@ class JoinAndRepairTest {
                 damageAndRepair(cluster, listener);
             }
             signal(cluster, leader, "-STOP");
-            Waiting.pause(3_000);
+            // The other voter reports this after several election timeouts, which the listener has then gone through too.
+            int voter = 3 - leader - listener;
+            Waiting.until(Cluster.LIMIT, () -> !cluster.row(voter).path("connected").asBoolean(true), () -> cluster.status(voter));
             signal(cluster, leader, "-CONT");
             cluster.write(cluster.leader(), 1, 1);
             cluster.awaitConnected(listener);
@@ -210,8 +214,9 @@ class JoinAndRepairTest {
             Path log = cluster.loseEnd(1);
             cluster.server(1).start();
             cluster.server(2).start();
-            // Time for several elections, which member 2 would win with the vote of the damaged one.
-            Waiting.pause(3_000);
+            // Member 2 would win these elections with the vote of the damaged member.
+            cluster.control(2, "vlog/set", "ratis:file:info");
+            Waiting.until(Cluster.LIMIT, () -> LOST_ELECTION.matcher(cluster.server(2).logText()).results().count() >= 2, cluster.server(2)::tail);
             String status = cluster.control(1, "understudy/status", "--check");
             assertTrue(status.startsWith("failed") && status.contains(log + ": is damaged: "), status);
             assertTrue(Files.exists(log));

@@ -186,11 +186,11 @@ class MemberLifeTest {
             }
             Pattern term = Pattern.compile("\nTerm: \\d+\n");
             String before = term.matcher(status(cluster, 0)).results().findFirst().orElseThrow().group();
+            cluster.control(0, "vlog/set", "ratis:file:warn");
             signal(cluster, "-STOP");
             Waiting.pause(2_000);
             signal(cluster, "-CONT");
-            // By then it knows of the pause.
-            Waiting.pause(1_000);
+            cluster.server(0).awaitLog("Detected pause in JVM");
             cluster.write(0, 1, 1);
             assertTrue(status(cluster, 0).contains(before), () -> status(cluster, 0) + cluster.server(0).tail());
         }

@@ -9,12 +9,10 @@ import dev.understudy.net.group.PublicationCodec.Told;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Publications as bytes: the same on arrival, never larger than they may be, and nothing but an IOException for anything else. */
 class PublicationCodecTest {
-    private static final int ROUNDS = 20_000;
     /** Of one database, whose source has a name of one letter. */
     private static final int SOURCE_AND_FITNESS_BYTES = 4;
 
@@ -54,7 +52,7 @@ class PublicationCodecTest {
     }
 
     @Test
-    void damagedBytesAreRefused() throws IOException {
+    void aTruncatedMessageIsRefused() throws IOException {
         byte[] whole = PublicationCodec.encode(Lab.publication("b", 1, "a", 1));
         for (int length = 0; length < whole.length; length++) {
             byte[] cut = java.util.Arrays.copyOf(whole, length);
@@ -63,17 +61,38 @@ class PublicationCodecTest {
                 assertThrows(IOException.class, () -> decode(cut), "cut to " + length);
             }
         }
-        long seed = System.nanoTime();
-        Random random = new Random(seed);
-        for (int round = 0; round < ROUNDS; round++) {
-            byte[] damaged = whole.clone();
-            damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
-            try {
-                assertTrue(decode(damaged).publication().databases().size() <= Publication.DATABASES_LIMIT);
-            } catch (IOException refused) {
-                assertTrue(refused.getMessage() == null || !refused.getMessage().isEmpty(), "seed " + seed);
+    }
+
+    /** Messages have no checksum, so damage to a value goes unnoticed. It must not cause an unchecked exception or an unusable publication. */
+    @Test
+    void aDamagedByteIsRefusedOrGivesAPublicationThatCanBeSent() throws IOException {
+        byte[] whole = PublicationCodec.encode(Lab.publication("b", 1, "a", 1));
+        for (int offset = 0; offset < whole.length; offset++) {
+            for (int value = 0; value <= 0xff; value++) {
+                byte[] damaged = whole.clone();
+                damaged[offset] = (byte) value;
+                Publication accepted;
+                try {
+                    accepted = decode(damaged).publication();
+                } catch (IOException refused) {
+                    continue;
+                }
+                assertEquals(accepted, decode(PublicationCodec.encode(accepted)).publication(), "byte " + offset + " set to " + value);
             }
         }
+    }
+
+    @Test
+    void aFieldOutOfRangeIsRefusedWithItsValue() {
+        assertEquals("version 2 of the group's messages, this server knows 1", refusal(new byte[] {2, 0}));
+        assertEquals("unknown kind 2", refusal(new byte[] {1, 2}));
+        assertEquals("255 entries, at most " + Publication.REMOTES_LIMIT + " are possible", refusal(new byte[] {1, 0, -1}));
+        assertEquals("a text of 65535 bytes", refusal(new byte[] {1, 0, 1, -1, -1}));
+        assertEquals("255 entries, at most " + Publication.DATABASES_LIMIT + " are possible", refusal(new byte[] {1, 0, 0, 0, 0, -1}));
+    }
+
+    private static String refusal(byte[] message) {
+        return assertThrows(IOException.class, () -> decode(message)).getMessage();
     }
 
     @Test

@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two servers' copies of one database, with the test in the place of the protocol between them. */
 class ServedCopyTest {
-    private static final Duration SHORT = Duration.ofMillis(100);
     /** How often a refusal and the news of a new leader race to a client. */
     private static final int RACES = 40;
     private static final Epoch FIRST = new Epoch(1, new ServerId("a"));
@@ -66,6 +64,12 @@ class ServedCopyTest {
     void closeBoth() {
         active.close();
         backup.close();
+    }
+
+    /** Otherwise a restarted backup that missed nothing could not confirm its position, and would drop out of sync until the next write. */
+    @Test
+    void aCopyReportsWhatIsOnItsDiskBeforeAnyWrite() {
+        backup.expect("durable 0");
     }
 
     @Test
@@ -286,7 +290,7 @@ class ServedCopyTest {
             assertTrue(active.client.closedWithin(TestServer.PATIENCE));
             assertEquals(1, reader.transact("['T',{'op':'select','table':'a','where':[]}]").get(0).get("rows").size());
             assertEquals(2, active.last().index());
-            assertTrue(!reader.closedWithin(SHORT));
+            reader.call("echo", Json.array()).expectResult();
         }
     }
 

@@ -15,8 +15,10 @@ public final class JdkTls {
 
     /** Sets the process-wide options. Call before creating any TLS context, because the JDK reads them only once. */
     public static void configure() {
-        // As in Open vSwitch, no session is resumed: each client authenticates again.
+        // As in Open vSwitch, no session is resumed: each client authenticates again. TlsIdentity rules out resumption by session id.
         System.setProperty("jdk.tls.server.newSessionTicketCount", "0");
+        // With TLS 1.2 the JDK would still announce a ticket, and OpenSSL fails the handshake when none follows.
+        System.setProperty("jdk.tls.server.enableSessionTicketExtension", "false");
         // A server has no use for the requested name, and the JDK would refuse one with an underscore or a trailing dot.
         System.setProperty("jdk.tls.server.disableExtensions", "server_name");
     }

@@ -6,6 +6,8 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /** Our one private key and certificate chain, presented whoever asks: the field's CAs are private, so there is nothing to choose. */
@@ -50,8 +52,19 @@ final class TlsIdentity extends X509ExtendedKeyManager {
         return alias == null ? null : new String[] {alias};
     }
 
+    /**
+     * Keeps a session out of the JDK's cache, which cannot be turned off. A TLS 1.2 client could resume it for a day, even after its certificate has expired.
+     * The choice of a key is the one callback that every server handshake makes.
+     */
+    private static void preventResumption(SSLSession handshake) {
+        if (handshake != null) {
+            handshake.invalidate();
+        }
+    }
+
     @Override
     public String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
+        preventResumption(engine == null ? null : engine.getHandshakeSession());
         return aliasFor(keyType);
     }
 
@@ -62,6 +75,7 @@ final class TlsIdentity extends X509ExtendedKeyManager {
 
     @Override
     public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
+        preventResumption(socket instanceof SSLSocket secured ? secured.getHandshakeSession() : null);
         return aliasFor(keyType);
     }
 

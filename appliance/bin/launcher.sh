@@ -194,6 +194,8 @@ start() {
 common="-XX:+UseSerialGC -XX:-UsePerfData --enable-native-access=ALL-UNNAMED"
 # For the choice of a TLS alert (JdkTls.java). An archive of classes is used only if link-classes gave the same option.
 common="$common --add-opens=java.base/sun.security.ssl=ALL-UNNAMED"
+# Keep machine code out of the ahead-of-time caches. The JVM would run it unchecked on a CPU that lacks instructions of the one that trained the cache.
+common="$common -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching"
 
 # A tool ends soon: only the compiler that starts fastest, and answers to two questions for which the JDK and SLF4J would
 # otherwise search all jars. docs/decisions/jvm-options.md says what each is worth.
@@ -219,7 +221,7 @@ cluster="-XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"
 # Its code runs once for each entry, not for each write, so it goes to the second compiler sooner. Else that would delay writes for minutes.
 cluster="$cluster -XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier2BackedgeNotifyFreqLog=15 -XX:Tier4InvocationThreshold=2000 -XX:Tier4CompileThreshold=4000"
 # By default, what was not hot in the training of a cache waits 250 times as long to be profiled.
-cluster="$cluster -XX:+UnlockDiagnosticVMOptions -XX:Tier2ProfileDelayFactor=5"
+cluster="$cluster -XX:Tier2ProfileDelayFactor=5"
 # What runs only at the start, or a few times a second, is not worth the first compiler's time so soon.
 cluster="$cluster -XX:Tier0InvokeNotifyFreqLog=9"
 # Most of what outlives one young collection is rows and history, which stay. Copying them only once shortens the pauses.
@@ -314,7 +316,7 @@ launch() {
             silent=no
             cache=client.aot
             # A run over TLS ends before compiling what was hot in the training would pay.
-            case "$*" in *ssl:*) cache=client-tls.aot tool="$tool -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining" ;; esac
+            case "$*" in *ssl:*) cache=client-tls.aot tool="$tool -XX:-AOTReplayTraining" ;; esac
             start "$cache" dev.understudy.cli.client.ClientMain "$tool" "$@"
             ;;
         understudy)

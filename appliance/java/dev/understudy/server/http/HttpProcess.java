@@ -27,9 +27,10 @@ final class HttpProcess implements AutoCloseable {
      */
     private static final List<String> OPTIONS = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xms16m", "-Xmx128m",
             "-XX:+ExitOnOutOfMemoryError");
-    /** What this program was started with and that one is, too: properties, archives of classes, and rights. */
+    /** Prefixes of the server's options that the process inherits: properties, caches and the limits on their use, and rights. */
     private static final List<String> SHARED_OPTIONS = List.of("-D", "-Xlog:", "-XX:AOTCache=", "-XX:SharedArchiveFile=", "-XX:+UseCompactObjectHeaders",
-            "-XX:ErrorFile=", "--enable-native-access=", "--add-opens=", "--sun-misc-unsafe-memory-access=");
+            "-XX:ErrorFile=", "--enable-native-access=", "--add-opens=", "--sun-misc-unsafe-memory-access=",
+            "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOT");
     private static final int END_LIMIT_SECONDS = 2;
     private static final Logger LOG = LoggerFactory.getLogger("http");
 

@@ -241,6 +241,17 @@ class LauncherTest {
     }
 
     @Test
+    void noProgramWritesMachineCodeToACacheOrReadsItFromOne() throws Exception {
+        String java = javaSaying("25", "echo \"$*\"").toString();
+        for (String training : List.of("", "new.aot")) {
+            for (String command : List.of("server", "witness", "tool", "client", "appctl", "status")) {
+                String options = run(Map.of("UNDERSTUDY_JAVA", java, "UNDERSTUDY_AOT_OUTPUT", training), "understudy", command).output();
+                assertTrue(options.contains("-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching"), options);
+            }
+        }
+    }
+
+    @Test
     void aCacheThatIsNoneIsPassedOverInSilence() throws Exception {
         Path built = Repository.ROOT.resolve("target");
         Files.copy(built.resolve("understudy.jar"), target().resolve("understudy.jar"), StandardCopyOption.REPLACE_EXISTING);

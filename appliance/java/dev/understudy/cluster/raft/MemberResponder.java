@@ -47,11 +47,14 @@ final class MemberResponder implements Responder {
     private final Member member;
     private final LogListener listener;
     private final LeaderWatch watch;
+    /** Guarded by this object. */
+    private final LateMessages late;
 
     MemberResponder(Member member, LogListener listener) {
         this.member = member;
         this.listener = listener;
         this.watch = new LeaderWatch(member);
+        this.late = new LateMessages(member);
     }
 
     @Override
@@ -92,7 +95,7 @@ final class MemberResponder implements Responder {
         synchronized (this) {
             CompletableFuture<AppendEntriesReplyProto> reply;
             try {
-                reply = ratis.appendEntriesAsync(request);
+                reply = late.isRepeatBeforeMembers(request) ? late.confirm(request) : ratis.appendEntriesAsync(request);
             } finally {
                 member.log().syncReceived();
             }
@@ -116,6 +119,10 @@ final class MemberResponder implements Responder {
 
     private synchronized InstallSnapshotReplyProto install(RaftServerProtocol ratis, InstallSnapshotRequestProto request) throws IOException {
         requireSelf(request.getServerRequest());
+        Optional<InstallSnapshotReplyProto> unneeded = late.answerUnlessNeeded(request);
+        if (unneeded.isPresent()) {
+            return unneeded.get();
+        }
         member.log().offered(TermIndex.valueOf(request.getSnapshotChunk().getTermIndex()));
         try {
             InstallSnapshotReplyProto reply = member.snapshots().receive(request, member.log().getLastCommittedIndex(), ratis);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
@@ -19,8 +20,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,11 +31,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  * What earlier builds left on disk opens whole, with the roles that the servers had. The examples of each format version are made by
  * {@code src/test/bin/store-examples}; docs/architecture.md lists the versions.
  */
-@Tag("long")
 class StoredExamplesTest {
     private static final Path EXAMPLES = Path.of("src/test/resources/stored").toAbsolutePath();
+    private static final String UNDERSTUDY = Path.of("appliance/bin/understudy").toAbsolutePath().toString();
+    private static final String SELECT = "{'op':'select','table':'Actor','where':[],'columns':['name']}";
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String MEMBERS = "--group=a=127.83.0.1:7800,b=127.83.0.2:7800,w=127.83.0.3:7800";
+    /** These servers end before the optimizing compiler would pay. */
+    private static final String SHORT_RUN = "-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining";
 
     @TempDir
     Path directory;
@@ -45,12 +49,24 @@ class StoredExamplesTest {
         }
     }
 
+    /** Format version 2 is older than archives. */
+    static List<Path> versionsWithArchives() throws IOException {
+        return versions().stream().filter(version -> Files.exists(version.resolve("archive.tgz"))).toList();
+    }
+
+    /** Users write these files, so {@code store-examples} makes none. */
+    static List<Path> versionsWithConfigurations() throws IOException {
+        return versions().stream().filter(version -> Files.exists(version.resolve("configuration.json"))).toList();
+    }
+
     private void unpack(Path version, String name) {
         Program.of("tar", "-xzf", version.resolve(name + ".tgz").toString()).in(directory).run().expectSuccess();
     }
 
+    /** Self-repair would hide a file that does not open. */
     private ServerProcess serve(String name, String database, String... options) {
-        return ServerProcess.plan(ServerKind.underTest(), directory).name(name).database(directory.resolve(database)).options(List.of(options)).start();
+        return ServerProcess.plan(ServerKind.underTest(), directory).name(name).database(directory.resolve(database)).options(List.of(options))
+                .option("--no-self-repair").jvmOptions(SHORT_RUN).start();
     }
 
     private static JsonNode transact(ServerProcess server, String operation) {
@@ -61,8 +77,17 @@ class StoredExamplesTest {
 
     /** The actors whom a server shows: each names the write that made it. */
     private static Set<String> actors(ServerProcess server) {
+        return names(transact(server, SELECT));
+    }
+
+    private Set<String> actorsInFile(String file) {
+        String query = ("['Theatre'," + SELECT + "]").replace('\'', '"');
+        return names(Json.parse(Program.of(ServerKind.PEER.tool(), "query", file, query).in(directory).output()).get(0));
+    }
+
+    private static Set<String> names(JsonNode result) {
         Set<String> names = new TreeSet<>();
-        JsonNode rows = transact(server, "{'op':'select','table':'Actor','where':[],'columns':['name']}").get("rows");
+        JsonNode rows = result.get("rows");
         if (rows != null) {
             rows.forEach(row -> names.add(row.get("name").asText()));
         }
@@ -87,8 +112,41 @@ class StoredExamplesTest {
         }
     }
 
+    /** Its transactions insert 200 extras, delete all actors, and insert "later". The last is in the open segment. */
     @ParameterizedTest
-    @MethodSource("versions")
+    @MethodSource("versionsWithArchives")
+    void anArchive(Path version) throws IOException {
+        unpack(version, "archive");
+        List<String> ids = Files.readAllLines(directory.resolve("archive/ids"));
+        String archive = "--archive=archive/theatre.db.archive";
+        String log = understudy("log", archive);
+        assertTrue(ids.stream().allMatch(id -> log.contains(id + "  user=root program=ovsdb-client")) && log.contains("a mistake"), log);
+        Set<String> cast = new TreeSet<>(Set.of("compacted", "last"));
+        IntStream.rangeClosed(1, 200).forEach(number -> cast.add("extra " + number));
+        understudy("restore", archive, "--to=" + ids.getFirst(), "--output=then.db");
+        assertEquals(cast, actorsInFile("then.db"));
+        // The example must not expire.
+        try (ServerProcess server = serve("s", "archive/theatre.db", "--archive", "--archive-max-age=36500d")) {
+            String target = "--target=" + server.control();
+            awaitWrite(server);
+            understudy(target, "undo", ids.get(1), "--yes");
+            cast.addAll(Set.of("later", "new"));
+            assertEquals(cast, actors(server));
+            understudy(target, "restore", "--to=" + ids.getLast(), "--yes");
+            assertEquals(Set.of("later"), actors(server));
+            String continued = understudy(target, "log");
+            assertTrue(continued.startsWith(log) && continued.contains("1 inserted (new)"), continued);
+            assertFalse(continued.contains("\n--"), "the archive has a gap:\n" + continued);
+            understudy(target, "verify");
+        }
+    }
+
+    private String understudy(String... arguments) {
+        return Program.of(UNDERSTUDY).with(arguments).in(directory).output();
+    }
+
+    @ParameterizedTest
+    @MethodSource("versionsWithConfigurations")
     void aConfigurationFile(Path version) throws IOException {
         unpack(version, "standalone");
         try (Program.Running server = Program.of(ServerKind.underTest().server(), "--config-file=" + version.resolve("configuration.json"),
@@ -164,9 +222,7 @@ class StoredExamplesTest {
         unpack(version, "cluster");
         Program.of(ServerKind.OURS.tool(), "check-cluster", "cluster/1.db", "cluster/2.db", "cluster/3.db").in(directory).output();
         Program.of(ServerKind.OURS.tool(), "cluster-to-standalone", "saved.db", "cluster/1.db").in(directory).output();
-        try (ServerProcess server = serve("s", "saved.db")) {
-            assertEquals(Set.of("first", "member 2", "member 3", "last"), actors(server));
-        }
+        assertEquals(Set.of("first", "member 2", "member 3", "last"), actorsInFile("saved.db"));
     }
 
     /** The voters remember who was active. */
@@ -176,8 +232,8 @@ class StoredExamplesTest {
         unpack(version, "vote");
         String active = Files.readString(directory.resolve("vote/active")).strip();
         String secret = "--group-secret=" + directory.resolve("vote/secret");
-        List<String> witness = List.of(Path.of("appliance/bin/understudy").toAbsolutePath().toString(), "witness", "--server-name=w", MEMBERS, secret,
-                "--unixctl=" + directory.resolve("w.ctl"), "-vconsole:off", directory.resolve("vote/w/votes").toString());
+        List<String> witness = List.of(UNDERSTUDY, "witness", "--server-name=w", MEMBERS, secret,
+                "--unixctl=" + directory.resolve("w.ctl"), "-vconsole:off", "--no-self-repair", directory.resolve("vote/w/votes").toString());
         List<ServerProcess> servers = new ArrayList<>();
         try (Program.Running voter = Program.of(witness).start()) {
             for (String name : List.of("a", "b")) {

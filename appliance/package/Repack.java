@@ -1,3 +1,4 @@
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -33,7 +34,8 @@ public final class Repack {
     }
 
     private static void repack(Path source, Path target, String kept) throws IOException {
-        try (ZipFile jar = new ZipFile(source.toFile()); OutputStream file = Files.newOutputStream(target); ZipOutputStream out = new ZipOutputStream(file)) {
+        try (ZipFile jar = new ZipFile(source.toFile()); OutputStream file = Files.newOutputStream(target);
+                ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(file))) {
             out.setMethod(ZipOutputStream.STORED);
             for (ZipEntry entry : Collections.list(jar.entries())) {
                 if (!LIBRARY.matcher(entry.getName()).matches() || entry.getName().endsWith(kept)) {

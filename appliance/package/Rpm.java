@@ -37,8 +37,7 @@ public final class Rpm {
     /**
      * Writes it.
      *
-     * @param arguments the directory, where the package shall be, the version, the architecture, the time of the package, and how it is
-     *     compressed: gzip or xz
+     * @param arguments the directory, where the package shall be, the version, the architecture, the time of the package, and the xz preset
      */
     public static void main(String[] arguments) throws IOException {
         Path root = Path.of(arguments[0]);
@@ -47,7 +46,8 @@ public final class Rpm {
         RpmVersion numbers = new RpmVersion(version.replace(SNAPSHOT, ""), version.endsWith(SNAPSHOT) ? "0" : "1");
         int time = (int) Instant.parse(arguments[4]).getEpochSecond();
         BuilderOptions options = new BuilderOptions();
-        options.setPayloadCoding(PayloadCoding.fromValue(arguments[5]).orElseThrow());
+        options.setPayloadCoding(PayloadCoding.XZ);
+        options.setPayloadFlags(arguments[5]);
         // The default is MD5, which a host in FIPS mode refuses.
         options.setFileDigestAlgorithm(DigestAlgorithm.SHA256);
         options.setFileNameProvider(RpmFileNameProvider.DEFAULT_FILENAME_PROVIDER);

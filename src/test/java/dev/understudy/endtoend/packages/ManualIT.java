@@ -24,7 +24,7 @@ class ManualIT {
     @ParameterizedTest
     @MethodSource("pages")
     void doesWhatItSays(Path page) throws Exception {
-        PackagesIT.collectPackages(packages);
+        BuiltPackages.copyTo(packages);
         try (Readers readers = new Readers(packages, Map.of())) {
             readers.follow(Page.commands(page));
         }

@@ -9,6 +9,7 @@ import dev.understudy.endtoend.pacemaker.Agent;
 import dev.understudy.endtoend.pacemaker.Cluster;
 import dev.understudy.endtoend.pacemaker.Incident;
 import dev.understudy.endtoend.pacemaker.Trial;
+import dev.understudy.support.Seed;
 import dev.understudy.support.pair.Ledger;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,19 +35,18 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A real Pacemaker runs our servers on three nodes with fencing: whatever befalls the active one, another takes over by itself, no acknowledged write is
  * missing, and never do two acknowledge at once. All tests share one cluster, each leaves it whole.
  */
+@Tag("release")
 class PacemakerTest {
-    private static final String SEED = "understudy.pacemaker.seed";
     private static final Duration TAKEOVER_LIMIT = Duration.ofSeconds(90);
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final long LONG_ENOUGH_TO_PROMOTE_MS = 4_000;
     private static final int FAILOVERS = 20;
-    private static final String REMOTE = "tcp:10.231.0.100:6641";
     private static final String RESOURCE = "server";
     private static final String CLONE = "servers";
     private static final String FORCED = "understudy-force-" + RESOURCE;
     private static final String REGISTERS = "//cluster_property_set[@id='understudy-" + RESOURCE + "']";
 
-    private static final long CHOSEN_SEED = Long.getLong(SEED, new Random().nextLong());
+    private static long seed;
     private static Cluster cluster;
     private static int trials;
     private static int serial;
@@ -55,7 +56,7 @@ class PacemakerTest {
 
     @BeforeAll
     static void start() throws IOException {
-        System.out.printf("seed %d; again: mvn test -Dtest=PacemakerTest -D%s=%d%n", CHOSEN_SEED, SEED, CHOSEN_SEED);
+        seed = Seed.of(PacemakerTest.class);
         cluster = new Cluster(Agent.OURS, "test", 3);
     }
 
@@ -77,20 +78,23 @@ class PacemakerTest {
         assertEquals(0, outcome.whileAnotherServed(), () -> "two servers acknowledged at once; " + of.lab().lastWords());
     }
 
+    static void checkTakeover(Cluster of, Trial.Outcome outcome) {
+        check(of, outcome);
+        assertTrue(outcome.recovered(), () -> "nobody took over; " + of.lab().lastWords());
+    }
+
     @ParameterizedTest
     @EnumSource(value = Incident.class, names = "HUNG_DISK", mode = EnumSource.Mode.EXCLUDE)
     void anotherServerTakesOverAndNothingIsLost(Incident incident) throws IOException {
-        Trial.Outcome outcome = Trial.play(cluster, incident, ++trials, new Random(CHOSEN_SEED + trials), TAKEOVER_LIMIT);
-        check(cluster, outcome);
-        assertTrue(outcome.recovered(), () -> "nobody took over; " + cluster.lab().lastWords());
+        Trial.Outcome outcome = Trial.play(cluster, incident, ++trials, new Random(seed + trials), TAKEOVER_LIMIT);
+        checkTakeover(cluster, outcome);
     }
 
     @Test
     void writesResumeWhileTheActiveServersDiskHangs() throws IOException {
-        Trial.Outcome outcome = Trial.play(cluster, Incident.HUNG_DISK, ++trials, new Random(CHOSEN_SEED + trials), TAKEOVER_LIMIT);
+        Trial.Outcome outcome = Trial.play(cluster, Incident.HUNG_DISK, ++trials, new Random(seed + trials), TAKEOVER_LIMIT);
         System.out.printf("hung disk on the active node: no write for %.1f s (goal 10 s), %d writes lost%n", outcome.silenceSeconds(), outcome.lost().size());
-        check(cluster, outcome);
-        assertTrue(outcome.recovered(), () -> "nobody took over; " + cluster.lab().lastWords());
+        checkTakeover(cluster, outcome);
     }
 
     /** Writes on, as long as somebody is there who acknowledges. */
@@ -321,7 +325,7 @@ class PacemakerTest {
     void ovnStaysThroughFailovers() throws IOException {
         List<Incident> incidents = List.of(Incident.MOVE, Incident.KILL, Incident.STANDBY);
         cluster.lab().client(() -> {
-            try (OvnNetwork network = new OvnNetwork(directory, REMOTE, REMOTE)) {
+            try (OvnNetwork network = new OvnNetwork(directory, Cluster.REMOTE, Cluster.REMOTE)) {
                 network.build();
                 for (int turn = 0; turn < FAILOVERS; turn++) {
                     String active = cluster.promoted();
@@ -343,7 +347,7 @@ class PacemakerTest {
     @Test
     void twoNodesWithoutFencingNeverBothAcknowledge() throws IOException {
         try (Cluster pair = new Cluster(Agent.OURS, "pair", 2, "--no-fencing")) {
-            check(pair, Trial.play(pair, Incident.UNPLUG, 0, new Random(CHOSEN_SEED), Duration.ofSeconds(10)));
+            check(pair, Trial.play(pair, Incident.UNPLUG, 0, new Random(seed), Duration.ofSeconds(10)));
             assertTrue(pair.lab().run("log", "n1").contains("fencing is off"));
         }
     }

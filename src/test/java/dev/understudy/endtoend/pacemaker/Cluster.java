@@ -19,7 +19,10 @@ import java.util.TreeSet;
 /** Servers of OVN's northbound database on the nodes of a lab, run by Pacemaker, and an address that is where the active one is. Closing it takes all away. */
 public final class Cluster implements AutoCloseable {
     public static final InetSocketAddress ADDRESS = new InetSocketAddress("10.231.0.100", 6641);
-    private static final Duration READY_LIMIT = Duration.ofSeconds(90);
+    public static final String REMOTE = "tcp:" + ADDRESS.getHostString() + ":" + ADDRESS.getPort();
+    private static final Duration READY_LIMIT = Duration.ofMinutes(3);
+    /** Each query of Pacemaker starts a dozen processes. Without a pause, polling would take a core from the cluster. */
+    private static final long POLL_PAUSE_MS = 250;
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(20);
     private static final String MARK = "mark ";
@@ -33,7 +36,7 @@ public final class Cluster implements AutoCloseable {
     /**
      * Returns when one server is active and the others follow it.
      *
-     * @param name what tells this cluster's lab from others that are up
+     * @param name what tells this cluster's lab from others of this process
      * @param options of the lab's command "up"
      */
     public Cluster(Agent agent, String name, int count, String... options) throws IOException {
@@ -41,7 +44,7 @@ public final class Cluster implements AutoCloseable {
         for (int node = 1; node <= count; node++) {
             nodes.add("n" + node);
         }
-        lab = new Lab(name, count, List.of(options));
+        lab = new Lab(name + "-" + ProcessHandle.current().pid(), count, List.of(options));
         try {
             lab.run("load", agent.configuration().toString());
             awaitReady();
@@ -83,15 +86,23 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns when all nodes are online, one server is active, and each other has all that was written, and may be promoted. */
     public void awaitReady() {
-        Waiting.until(READY_LIMIT, () -> isSettled(view()), () -> "the cluster does not settle: " + said() + "\n" + lab.lastWords());
+        Waiting.until(READY_LIMIT, this::pollSettled, () -> "the cluster does not settle: " + said() + "\n" + lab.lastWords());
         String mark = MARK + ++marks;
-        Waiting.until(READY_LIMIT, () -> transact("{'op':'insert','table':'Logical_Switch','row':{'name':'" + mark + "'}}").committed(),
+        Waiting.until(READY_LIMIT, () -> transact("{'op':'insert','table':'DHCP_Options','row':{'cidr':'" + mark + "'}}").committed(),
                 () -> "nobody to write to: " + said() + "\n" + lab.lastWords());
         for (String node : nodes) {
             Waiting.until(READY_LIMIT, () -> lab.on(node, "ovsdb-client", "--timeout=5", "transact", agent.socket(),
-                    "[\"OVN_Northbound\",{\"op\":\"select\",\"table\":\"Logical_Switch\",\"where\":[[\"name\",\"==\",\"" + mark + "\"]]}]").contains(mark),
+                    "[\"OVN_Northbound\",{\"op\":\"select\",\"table\":\"DHCP_Options\",\"where\":[[\"cidr\",\"==\",\"" + mark + "\"]]}]").contains(mark),
                     () -> node + " does not follow: " + said() + "\n" + lab.lastWords());
         }
+    }
+
+    private boolean pollSettled() throws IOException {
+        if (isSettled(view())) {
+            return true;
+        }
+        Waiting.pause(POLL_PAUSE_MS);
+        return false;
     }
 
     private boolean isSettled(View view) {
@@ -126,14 +137,14 @@ public final class Cluster implements AutoCloseable {
         });
     }
 
-    /** What writers write. */
+    /** The writers' transaction. Its table has no index to hide a duplicate, and {@code ovn-northd} makes no flows from unused rows of it. */
     public static String insert(int writer, int serial) {
-        return "['OVN_Northbound',{'op':'insert','table':'Logical_Switch','row':{'name':'" + writer + ":" + serial + "'}}]";
+        return "['OVN_Northbound',{'op':'insert','table':'DHCP_Options','row':{'cidr':'" + writer + ":" + serial + "'}}]";
     }
 
     /** Writes what is known by this number afterwards; fails if it is not acknowledged. */
     public Ledger.Entry write(int serial) throws IOException {
-        Client.Reply reply = transact("{'op':'insert','table':'Logical_Switch','row':{'name':'" + OWN_WRITER + ":" + serial + "'}}");
+        Client.Reply reply = transact("{'op':'insert','table':'DHCP_Options','row':{'cidr':'" + OWN_WRITER + ":" + serial + "'}}");
         if (!reply.committed()) {
             throw new IOException("not written: " + reply);
         }
@@ -151,13 +162,13 @@ public final class Cluster implements AutoCloseable {
 
     /** All that writers wrote and the active server shows. */
     public Set<Ledger.Entry> entries() throws IOException {
-        Client.Reply reply = transact("{'op':'select','table':'Logical_Switch','where':[],'columns':['name']}");
+        Client.Reply reply = transact("{'op':'select','table':'DHCP_Options','where':[],'columns':['cidr']}");
         if (!reply.committed()) {
             throw new IOException("select: " + reply);
         }
         Set<Ledger.Entry> entries = new HashSet<>();
         for (Object row : Json.list(Json.map(Json.list(reply.result()).getFirst()).get("rows"))) {
-            String name = (String) Json.map(row).get("name");
+            String name = (String) Json.map(row).get("cidr");
             int colon = name.indexOf(':');
             if (colon > 0 && !entries.add(new Ledger.Entry(Long.parseLong(name.substring(0, colon)), Long.parseLong(name.substring(colon + 1))))) {
                 throw new Trouble("twice: " + name);
@@ -168,7 +179,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Removes what was written, so that the database stays small. */
     void clear() throws IOException {
-        Client.Reply reply = transact("{'op':'delete','table':'Logical_Switch','where':[]}");
+        Client.Reply reply = transact("{'op':'delete','table':'DHCP_Options','where':[]}");
         if (!reply.committed()) {
             throw new IOException("delete: " + reply);
         }

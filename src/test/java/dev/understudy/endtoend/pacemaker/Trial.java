@@ -16,12 +16,8 @@ import java.util.stream.Collectors;
 
 /** Writers write through the address that moves, something befalls the cluster, Pacemaker acts, all is mended, and accounts are settled. */
 public final class Trial {
-    /** Long enough for an answer that is late, short enough to find out soon that nobody is there. */
-    private static final Duration PATIENCE = Duration.ofMillis(300);
     private static final Duration START_LIMIT = Duration.ofSeconds(30);
     private static final int WRITERS = 4;
-    /** A steady load that leaves the processor to those who have to notice what happened. */
-    private static final long REST_MS = 2;
     private static final int SHORTEST_CALM_MS = 300;
     private static final int LONGEST_CALM_MS = 1_000;
     private static final int AFTERWARDS_MS = 1_000;
@@ -34,15 +30,32 @@ public final class Trial {
     private long begin;
     private long end;
     private boolean recovered;
+    private boolean moved;
 
-    private Trial(Cluster cluster, Incident incident, int number, Random random) {
+    private Trial(Cluster cluster, Incident incident, Load load, int number, Random random) {
         this.cluster = cluster;
         this.incident = incident;
         this.random = random;
         ServerNumbers numbers = new ServerNumbers();
         int first = 2 * number * WRITERS;
-        clients = new Writers(Cluster.ADDRESS, Cluster::insert, numbers, WRITERS, first, PATIENCE, REST_MS);
-        onNode = new Writers(Cluster.ADDRESS, Cluster::insert, numbers, incident.hasClientsOnNode() ? 1 : 0, first + WRITERS, PATIENCE, REST_MS);
+        clients = new Writers(Cluster.ADDRESS, Cluster::insert, numbers, WRITERS, first, load.patience, load.restMs);
+        onNode = new Writers(Cluster.ADDRESS, Cluster::insert, numbers, incident.hasClientsOnNode() ? 1 : 0, first + WRITERS, load.patience, load.restMs);
+    }
+
+    /** How long a writer waits for a reply before it reconnects, and how long it rests after one. */
+    public enum Load {
+        /** Notices a dead server quickly, and leaves enough CPU time for the cluster on an idle machine. */
+        STEADY(Duration.ofMillis(300), 2),
+        /** For a machine that runs other tests too. */
+        LIGHT(Duration.ofSeconds(3), 20);
+
+        private final Duration patience;
+        private final long restMs;
+
+        Load(Duration patience, long restMs) {
+            this.patience = patience;
+            this.restMs = restMs;
+        }
     }
 
     /**
@@ -53,8 +66,14 @@ public final class Trial {
      * @param silenceSeconds the longest time in which none of the clients was acknowledged anything, from the incident until all was mended
      * @param whileAnotherServed how many writes a server acknowledged while another did, too
      * @param recovered whether another server acknowledged a write before anything was mended
+     * @param moved whether the active server was on another node in the end
      */
-    public record Outcome(int acknowledged, List<Ledger.Entry> lost, double silenceSeconds, int whileAnotherServed, boolean recovered) {}
+    public record Outcome(int acknowledged, List<Ledger.Entry> lost, double silenceSeconds, int whileAnotherServed, boolean recovered, boolean moved) {}
+
+    /** Plays a trial under {@link Load#STEADY}. */
+    public static Outcome play(Cluster cluster, Incident incident, int number, Random random, Duration limit) throws IOException {
+        return play(cluster, incident, Load.STEADY, number, random, limit);
+    }
 
     /**
      * Plays a trial.
@@ -63,11 +82,11 @@ public final class Trial {
      * @param random decides when the incident comes
      * @param limit how long another server may take to acknowledge something; after that all is mended
      */
-    public static Outcome play(Cluster cluster, Incident incident, int number, Random random, Duration limit) throws IOException {
+    public static Outcome play(Cluster cluster, Incident incident, Load load, int number, Random random, Duration limit) throws IOException {
         incident.prepare(cluster);
         cluster.awaitReady();
         cluster.clear();
-        Trial trial = new Trial(cluster, incident, number, random);
+        Trial trial = new Trial(cluster, incident, load, number, random);
         trial.run(limit);
         return trial.reckon();
     }
@@ -88,6 +107,7 @@ public final class Trial {
             cluster.awaitReady();
             end = System.nanoTime();
         }
+        moved = !cluster.promoted().equals(active);
     }
 
     private static Void start(Writers writers) {
@@ -115,6 +135,6 @@ public final class Trial {
         List<Acknowledgement> all = new ArrayList<>(clients.acknowledgements());
         all.addAll(onNode.acknowledgements());
         return new Outcome(all.size(), lost, Acknowledgement.longestSilence(clients.acknowledgements(), begin, end) / 1e9,
-                Acknowledgement.whileAnotherServed(all), recovered);
+                Acknowledgement.whileAnotherServed(all), recovered, moved);
     }
 }

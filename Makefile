@@ -30,6 +30,8 @@ help:
 	@echo "make drill SEED=1 ROUNDS=10    build, then do to pairs what operators do to them, at random, under writers, as root; nothing may be lost"
 	@echo "make nemesis SEED=1 MINUTES=120    build, then overlap operator actions with faults on pairs and clusters and check the history, as root"
 	@echo "make test-upgrade  as root: build earlier releases from git, then upgrade a cluster and a pair with a witness from them under writers"
+	@echo "make nemesis-reverts  as root: revert fixes one at a time, and check that the nemesis notices"
+	@echo "make release-check  as root: run every suite that CI does not, and print one table (SUITES=, MINUTES=20 for each random run, SEED=)"
 	@echo "make build  compile into target/ and train the ahead-of-time caches, without running tests"
 	@echo "make packages  build target/*.deb and target/*.rpm, with a Java runtime of their own"
 	@echo "make class-lists  note anew which classes the programs load, for the archives in the packages"
@@ -40,9 +42,9 @@ run: tools target/understudy.jar
 	@exec appliance/bin/sample $(PORT)
 
 # Only the programs: no tests, and no ahead-of-time caches.
-target/understudy.jar: pom.xml $(shell find appliance)
+# Do not touch the jar: the caches are valid only for its modification time.
+target/understudy.jar: pom.xml $(shell find appliance/java appliance/resources)
 	$(MVN) -B -q process-classes
-	@touch $@
 
 # Some tests end programs by signals that they would ignore under nohup, or in the background of a script.
 # Training the ahead-of-time caches pays only with the many servers of the long tests.
@@ -52,7 +54,8 @@ test test-all: tools
 
 test-packages: tools
 	@src/test/bin/install-packages packages
-	$(MVN) -B -Ppackages verify
+	$(MAKE) packages
+	$(MVN) -B test -DforkCount=1 -Dtest='*IT'
 
 CLIENT_TESTS = OvnTest,ResumeTest,VsctlTest,PythonIdlTest,PythonIndexTest,FailoverClientsTest
 
@@ -141,6 +144,13 @@ target/release-%/target/built:
 	rm target/release-$*.tar
 	$(MAKE) -C target/release-$* build
 
+nemesis-reverts: build
+	@src/test/bin/install-packages
+	@exec src/test/bin/nemesis-reverts
+
+release-check: tools
+	@exec src/test/bin/release-check
+
 build: tools target/built
 
 # Made anew when a file is newer than what was built last.
@@ -148,8 +158,8 @@ target/built: pom.xml $(shell find appliance ocf src)
 	$(MVN) -B -q -DskipTests package
 	@touch $@
 
-packages: tools
-	$(MVN) -B -q -DskipTests -Ppackages package
+packages: tools target/understudy.jar
+	$(MVN) -B -q -Ppackages exec:exec@stage exec:exec@deb exec:exec@rpm
 	@ls -l target/*.deb target/*.rpm
 
 # This removes the caches of the build.
@@ -172,4 +182,4 @@ simulate: tools
 	$(MVN) -B -q test-compile
 	@exec "$$(appliance/bin/find-java)" -cp target/classes:target/test-classes dev.understudy.pair.simulator.Simulation $(SEED) $(SEEDS)
 
-.PHONY: help run test test-all test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade build simulate man clean tools
+.PHONY: help run test test-all test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate man clean tools

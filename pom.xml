@@ -365,12 +365,12 @@
       </properties>
     </profile>
     <profile>
-      <!-- The packages for Debian and for Red Hat, of one directory in which everything lies as it will be installed. -->
+      <!-- The packages for Debian and for Red Hat, of one directory in which everything lies as it will be installed.
+           "make packages" calls these executions by name. In a lifecycle, the extra dependency would make Maven recompile the jar. -->
       <id>packages</id>
       <properties>
-        <rehearsal.skip>true</rehearsal.skip>
-        <!-- gzip takes a tenth of the time, which is enough for tests. -->
-        <package.compression>xz</package.compression>
+        <!-- See docs/decisions/packages.md. -->
+        <xz.preset>1</xz.preset>
       </properties>
       <dependencies>
         <dependency>
@@ -389,7 +389,6 @@
             <executions>
               <execution>
                 <id>stage</id>
-                <phase>package</phase>
                 <goals>
                   <goal>exec</goal>
                 </goals>
@@ -402,8 +401,22 @@
                 </configuration>
               </execution>
               <execution>
+                <id>deb</id>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/appliance/package/deb</executable>
+                  <arguments>
+                    <argument>${project.version}</argument>
+                    <argument>${deb.architecture}</argument>
+                    <argument>${project.build.outputTimestamp}</argument>
+                    <argument>${xz.preset}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+              <execution>
                 <id>rpm</id>
-                <phase>package</phase>
                 <goals>
                   <goal>exec</goal>
                 </goals>
@@ -415,6 +428,7 @@
                     <argument>-c</argument>
                     <argument>exec "$(appliance/bin/find-java)" "$@"</argument>
                     <argument>java</argument>
+                    <argument>-XX:+UseSerialGC</argument>
                     <argument>-cp</argument>
                     <classpath/>
                     <argument>appliance/package/Rpm.java</argument>
@@ -423,54 +437,8 @@
                     <argument>${project.version}</argument>
                     <argument>${rpm.architecture}</argument>
                     <argument>${project.build.outputTimestamp}</argument>
-                    <argument>${package.compression}</argument>
+                    <argument>${xz.preset}</argument>
                   </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <!-- "make test" runs the others. -->
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <skipTests>true</skipTests>
-            </configuration>
-          </plugin>
-          <plugin>
-            <!-- The tests of the packages come after them, as NAME + IT. -->
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <version>3.6.1</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>integration-test</goal>
-                  <goal>verify</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.vafer</groupId>
-            <artifactId>jdeb</artifactId>
-            <version>1.15</version>
-            <executions>
-              <execution>
-                <phase>package</phase>
-                <goals>
-                  <goal>jdeb</goal>
-                </goals>
-                <configuration>
-                  <controlDir>${project.basedir}/deb/control</controlDir>
-                  <deb>${project.build.directory}/understudy_[[version]]_[[deb.architecture]].deb</deb>
-                  <compression>${package.compression}</compression>
-                  <dataSet>
-                    <data>
-                      <type>archive</type>
-                      <src>${project.build.directory}/package/root.tar</src>
-                    </data>
-                  </dataSet>
                 </configuration>
               </execution>
             </executions>

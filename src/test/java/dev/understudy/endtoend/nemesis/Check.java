@@ -14,13 +14,19 @@ enum Check {
     INDEX,
     /** After a fault, writes resume, monitors catch up and all servers are ok, in time and without an operator. */
     RECOVERY,
+    /** Exactly the expected servers take writes, and each server's status and probes agree with what clients see. */
+    STATUS,
+    /** In an audit, a switchover, compaction or conversion succeeds unless it meets a fault. */
+    COMMANDS,
+    /** The writes that a forced promotion discards are saved to a file. */
+    DISCARDS,
     /** While writes are stalled, at least one server is not ok. */
     HEALTH,
     /** Writes resume while one dispensable server's disk is still hung or failing. */
     FAILOVER,
     /** Data that a failed sync has lost is written again before the file is synced. */
     REWRITE,
-    /** A running server answers status requests, ends on "exit", and does not end by itself. */
+    /** A running server answers status requests, ends on "exit" and SIGTERM, and does not end by itself. */
     PROCESS,
     /** The leader does not keep changing while all disks are slow. */
     FLAPPING

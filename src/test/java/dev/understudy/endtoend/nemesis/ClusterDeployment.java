@@ -1,6 +1,5 @@
 package dev.understudy.endtoend.nemesis;
 
-import dev.understudy.support.pair.Client;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,18 +7,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /** A cluster with one spare host. Actions change the number of members, and the choice of actions steers it back to the nominal size. */
-final class ClusterDeployment implements Deployment {
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
+final class ClusterDeployment extends HostedDeployment {
     private static final Duration COMMIT_LIMIT = Duration.ofSeconds(3);
     /** Long enough for a joining server to ask for the snapshot before the next write. */
     private static final long QUIET_JOIN_MS = 2_000;
@@ -28,10 +24,7 @@ final class ClusterDeployment implements Deployment {
     /** A cluster of this many voters can spare one even after another one is removed. */
     private static final int AMPLE_VOTERS = 4;
 
-    private final Setup setup;
     private final int size;
-    private final Hosts hosts;
-    private final List<HostedNode> members = new CopyOnWriteArrayList<>();
     private final List<HostedNode> spares = new ArrayList<>();
     /** Only these members may disappear from the configuration. A removal can take effect long after its command has failed. */
     private final Set<HostedNode> removalRequested = new HashSet<>();
@@ -39,24 +32,21 @@ final class ClusterDeployment implements Deployment {
     private int voters;
 
     ClusterDeployment(Setup setup, int size) throws IOException {
-        this.setup = setup;
+        super(setup);
         this.size = size;
-        hosts = new Hosts(setup);
     }
 
     private static String address(HostedNode node) {
-        return "tcp:" + node.host().forMembers() + ":" + node.host().groupPort();
+        return "tcp:" + node.groupAddress();
     }
 
     @Override
-    public void start() throws IOException {
+    public void start(Action beginning) throws IOException {
         for (int i = 1; i <= size + 1; i++) {
-            HostedNode node = hosts.add("s" + i);
-            node.configure(node.serverArguments());
-            spares.add(node);
+            spares.add(addHost("s" + i));
         }
         HostedNode first = spares.removeFirst();
-        first.tool("create-cluster", first.database().toString(), hosts.schemaFile(), address(first));
+        first.tool("create-cluster", first.database().toString(), schemaFile(0), address(first));
         members.add(first);
         startAndAwait(first);
         while (members.size() < size) {
@@ -66,14 +56,14 @@ final class ClusterDeployment implements Deployment {
 
     private static void startAndAwait(HostedNode node) throws IOException {
         node.start();
-        Waiting.until(START_LIMIT, () -> ClusterStatus.of(node).condition().equals(ClusterStatus.MEMBER), () -> "the start of " + node);
+        Recovery.poll("the start of " + node, () -> ClusterStatus.of(node).condition().equals(ClusterStatus.MEMBER));
     }
 
     /** Creates the file with which a spare joins, and counts the spare as a member. The caller starts it. */
     private HostedNode enlistSpare() throws IOException {
         HostedNode node = spares.removeFirst();
         if (!hasOldNodes()) {
-            node.install(setup.build());
+            node.install(setup.options().build());
         }
         node.tool(Stream.concat(Stream.of("join-cluster", node.database().toString(), Queries.DATABASE, address(node)),
                 members.stream().map(ClusterDeployment::address)).toArray(String[]::new));
@@ -90,8 +80,8 @@ final class ClusterDeployment implements Deployment {
     }
 
     @Override
-    public List<Node> servers() {
-        return List.copyOf(members);
+    ProcessHandle launch(HostedNode node) throws IOException {
+        return node.spawn(node.server());
     }
 
     @Override
@@ -100,8 +90,13 @@ final class ClusterDeployment implements Deployment {
     }
 
     @Override
-    public boolean hasOldNodes() {
-        return members.stream().anyMatch(hosts::isOld);
+    void switchOver(HostedNode from) throws IOException {
+        from.control(COMMAND_LIMIT, "cluster/transfer-leadership", Queries.DATABASE);
+    }
+
+    @Override
+    public boolean survives(Action action, Fault fault, Target target) {
+        return fault != Fault.ERASE || action == Action.NONE;
     }
 
     @Override
@@ -121,13 +116,16 @@ final class ClusterDeployment implements Deployment {
             actions.addAll(Collections.nCopies(weightOfRepair / 2, Action.KICK));
             actions.addAll(Collections.nCopies(weightOfRepair / 2, Action.LEAVE));
         }
+        if (canSpareOne(Action.NONE)) {
+            actions.addAll(BASIC_PROCEDURES);
+        }
+        actions.add(Action.BEGIN);
         return actions;
     }
 
     @Override
     public boolean canSpareOne(Action action) {
-        boolean removesVoter = EnumSet.of(Action.LEAVE, Action.KICK, Action.KICK_LEADER, Action.ADD_LISTENER).contains(action);
-        return removesVoter ? voters >= AMPLE_VOTERS : voters >= AMPLE_VOTERS - 1 && action.keepsRedundancy();
+        return action.removesVoter() ? voters >= AMPLE_VOTERS : voters >= AMPLE_VOTERS - 1 && action.keepsRedundancy();
     }
 
     @Override
@@ -140,23 +138,14 @@ final class ClusterDeployment implements Deployment {
         // Only a removal turns a listener into a spare again.
         HostedNode leaving = members.stream().filter(node -> listeners.contains(address(node)) && random.nextBoolean()).findFirst().orElse(any);
         return switch (action) {
-            case NONE -> _ -> "";
             case JOIN -> join(List.of(enlistSpare()));
             case LEAVE -> removal(leaving, leaving, "cluster/leave", Queries.DATABASE);
             case KICK -> removal(leaving, other(leaving, random), "cluster/kick", Queries.DATABASE, address(leaving));
             case KICK_LEADER -> removal((HostedNode) leader, follower, "cluster/kick", Queries.DATABASE, address((HostedNode) leader));
             case ADD_LISTENER -> Deployment.command(leader, "cluster/add-listener", Queries.DATABASE, address(follower));
-            case TRANSFER_LEADERSHIP -> Deployment.command(leader, "cluster/transfer-leadership", Queries.DATABASE);
-            case COMPACT -> Deployment.command(any, "ovsdb-server/compact");
             case COMPACT_TWICE -> compactTwice(workload);
-            case CONVERT -> Deployment.conversion(any, random);
-            case RESTART -> Hosts::restart;
-            case UPGRADE -> {
-                HostedNode old = hasOldNodes() ? Planner.pick(members.stream().filter(hosts::isOld).toList(), random) : any;
-                yield _ -> hosts.upgrade(old);
-            }
             case RECOVER_CLUSTER -> recover(any, workload);
-            case SWITCHOVER -> throw new IllegalArgumentException("a cluster has no action switchover; use transfer-leadership");
+            default -> super.prepare(action, leader, workload, random);
         };
     }
 
@@ -181,7 +170,6 @@ final class ClusterDeployment implements Deployment {
 
     @Override
     public void prepareStep() throws IOException {
-        List<Node> members = servers();
         for (Node member : members) {
             if (Files.size(member.database()) * members.size() > FILES_LIMIT_BYTES) {
                 member.control(COMMAND_LIMIT, "ovsdb-server/compact");
@@ -210,12 +198,8 @@ final class ClusterDeployment implements Deployment {
     /** The survivor has every acknowledged write before the servers stop, so the recovery may lose nothing. */
     private Operation recover(HostedNode survivor, Workload workload) throws IOException {
         workload.pauseWriters();
-        Waiting.until(START_LIMIT, () -> {
-            try (Client client = survivor.connect()) {
-                return Queries.read(client, COMMIT_LIMIT).n() >= setup.history().highestAcknowledged();
-            }
-        }, () -> survivor + " catches up");
-        hosts.stop();
+        Recovery.poll(survivor + " catches up", () -> Recovery.position(survivor) >= setup.history().highestAcknowledged());
+        stop();
         for (HostedNode member : members) {
             if (member != survivor) {
                 retire(member);
@@ -235,7 +219,7 @@ final class ClusterDeployment implements Deployment {
 
     @Override
     public List<String> reconcile() throws IOException {
-        hosts.supervise();
+        super.reconcile();
         Optional<Node> leader = leader();
         if (leader.isEmpty()) {
             return Stream.concat(Stream.of("there is no leader"), members.stream().map(node -> node + ": " + condition(node))).toList();
@@ -277,20 +261,5 @@ final class ClusterDeployment implements Deployment {
         }
         Optional<Node> leader = leader();
         return leader.isPresent() && !ClusterStatus.of(leader.get()).addresses().contains(address(node));
-    }
-
-    @Override
-    public void stop() {
-        hosts.stop();
-    }
-
-    @Override
-    public void saveEvidence() throws IOException {
-        hosts.saveEvidence();
-    }
-
-    @Override
-    public void close() {
-        hosts.close();
     }
 }

@@ -15,16 +15,14 @@ interface Deployment extends AutoCloseable {
     Duration COMMAND_LIMIT = Duration.ofSeconds(10);
 
     /** The kinds of deployment. */
-    enum Kind { WITNESS, CLUSTER3, PACEMAKER, CLUSTER2, CLUSTER5 }
+    enum Kind { WITNESS, CLUSTER3, PACEMAKER, CLUSTER2, CLUSTER5, COMMAND_LINE, INSTALLED, CONFIG_FILE, OVN_CTL, AGENT }
 
     /**
      * What a deployment is made from.
      *
      * @param directory for logs and disks
-     * @param firstBuild the built checkout that the servers start with
-     * @param build the built checkout under test, to which they are upgraded
      */
-    record Setup(Path directory, Path firstBuild, Path build, History history, Consumer<Violation> violations) {}
+    record Setup(Path directory, Options options, History history, Consumer<Violation> violations) {}
 
     /** The part of an action that overlaps the fault. An IOException means that a server has refused or not answered. */
     interface Operation {
@@ -39,10 +37,16 @@ interface Deployment extends AutoCloseable {
             case CLUSTER2 -> new ClusterDeployment(setup, 2);
             case CLUSTER3 -> new ClusterDeployment(setup, 3);
             case CLUSTER5 -> new ClusterDeployment(setup, 5);
+            case COMMAND_LINE -> new PairDeployment(setup);
+            case INSTALLED -> new InstalledDeployment(setup);
+            case CONFIG_FILE -> new ConfigFileDeployment(setup);
+            case OVN_CTL -> new OvnCtlDeployment(setup);
+            case AGENT -> new AgentDeployment(setup);
         };
     }
 
-    void start() throws IOException;
+    /** @param beginning one of the actions that suit {@link Situation#NEW} */
+    void start(Action beginning) throws IOException;
 
     /** Runs code where it reaches the servers. Threads that the code starts stay there. */
     default <T> T asClient(NetworkNamespace.Step<T> code) throws IOException {
@@ -57,17 +61,25 @@ interface Deployment extends AutoCloseable {
         return servers();
     }
 
-    boolean clientsNeedLeader();
+    /** Whether only one server takes writes. */
+    default boolean clientsNeedLeader() {
+        return true;
+    }
 
     boolean hasOldNodes();
 
-    /** The actions that suit the current state. One that is listed several times is chosen more often. */
+    /** The actions that suit the current membership. One that is listed several times is chosen more often. */
     List<Action> actions();
 
     /** Whether the other nodes can take writes without any single one, even while this action runs. */
     boolean canSpareOne(Action action);
 
-    /** Called before each step, while all servers are healthy. */
+    /** Whether the deployment should recover from this combination without further help. */
+    default boolean survives(Action action, Fault fault, Target target) {
+        return fault != Fault.ERASE;
+    }
+
+    /** Called before each step that starts with all servers healthy. */
     default void prepareStep() throws IOException {
     }
 
@@ -112,7 +124,7 @@ interface Deployment extends AutoCloseable {
         return _ -> String.join(" ", words) + " on " + node + ": " + node.control(COMMAND_LIMIT, words).strip();
     }
 
-    static Operation conversion(Node server, Random random) {
+    static Operation conversion(Node server, Random random) throws IOException {
         String schema = Queries.schema(random.nextInt(1, Short.MAX_VALUE));
         return _ -> {
             try (Client client = server.connect()) {

@@ -2,6 +2,7 @@ package dev.understudy.endtoend.nemesis;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Something that a client or the nemesis did or saw. A connection's name is unique in a history, and names the client and the server. */
 sealed interface Event {
@@ -38,6 +39,12 @@ sealed interface Event {
 
     /** One server's whole database after the clients have stopped. */
     record Dump(String server, State state, List<Long> writes, boolean isBlobIntact) implements Event {}
+
+    /** A forced promotion took the database back to this state. No client was connected. */
+    record RolledBack(State state) implements Event {}
+
+    /** The writes that servers have saved to files after a rollback. */
+    record Saved(Set<Long> writes) implements Event {}
 
     /** A line for the reader of a failed history. */
     record Note(String text) implements Event {}

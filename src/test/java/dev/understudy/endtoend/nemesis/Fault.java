@@ -2,6 +2,7 @@ package dev.understudy.endtoend.nemesis;
 
 import dev.understudy.support.pair.Disk;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -12,6 +13,8 @@ enum Fault {
     NONE,
     /** SIGKILL. */
     KILL,
+    /** SIGTERM, or the stop command of the script that started the server. */
+    STOP,
     /** SIGSTOP, and later SIGCONT. */
     PAUSE,
     /** All packets to and from the other nodes are dropped. */
@@ -35,7 +38,9 @@ enum Fault {
     /** The host loses power, and all data that was not synced. */
     POWER_CUT,
     /** A follower or backup is stopped, one of its files is damaged, and it is started again. */
-    DAMAGE;
+    DAMAGE,
+    /** A cluster member is killed, and its file is emptied at once. */
+    ERASE;
 
     /** The faults that earlier releases are known to survive. */
     static final List<Fault> CLEAN = List.of(NONE, KILL, PAUSE, PARTITION);
@@ -43,7 +48,7 @@ enum Fault {
     private static final Duration VERY_SLOW_SYNC = Duration.ofMillis(2_500);
 
     boolean isDiskFault() {
-        return EnumSet.of(SLOW, VERY_SLOW, HANG, FULL, FAIL, FAIL_ONCE, DAMAGE).contains(this);
+        return EnumSet.of(SLOW, VERY_SLOW, HANG, FULL, FAIL, FAIL_ONCE, DAMAGE, ERASE).contains(this);
     }
 
     /** Whether random steps may apply this fault to all nodes at once. */
@@ -56,6 +61,7 @@ enum Fault {
         switch (this) {
             case NONE -> { }
             case KILL -> node.kill();
+            case STOP -> node.terminate();
             case PAUSE -> node.pause();
             case PARTITION -> node.partition(Node.Direction.BOTH);
             case PARTITION_IN -> node.partition(Node.Direction.INBOUND);
@@ -68,13 +74,17 @@ enum Fault {
             case FAIL_ONCE -> node.disk().failOnce();
             case POWER_CUT -> node.cutPower();
             case DAMAGE -> node.takeDown();
+            case ERASE -> {
+                node.takeDown();
+                Files.write(node.database(), new byte[0]);
+            }
         }
     }
 
     void heal(Node node) throws IOException {
         switch (this) {
             case NONE -> { }
-            case KILL, POWER_CUT, DAMAGE -> node.revive();
+            case KILL, STOP, POWER_CUT, DAMAGE, ERASE -> node.revive();
             case PAUSE -> node.resume();
             case PARTITION, PARTITION_IN, PARTITION_OUT -> node.reconnect();
             case SLOW, VERY_SLOW, HANG, FAIL, FAIL_ONCE -> node.disk().heal();

@@ -21,6 +21,7 @@ final class History {
     private long highestAcknowledged;
     private long latestAcknowledgedWrite;
     private long lastWrite;
+    private int connections;
     private boolean isPaused;
 
     record Entry(long timeMs, Event event) {}
@@ -40,6 +41,9 @@ final class History {
             isPaused = pause.isPaused();
         } else if (event instanceof Event.Replica replica) {
             replicaPositions.put(replica.monitor(), replica.state().n());
+        } else if (event instanceof Event.RolledBack rollback) {
+            highestAcknowledged = rollback.state().n();
+            replicaPositions.clear();
         }
     }
 
@@ -47,6 +51,10 @@ final class History {
     void note(String text) {
         System.out.printf(Locale.ROOT, "%7.1f s  %s%n", nowMs() / 1e3, text);
         add(new Event.Note(text));
+    }
+
+    synchronized int nextConnection() {
+        return ++connections;
     }
 
     /** Records the start of a write and returns its id. Ids grow by uneven strides, so that different sets of writes rarely have the same sum. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Checks the safety properties of a history in one pass. The history may be incomplete, so the check can run after every step. */
 final class HistoryChecker {
@@ -82,9 +83,18 @@ final class HistoryChecker {
                 isPaused = pause.isPaused();
                 progress(entry.timeMs());
             }
+            case Event.RolledBack rollback -> rollBack(rollback.state());
+            case Event.Saved saved -> order.checkSaved(saved.writes());
             case Event.Dump dump -> order.checkDump(dump);
             case Event.Granted _, Event.Note _ -> { }
         }
+    }
+
+    private void rollBack(State state) {
+        order.rollBack(state);
+        checkLocks();
+        Stream.of(fencedWrites, replicas, downloadFloors, indexFloors, indexDebts).forEach(Map::clear);
+        highestIndex = 0;
     }
 
     private void acknowledged(Event.Acknowledged write) {

@@ -99,6 +99,26 @@ class HistoryCheckerTest {
     }
 
     @Test
+    void serversThatDifferInAnUnacknowledgedWriteFail() {
+        add(new Event.Invoked("x", 30), new Event.Dump("a", THREE, List.of(10L, 20L, 30L), true), new Event.Dump("b", TWO, List.of(10L, 20L), true));
+        expect(Check.WRITES);
+    }
+
+    @Test
+    void aRollbackThatSavesTheDiscardedWritesPasses() {
+        add(new Event.RolledBack(ONE));
+        write(30, ONE);
+        add(new Event.Saved(Set.of(20L)), new Event.Dump("a", ONE.after(30), List.of(10L, 30L), true));
+        expect();
+    }
+
+    @Test
+    void aDiscardedWriteThatIsNotSavedFails() {
+        add(new Event.RolledBack(State.INITIAL), new Event.Saved(Set.of(20L)));
+        expect(Check.DISCARDS);
+    }
+
+    @Test
     void aDuplicateRowFails() {
         add(new Event.Dump("a", TWO.after(20), List.of(10L, 20L, 20L), true));
         expect(Check.WRITES);

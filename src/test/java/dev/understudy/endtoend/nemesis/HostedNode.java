@@ -1,5 +1,6 @@
 package dev.understudy.endtoend.nemesis;
 
+import dev.understudy.support.Program;
 import dev.understudy.support.pair.Host;
 import dev.understudy.support.pair.Shell;
 import dev.understudy.support.pair.SickDisk;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -26,14 +28,22 @@ final class HostedNode implements Node {
     private static final long DUMP_LIMIT_SECONDS = 15;
     private static final long POLL_INTERVAL_MS = 50;
     private static final long RESTART_INTERVAL_MS = 1_000;
+    private static final int HTTP_PORT = 8080;
+    /** Prints the status of a page. Plain HTTP is served only on the host's own loopback. */
+    private static final String HTTP_GET = "import http.client, sys; c = http.client.HTTPConnection(sys.argv[1], timeout=5); c.request('GET', sys.argv[2]); "
+            + "print(c.getresponse().status)";
 
     private final Host host;
     private final SickDisk disk;
     private final Consumer<Violation> violations;
-    private final BooleanSupplier isCrowded;
+    private final HostedDeployment deployment;
     private volatile Path build;
-    private List<String> arguments;
-    private Process process;
+    private volatile boolean awaitsUpgrade;
+    private volatile InetSocketAddress address;
+    private ProcessHandle process;
+    /** The same process if the nemesis is its parent and can read its exit status; else null. */
+    private Process child;
+    private volatile ProcessHandle supervisor;
     private long startNs;
     private boolean isWanted;
     private boolean isHeldDown;
@@ -41,15 +51,13 @@ final class HostedNode implements Node {
     private boolean isServing;
     private volatile boolean isPaused;
 
-    /**
-     * @param build a built checkout
-     * @param isCrowded whether so many JVMs share the cores that their optimizing compilers would starve the servers
-     */
-    HostedNode(Host host, Path build, Consumer<Violation> violations, BooleanSupplier isCrowded) {
+    HostedNode(Host host, HostedDeployment deployment) {
         this.host = host;
-        this.build = build;
-        this.violations = violations;
-        this.isCrowded = isCrowded;
+        this.deployment = deployment;
+        violations = deployment.setup.violations();
+        build = deployment.setup.options().from();
+        awaitsUpgrade = !build.equals(deployment.setup.options().build());
+        address = host.forClients();
         disk = new SickDisk(host.runDirectory().resolve("sick-disk"));
     }
 
@@ -64,25 +72,128 @@ final class HostedNode implements Node {
     /** Takes effect at the next start. */
     void install(Path newBuild) {
         build = newBuild;
+        awaitsUpgrade = false;
     }
 
-    /** Sets the arguments of the program "understudy", apart from those for logging and control. */
-    synchronized void configure(List<String> words) {
-        arguments = List.copyOf(words);
+    boolean awaitsUpgrade() {
+        return awaitsUpgrade;
     }
 
-    /** The arguments that make this node serve its database to clients. */
-    List<String> serverArguments() {
-        return List.of("server", database().toString(), "--remote=ptcp:" + host.port() + ":" + host.listen());
+    /** Changes the port for the next start. Ports go down, because the group's ports lie above. */
+    void move() {
+        address = new InetSocketAddress(address.getAddress(), address.getPort() - 1);
+    }
+
+    String listener() {
+        return "ptcp:" + address.getPort() + ":" + host.listen();
+    }
+
+    String groupAddress() {
+        return host.forMembers() + ":" + host.groupPort();
+    }
+
+    /** HTTP costs a second JVM for each server, so only an audit enables it. */
+    List<String> httpOptions() {
+        return deployment.setup.options().audits() ? List.of("--http=" + HTTP_PORT) : List.of();
+    }
+
+    /** The path of a program of the installed build. */
+    String program(String name) {
+        return build.resolve("appliance/bin").resolve(name).toString();
+    }
+
+    /** @param kind "server" or "witness" */
+    Program daemon(String kind) {
+        return Program.of(program("understudy"), kind, "--unixctl=" + file("ctl"), "--log-file=" + file("log"), "-vconsole:off");
+    }
+
+    /** The command that serves this node's database to clients. */
+    Program server() {
+        return daemon("server").with(database().toString(), "--remote=" + listener()).with(httpOptions());
+    }
+
+    /** Confines a command to this host's network and directories. */
+    private List<String> onHost(Program command, Map<String, String> environment) {
+        List<String> words = new ArrayList<>(host.prefix());
+        Path directory = host.runDirectory();
+        words.addAll(List.of("env", "--chdir=" + directory, "UNDERSTUDY_CONFDIR=" + directory));
+        for (String prefix : List.of("OVS_", "OVN_")) {
+            Stream.of("RUNDIR=", "LOGDIR=", "SYSCONFDIR=").forEach(name -> words.add(prefix + name + directory));
+            words.add(prefix + "DBDIR=" + host.disk());
+        }
+        environment.forEach((name, value) -> words.add(name + "=" + value));
+        words.addAll(command.words());
+        return words;
+    }
+
+    /** Runs a command on this host, and returns its output. It must succeed. */
+    String run(Program command) throws IOException {
+        return run(command, Map.of());
+    }
+
+    private String run(Program command, Map<String, String> environment) throws IOException {
+        Program.Outcome outcome = Program.of(onHost(command, environment)).run();
+        if (outcome.status() != 0) {
+            throw new IOException(String.join(" ", command.words()) + ": status " + outcome.status() + ": " + (outcome.out() + outcome.err()).strip());
+        }
+        return outcome.out();
+    }
+
+    /** Runs a command that leaves the server running in the background. */
+    void runStartScript(Program command) throws IOException {
+        run(command, disk.environment());
+    }
+
+    /** Starts a server that stays in the foreground. */
+    synchronized ProcessHandle spawn(Program command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(onHost(command, disk.environment())).redirectInput(new File("/dev/null")).redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(file("console").toFile()));
+        if (deployment.isCrowded()) {
+            builder.environment().putIfAbsent("UNDERSTUDY_JVM_OPTIONS", "-XX:TieredStopAtLevel=1");
+        }
+        child = builder.start();
+        return child.toHandle();
+    }
+
+    ProcessHandle processIn(String pidfile) throws IOException {
+        return ProcessHandle.of(Long.parseLong(Files.readString(file(pidfile)).strip())).orElseThrow(() -> new IOException(pidfile + " is stale on " + this));
+    }
+
+    /** Names a process that would restart the server, and must therefore be killed before it. */
+    void setSupervisor(ProcessHandle handle) {
+        supervisor = handle;
     }
 
     void tool(String... words) throws IOException {
-        Shell.run(Stream.concat(Stream.of(build.resolve("appliance/bin/ovsdb-tool").toString()), Stream.of(words)).toList());
+        run(Program.of(program("ovsdb-tool")).with(words));
+    }
+
+    /** Replaces all files by an empty database. */
+    void createDatabase(String schemaFile) throws IOException {
+        wipe();
+        tool("create", database().toString(), schemaFile);
+    }
+
+    /** Runs the operator's command for this server. It starts a JVM, so poll with {@link #control} instead. */
+    void understudy(String... words) throws IOException {
+        run(operatorCommand(words));
+    }
+
+    int exitStatusOfCheck() {
+        return Program.of(onHost(operatorCommand("status", "--check"), Map.of())).run().status();
+    }
+
+    private Program operatorCommand(String... words) {
+        return Program.of(program("understudy")).with(words).with("-t", deployment.target(this));
+    }
+
+    boolean passesProbe(String path) throws IOException {
+        return run(Program.of("/usr/bin/python3", "-c", HTTP_GET, "127.0.0.1:" + HTTP_PORT, path)).strip().equals("200");
     }
 
     @Override
     public InetSocketAddress address() {
-        return host.forClients();
+        return address;
     }
 
     @Override
@@ -95,33 +206,36 @@ final class HostedNode implements Node {
         return disk;
     }
 
-    private Path file(String name) {
+    Path file(String name) {
         return host.runDirectory().resolve(name);
     }
 
     @Override
     public String control(Duration limit, String... command) throws IOException {
-        return Shell.run(Stream.concat(Stream.of("/usr/bin/ovs-appctl", "--timeout=" + limit.toSeconds(), "-t", file("ctl").toString()),
-                Stream.of(command)).toList());
+        return run(Program.of("/usr/bin/ovs-appctl", "--timeout=" + limit.toSeconds(), "-t", deployment.target(this)).with(command));
     }
 
     @Override
     public String status() {
-        Process asked = process();
+        ProcessHandle asked = process();
         String status = Node.super.status();
         synchronized (this) {
-            isServing |= asked == process && isWanted && !isHeldDown && status.startsWith(OK + "\n");
+            isServing |= asked != null && asked.equals(process) && shouldRun() && status.startsWith(OK + "\n");
         }
         return status;
     }
 
-    private synchronized Process process() {
+    private synchronized ProcessHandle process() {
         return process;
     }
 
     @Override
     public synchronized boolean isServing() {
         return isServing;
+    }
+
+    synchronized boolean shouldRun() {
+        return isWanted && !isHeldDown;
     }
 
     /** Starts the process, now or as soon as a fault lets it. */
@@ -131,26 +245,14 @@ final class HostedNode implements Node {
             return;
         }
         reportCrash();
-        List<String> command = new ArrayList<>(host.prefix());
-        command.add(build.resolve("appliance/bin/understudy").toString());
-        command.addAll(arguments);
-        command.addAll(List.of("--unixctl=" + file("ctl"), "--log-file=" + file("log"), "-vconsole:off"));
-        ProcessBuilder builder = new ProcessBuilder(command).directory(host.runDirectory().toFile()).redirectInput(new File("/dev/null"))
-                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(file("console").toFile()));
-        builder.environment().putAll(disk.environment());
-        builder.environment().put("OVS_RUNDIR", host.runDirectory().toString());
-        builder.environment().put("OVS_LOGDIR", host.runDirectory().toString());
-        builder.environment().put("OVS_DBDIR", host.disk().toString());
-        if (isCrowded.getAsBoolean()) {
-            builder.environment().putIfAbsent("UNDERSTUDY_JVM_OPTIONS", "-XX:TieredStopAtLevel=1");
-        }
-        process = builder.start();
+        process = deployment.launch(this);
         startNs = System.nanoTime();
     }
 
     private void reportCrash() {
         if (isServing) {
-            violations.accept(new Violation(Check.PROCESS, this + " ended by itself with status " + process.exitValue()));
+            String status = child == null ? "" : " with status " + child.onExit().join().exitValue();
+            violations.accept(new Violation(Check.PROCESS, this + " ended by itself" + status));
         }
         isServing = false;
     }
@@ -164,22 +266,40 @@ final class HostedNode implements Node {
 
     /** Ends the process with the command "exit", or kills one that has not completed its start. */
     void stop() {
-        Process stopped;
+        ProcessHandle stopped;
         boolean mustObey;
+        destroy(supervisor);
         synchronized (this) {
             stopped = process;
             mustObey = isServing;
             isWanted = false;
             isServing = false;
         }
-        if (mustObey && !exits(stopped)) {
-            violations.accept(new Violation(Check.PROCESS, this + " did not end within " + EXIT_LIMIT_MS + " ms of the command exit"));
-            dumpThreads();
+        if (mustObey) {
+            requireEnd(stopped, this::acceptsExit, "the command exit");
         }
         destroy(stopped);
     }
 
-    private boolean exits(Process stopped) {
+    @Override
+    public void terminate() throws IOException {
+        ProcessHandle stopped = holdDown();
+        if (stopped != null && stopped.isAlive()) {
+            deployment.requestStop(this, stopped);
+            requireEnd(stopped, () -> true, "the request to stop");
+            destroy(stopped);
+        }
+    }
+
+    private void requireEnd(ProcessHandle stopped, BooleanSupplier request, String description) {
+        if (!exits(stopped, request)) {
+            violations.accept(new Violation(Check.PROCESS, this + " did not end within " + EXIT_LIMIT_MS + " ms of " + description));
+            dumpThreads();
+        }
+    }
+
+    /** Repeats the request until it is accepted. */
+    private boolean exits(ProcessHandle stopped, BooleanSupplier request) {
         boolean isAccepted = false;
         for (long sinceNs = System.nanoTime(); stopped.isAlive(); Waiting.pause(POLL_INTERVAL_MS)) {
             if (isPaused) {
@@ -187,7 +307,7 @@ final class HostedNode implements Node {
             } else if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNs) > EXIT_LIMIT_MS) {
                 return false;
             } else if (!isAccepted) {
-                isAccepted = acceptsExit();
+                isAccepted = request.getAsBoolean();
             }
         }
         return true;
@@ -202,15 +322,16 @@ final class HostedNode implements Node {
         }
     }
 
-    private static void destroy(Process ended) {
+    private static void destroy(ProcessHandle ended) {
         if (ended != null) {
-            ended.destroyForcibly().onExit().join();
+            ended.destroyForcibly();
+            Waiting.until("the end of process " + ended, () -> !ended.isAlive());
         }
     }
 
     /** Saves the stacks of all threads to the file "threads", if the process is still able to report them. */
     void dumpThreads() {
-        Process running = process();
+        ProcessHandle running = process();
         if (running != null && running.isAlive()) {
             try {
                 String jstack = Path.of(System.getProperty("java.home"), "bin/jstack").toString();
@@ -227,14 +348,20 @@ final class HostedNode implements Node {
         Shell.run("sync", "--file-system", host.disk().toString());
     }
 
-    @Override
-    public synchronized void kill() {
+    private synchronized ProcessHandle holdDown() {
         isHeldDown = true;
         if (process != null && !process.isAlive()) {
             reportCrash();
         }
         isServing = false;
-        destroy(process);
+        return process;
+    }
+
+    @Override
+    public synchronized void kill() {
+        destroy(supervisor);
+        destroy(holdDown());
+        isPaused = false;
     }
 
     @Override
@@ -245,18 +372,24 @@ final class HostedNode implements Node {
     @Override
     public synchronized void cutPower() throws IOException {
         isServing = false;
-        isPowerOff = true;
-        host.cutPower();
+        if (!isPowerOff) {
+            isPowerOff = true;
+            host.cutPower();
+        }
         kill();
         disk.forget();
     }
 
-    @Override
-    public synchronized void revive() throws IOException {
+    synchronized void restorePower() throws IOException {
         if (isPowerOff) {
             host.restorePower();
         }
         isPowerOff = false;
+    }
+
+    @Override
+    public synchronized void revive() throws IOException {
+        restorePower();
         isHeldDown = false;
         if (isWanted) {
             start();
@@ -276,7 +409,7 @@ final class HostedNode implements Node {
     }
 
     private void signal(String signal) throws IOException {
-        Process target = process();
+        ProcessHandle target = process();
         try {
             if (target != null && target.isAlive()) {
                 Shell.run("/bin/kill", signal, Long.toString(target.pid()));
@@ -300,7 +433,7 @@ final class HostedNode implements Node {
     }
 
     @Override
-    public void reconnect() throws IOException {
+    public synchronized void reconnect() throws IOException {
         host.reconnect();
         inNamespace(PacketFilter.clear());
     }

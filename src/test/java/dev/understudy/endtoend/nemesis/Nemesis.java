@@ -34,11 +34,11 @@ public final class Nemesis {
         long endNs = System.nanoTime() + options.duration().toNanos();
         for (int round = 0; failedRounds.size() < FAILED_ROUND_LIMIT; round++) {
             Duration left = Duration.ofNanos(endNs - System.nanoTime());
-            if (isTimed ? left.isNegative() : round == options.deployments().size()) {
+            if (isTimed ? left.isNegative() : round >= options.rounds()) {
                 break;
             }
-            Deployment.Kind kind = options.deployments().get(round % options.deployments().size());
             long seed = options.seed() + round;
+            Deployment.Kind kind = options.deployments().get(Math.floorMod(seed, options.deployments().size()));
             System.out.println(Words.of(kind) + ", seed " + seed + "; again: " + options.replay(kind, seed));
             Duration duration = isTimed && left.compareTo(options.roundDuration()) < 0 ? left : options.roundDuration();
             List<String> failures = new Round(options, kind, seed, totals).run(duration);

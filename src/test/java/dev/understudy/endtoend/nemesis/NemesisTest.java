@@ -3,25 +3,25 @@ package dev.understudy.endtoend.nemesis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.understudy.support.MachineLock;
+import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.util.List;
-import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A short run of {@code make nemesis}, without Pacemaker. Needs root. */
+/** A short run of {@code make nemesis}, with its deadlines but without Pacemaker. Needs root. */
 @Tag("long")
 @Tag(MachineLock.ALONE)
 class NemesisTest {
-    private static final int ROUND_SECONDS = 25;
-
+    /** Each deployment gets another seed, so that clusters of different sizes meet different steps. */
     @ParameterizedTest
-    @EnumSource(value = Deployment.Kind.class, names = "PACEMAKER", mode = EnumSource.Mode.EXCLUDE)
-    void randomStepsViolateNothing(Deployment.Kind kind) throws IOException {
-        long seed = Long.getLong("seed", new Random().nextInt(Integer.MAX_VALUE));
-        System.out.printf("seed %d; again: mvn test -DexcludedGroups= -Dtest=NemesisTest -Dseed=%d%n", seed, seed);
-        Options options = Options.parse("--seed=" + (seed + kind.ordinal()), "--deployment=" + Words.of(kind), "--round-seconds=" + ROUND_SECONDS);
-        assertEquals(List.of(), Nemesis.run(options));
+    @CsvSource({"witness, 3, 0", "cluster3, 3, 1", "cluster2, 2, 3", "cluster5, 2, 4"})
+    void randomStepsViolateNothing(String deployment, int count, int seedOffset) throws IOException {
+        String actions = Stream.of(Action.values()).filter(action -> !action.isProcedure).map(Words::of).collect(Collectors.joining(","));
+        long seed = Seed.of(NemesisTest.class) + seedOffset;
+        assertEquals(List.of(), Nemesis.run(Options.parse("--seed=" + seed, "--deployment=" + deployment, "--count=" + count, "--actions=" + actions)));
     }
 }

@@ -38,13 +38,16 @@ interface Node {
     /** Kills the process. It may stay down until {@link #revive}. */
     void kill() throws IOException;
 
+    /** Asks the process to end, as a service manager does. It may stay down until {@link #revive}. */
+    void terminate() throws IOException;
+
     /** Ends the process, and keeps it down until {@link #revive}. */
     void takeDown() throws IOException;
 
     /** Cuts the power until {@link #revive}. Data that was not synced is lost. */
     void cutPower() throws IOException;
 
-    /** Undoes {@link #kill}, {@link #takeDown} and {@link #cutPower}. */
+    /** Undoes {@link #kill}, {@link #terminate}, {@link #takeDown} and {@link #cutPower}. */
     void revive() throws IOException;
 
     void pause() throws IOException;

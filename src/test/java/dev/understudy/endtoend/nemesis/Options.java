@@ -3,10 +3,11 @@ package dev.understudy.endtoend.nemesis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -16,48 +17,78 @@ import java.util.stream.Stream;
  * The command line of the nemesis. {@link #USAGE} describes the fields.
  *
  * @param from equal to {@code build} if there is no upgrade
+ * @param other equal to {@code build} if builds are not mixed
+ * @param count 0 if the time ends a round
+ * @param steps empty, or beginning with the first start
+ * @param given the options as they were written
  */
-record Options(long seed, Duration duration, Duration roundDuration, List<Deployment.Kind> deployments, Path build, Path from, List<String> steps,
-        List<Action> actions, List<Fault> faults) {
+record Options(long seed, Duration duration, long rounds, Duration roundDuration, long count, List<Deployment.Kind> deployments, Path build, Path from,
+        Path other, List<String> steps, List<Action> actions, List<Fault> faults, long faultsPerStep, Duration deadline, boolean audits,
+        Map<String, String> given) {
     static final String USAGE = """
             usage: nemesis [OPTION...]
               --seed=NUMBER           of the first round; each later round takes the next number (default: random)
-              --minutes=NUMBER        run rounds for this long (default: one round for each deployment)
+              --minutes=NUMBER        run rounds for this long
+              --rounds=NUMBER         or run this many (default: one for each deployment)
               --round-seconds=NUMBER  start no step after this time in a round (default 180); upgrades are always completed
-              --deployment=NAME,...   %s (default: all)
+              --count=NUMBER          or draw this many steps, which the seed alone determines
+              --deployment=NAME,...   the seed of a round selects one of these (default: all)
               --build=DIRECTORY       the built checkout under test (default: this one)
               --from=DIRECTORY        start on this earlier built checkout, and upgrade one server at a time
+              --other=DIRECTORY       move servers back and forth between this built checkout and the one under test
               --actions=ACTION,...    draw only these actions (default: all)
               --faults=FAULT,...      draw only these faults (default: all)
-              --steps=STEP,...        run these steps instead of random ones; a step is ACTION:FAULT[:TARGET[:OFFSET_MS]]
+              --faults-per-step=NUMBER  overlap up to this many faults other than disk faults (default 1)
+              --steps=STEP,...        run these steps instead of random ones
+              --deadline=SECONDS      for recovery and failover (default 15)
+              --audit                 also check HTTP probes and exit statuses, and that commands without a fault succeed
             An option with an empty value is ignored.
+            A step is ACTION[:FAULT[:TARGET[:OFFSET_MS[:DURATION_MS]]]]. Each further fault follows after a plus sign.
+            deployments: %s
             actions: %s
             faults:  %s
             targets: %s
             OFFSET_MS is the time from the action to the fault. It is negative if the fault comes first.
             """.formatted(Words.all(Deployment.Kind.class), Words.all(Action.class), Words.all(Fault.class), Words.all(Target.class));
     private static final long ROUND_SECONDS = 180;
-    private static final Pattern OPTION = Pattern.compile("--(seed|minutes|round-seconds|deployment|build|from|actions|faults|steps)=(.*)");
+    private static final long DEADLINE_SECONDS = 15;
+    private static final Pattern OPTION = Pattern.compile(
+            "--(seed|minutes|rounds|round-seconds|count|deployment|build|from|other|actions|faults|faults-per-step|steps|deadline)=(.*)");
+    private static final String AUDIT = "--audit";
 
     /** @throws IllegalArgumentException if the command line is wrong */
     static Options parse(String... arguments) {
-        Map<String, String> given = new HashMap<>();
+        Map<String, String> given = new TreeMap<>();
         for (String argument : arguments) {
             Matcher option = OPTION.matcher(argument);
-            if (!option.matches()) {
+            if (!option.matches() && !argument.equals(AUDIT)) {
                 throw new IllegalArgumentException("unknown option " + argument);
             }
-            if (!option.group(2).isEmpty()) {
+            if (option.matches() && !option.group(2).isEmpty()) {
                 given.put(option.group(1), option.group(2));
             }
         }
         Path build = checkout(given.getOrDefault("build", ""));
-        List<String> steps = given.containsKey("steps") ? List.of(given.get("steps").split(",")) : List.of();
-        steps.forEach(step -> Step.parse(step, new Random()));
+        List<Deployment.Kind> deployments = constants(Deployment.Kind.class, given.get("deployment"));
         return new Options(number(given.get("seed"), new Random().nextInt(Integer.MAX_VALUE)), Duration.ofMinutes(number(given.get("minutes"), 0)),
-                Duration.ofSeconds(number(given.get("round-seconds"), ROUND_SECONDS)), constants(Deployment.Kind.class, given.get("deployment")), build,
-                given.containsKey("from") ? checkout(given.get("from")) : build, steps, constants(Action.class, given.get("actions")),
-                constants(Fault.class, given.get("faults")));
+                number(given.get("rounds"), deployments.size()), Duration.ofSeconds(number(given.get("round-seconds"), ROUND_SECONDS)),
+                number(given.get("count"), 0), deployments, build, checkout(given.getOrDefault("from", build.toString())),
+                checkout(given.getOrDefault("other", build.toString())), given.containsKey("steps") ? parseSteps(given.get("steps")) : List.of(),
+                constants(Action.class, given.get("actions")), constants(Fault.class, given.get("faults")), number(given.get("faults-per-step"), 1),
+                Duration.ofSeconds(number(given.get("deadline"), DEADLINE_SECONDS)), List.of(arguments).contains(AUDIT), given);
+    }
+
+    private static List<String> parseSteps(String text) {
+        List<String> steps = List.of((text.startsWith("begin") ? text : "begin," + text).split(","));
+        Situation situation = Situation.NEW;
+        for (String step : steps) {
+            Action action = Step.parse(step, new Random()).action();
+            if (action.before != situation) {
+                throw new IllegalArgumentException("'" + step + "' needs the situation " + Words.of(action.before) + ", not " + Words.of(situation));
+            }
+            situation = action.after;
+        }
+        return steps;
     }
 
     private static long number(String text, long otherwise) {
@@ -76,15 +107,14 @@ record Options(long seed, Duration duration, Duration roundDuration, List<Deploy
         return path;
     }
 
-    private static <E extends Enum<E>> String restriction(String option, List<E> chosen, E[] all) {
-        return chosen.equals(List.of(all)) ? "" : " --" + option + "=" + chosen.stream().map(Words::of).collect(Collectors.joining(","));
+    boolean mixesBuilds() {
+        return !other.equals(build);
     }
 
     /** The command that runs one round again. */
     String replay(Deployment.Kind kind, long roundSeed) {
-        return "src/test/bin/nemesis --seed=" + roundSeed + " --deployment=" + Words.of(kind) + " --build=" + build
-                + (from.equals(build) ? "" : " --from=" + from)
-                + restriction("actions", actions, Action.values()) + restriction("faults", faults, Fault.values())
-                + (steps.isEmpty() ? " --round-seconds=" + roundDuration.toSeconds() : " --steps=" + String.join(",", steps));
+        return "src/test/bin/nemesis --seed=" + roundSeed + " --deployment=" + Words.of(kind) + (audits ? " " + AUDIT : "")
+                + given.keySet().stream().filter(name -> !Set.of("seed", "deployment", "minutes", "rounds").contains(name))
+                        .map(name -> " --" + name + "=" + given.get(name)).collect(Collectors.joining());
     }
 }

@@ -33,10 +33,10 @@ final class PacemakerDeployment implements Deployment {
     }
 
     @Override
-    public void start() throws IOException {
-        lab = new Lab("nemesis-" + ProcessHandle.current().pid(), 2, List.of("--quorum-device", "--checkout=" + setup.firstBuild()));
+    public void start(Action beginning) throws IOException {
+        lab = new Lab("nemesis-" + ProcessHandle.current().pid(), 2, List.of("--quorum-device", "--checkout=" + setup.options().from()));
         nodes.addAll(List.of(new PacemakerNode(lab, 1), new PacemakerNode(lab, 2)));
-        if (!setup.firstBuild().equals(setup.build())) {
+        if (!setup.options().from().equals(setup.options().build())) {
             oldNodes.addAll(nodes);
         }
         Files.writeString(lab.directory().resolve("nemesis.ovsschema"), Queries.schema(0));
@@ -54,18 +54,13 @@ final class PacemakerDeployment implements Deployment {
     }
 
     @Override
-    public boolean clientsNeedLeader() {
-        return true;
-    }
-
-    @Override
     public boolean hasOldNodes() {
         return !oldNodes.isEmpty();
     }
 
     @Override
     public List<Action> actions() {
-        return List.of(Action.NONE, Action.SWITCHOVER, Action.COMPACT, Action.CONVERT, Action.RESTART);
+        return List.of(Action.BEGIN, Action.NONE, Action.SWITCHOVER, Action.COMPACT, Action.CONVERT, Action.RESTART);
     }
 
     /** A move bans the active node, so Pacemaker has no choice left if the other one is the victim. */
@@ -91,14 +86,14 @@ final class PacemakerDeployment implements Deployment {
                 return "restarted " + node;
             };
             case UPGRADE -> upgrade(nodes.stream().filter(node -> node != leader && oldNodes.contains(node)).findFirst().orElse((PacemakerNode) leader));
-            default -> throw new IllegalArgumentException("a pair has no action " + Words.of(action));
+            default -> throw new IllegalArgumentException("this deployment has no action " + Words.of(action));
         };
     }
 
     /** The agent is upgraded with the server, so the node is rebooted. The fault overlaps its return. */
     private Operation upgrade(PacemakerNode node) throws IOException {
         lab.run("shutdown", node.toString());
-        lab.run("install", node.toString(), setup.build().toString());
+        lab.run("install", node.toString(), setup.options().build().toString());
         lab.run("boot", node.toString());
         oldNodes.remove(node);
         return _ -> "upgraded " + node;

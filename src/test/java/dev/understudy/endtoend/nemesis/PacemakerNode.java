@@ -87,6 +87,11 @@ final class PacemakerNode implements Node {
     }
 
     @Override
+    public void terminate() {
+        signal("TERM");
+    }
+
+    @Override
     public synchronized void takeDown() throws IOException {
         isHeldDown = true;
         lab.run("standby", toString());

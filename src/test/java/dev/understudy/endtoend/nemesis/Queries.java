@@ -1,8 +1,11 @@
 package dev.understudy.endtoend.nemesis;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.understudy.support.Json;
 import dev.understudy.support.pair.Client;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +15,9 @@ import java.util.stream.IntStream;
 
 /** The database of the workload: its schema, and the requests that read and change it. */
 final class Queries {
-    static final String DATABASE = "Nemesis";
+    static final String DATABASE = "OVN_Northbound";
     static final String LOCK = "fence";
+    private static final Path NORTHBOUND_SCHEMA = Path.of("/usr/share/ovn/ovn-nb.ovsschema");
     /** Large enough that cluster members send the entry in pieces. */
     private static final int BLOB_BYTES = 1_300_000;
     private static final String SELECT_STATE = "{'op':'select','table':'State','where':[],'columns':['n','last','sum']},"
@@ -29,15 +33,18 @@ final class Queries {
         }
     }
 
-    /** Each version has a column of its own, so that a conversion has something to do. */
-    static String schema(int version) {
-        return """
-                {'name':'%s','version':'1.0.%d','tables':{
-                  'State':{'maxRows':1,'columns':{'n':{'type':'integer'},'last':{'type':'integer'},'sum':{'type':'integer'}}},
-                  'Key':{'columns':{'key':{'type':'integer'},'value':{'type':'integer'}}},
-                  'Entry':{'columns':{'write':{'type':'integer'},'unused%d':{'type':'integer'}}},
-                  'Blob':{'columns':{'text':{'type':'string'}}}}}
-                """.formatted(DATABASE, version, version).replace('\'', '"');
+    /** Adds the workload's tables to OVN's, which ovn-ctl needs. Each version has a column of its own, so that a conversion has something to do. */
+    static String schema(int version) throws IOException {
+        ObjectNode tables = (ObjectNode) Json.of("""
+                {'State':{'maxRows':1,'columns':{'n':{'type':'integer'},'last':{'type':'integer'},'sum':{'type':'integer'}}},
+                 'Key':{'columns':{'key':{'type':'integer'},'value':{'type':'integer'}}},
+                 'Entry':{'columns':{'write':{'type':'integer'},'unused%d':{'type':'integer'}}},
+                 'Blob':{'columns':{'text':{'type':'string'}}}}
+                """.formatted(version));
+        tables.forEach(table -> ((ObjectNode) table).put("isRoot", true));
+        ObjectNode schema = (ObjectNode) Json.parse(Files.readString(NORTHBOUND_SCHEMA));
+        ((ObjectNode) schema.get("tables")).setAll(tables);
+        return schema.put("version", "1.0." + version).toString();
     }
 
     private static String transaction(String operations) {

@@ -6,12 +6,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Waits until a deployment is healthy: writes are acknowledged, the membership is settled, all nodes are ok, and servers and monitors have caught up. */
+/**
+ * Waits until a deployment has settled in a situation. With all servers running, that means that writes are acknowledged, the membership is settled, all nodes
+ * are ok, and servers and monitors have caught up.
+ */
 final class Recovery {
-    static final Duration LIMIT = Duration.ofSeconds(15);
+    static final Duration START_LIMIT = Duration.ofSeconds(90);
     private static final long POLL_INTERVAL_MS = 200;
     /** A health check can pass just before a queued membership change or a late election starts, so it has to pass again this much later. */
     private static final long CONFIRMATION_MS = 500;
@@ -28,35 +33,68 @@ final class Recovery {
         hasWritten = history.newWriteAcknowledged();
     }
 
-    /** Returns the time to recovery in milliseconds. Reports a violation if a check that starts after the limit still fails. */
-    static long await(Deployment deployment, History history, Duration limit, Consumer<Violation> violations) {
-        Recovery recovery = new Recovery(deployment, history);
-        long startMs = history.nowMs();
-        while (true) {
-            long elapsedMs = history.nowMs() - startMs;
-            List<String> problems = recovery.problems();
+    /** Waits for a condition that has no deadline to meet. It polls slowly, because each attempt takes CPU time from servers that are starting. */
+    static void poll(String description, Callable<Boolean> condition) {
+        Waiting.until(START_LIMIT, () -> {
+            Waiting.pause(POLL_INTERVAL_MS / 2);
+            return condition.call();
+        }, () -> description);
+    }
+
+    /** Returns the time to recovery in milliseconds, or nothing after it has reported a violation. */
+    static OptionalLong await(Deployment deployment, Deployment.Setup setup, Situation situation, Duration limit) {
+        Recovery recovery = new Recovery(deployment, setup.history());
+        OptionalLong elapsedMs = situation == Situation.WHOLE ? retry(setup, limit, Check.RECOVERY, "healthy", recovery::confirmedProblems)
+                : OptionalLong.of(0);
+        if (elapsedMs.isPresent() && deployment instanceof HostedDeployment hosted) {
+            StatusChecker checker = new StatusChecker(hosted, situation);
+            Supplier<List<String>> problems = () -> {
+                if (situation != Situation.WHOLE) {
+                    // The service manager keeps working, but missing members are expected.
+                    recovery.reconcile();
+                }
+                return checker.problems();
+            };
+            if (retry(setup, limit, Check.STATUS, Words.of(situation), problems).isEmpty()) {
+                return OptionalLong.empty();
+            }
+        }
+        return elapsedMs;
+    }
+
+    /** Reports a violation if an attempt that starts after the limit still finds problems. */
+    private static OptionalLong retry(Deployment.Setup setup, Duration limit, Check check, String expected, Supplier<List<String>> attempt) {
+        for (long startMs = setup.history().nowMs();; Waiting.pause(POLL_INTERVAL_MS)) {
+            long elapsedMs = setup.history().nowMs() - startMs;
+            List<String> problems = attempt.get();
             if (problems.isEmpty()) {
-                Waiting.pause(CONFIRMATION_MS);
-                problems = recovery.problems();
+                return OptionalLong.of(elapsedMs);
+            } else if (elapsedMs > limit.toMillis()) {
+                setup.violations().accept(new Violation(check, "not " + expected + " after " + elapsedMs + " ms:\n" + String.join("\n", problems)));
+                return OptionalLong.empty();
             }
-            if (problems.isEmpty()) {
-                return elapsedMs;
-            }
-            if (elapsedMs > limit.toMillis()) {
-                violations.accept(new Violation(Check.RECOVERY, "not healthy after " + elapsedMs + " ms without a fault:\n" + String.join("\n", problems)));
-                return elapsedMs;
-            }
-            Waiting.pause(POLL_INTERVAL_MS);
+        }
+    }
+
+    private List<String> confirmedProblems() {
+        List<String> problems = problems();
+        if (!problems.isEmpty()) {
+            return problems;
+        }
+        Waiting.pause(CONFIRMATION_MS);
+        return problems();
+    }
+
+    private List<String> reconcile() {
+        try {
+            return deployment.reconcile();
+        } catch (IOException e) {
+            return List.of(e.getMessage());
         }
     }
 
     private List<String> problems() {
-        List<String> problems = new ArrayList<>();
-        try {
-            problems.addAll(deployment.reconcile());
-        } catch (IOException e) {
-            problems.add(e.getMessage());
-        }
+        List<String> problems = new ArrayList<>(reconcile());
         for (Node node : deployment.nodes()) {
             String status = node.status();
             if (!status.startsWith(Node.OK + "\n")) {

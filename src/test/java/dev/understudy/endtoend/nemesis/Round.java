@@ -17,10 +17,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One deployment from its start to its end: steps under load, each followed by recovery and a check of the history. It ends at the first violation. */
 final class Round {
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration DUMP_LIMIT = Duration.ofSeconds(30);
 
     private final Options options;
@@ -48,11 +48,13 @@ final class Round {
     List<String> run(Duration duration) throws IOException {
         Path directory = Files.createTempDirectory("nemesis");
         List<String> failures = new ArrayList<>();
-        try (Deployment deployment = Deployment.of(kind, new Deployment.Setup(directory, options.from(), options.build(), history, violations::add))) {
+        Deployment.Setup setup = new Deployment.Setup(directory, options, history, violations::add);
+        try (Deployment deployment = Deployment.of(kind, setup)) {
             try {
-                deployment.start();
-                deployment.asClient(() -> play(deployment, duration));
-            } catch (IOException | RuntimeException e) {
+                Planner planner = new Planner(options, deployment, new Random(random.nextLong()));
+                deployment.start(announce(planner.next(true).orElseThrow(), deployment));
+                deployment.asClient(() -> play(deployment, setup, planner, duration));
+            } catch (IOException | RuntimeException | AssertionError e) {
                 e.printStackTrace(System.out);
                 failures.add("the round could not continue: " + e);
             }
@@ -77,14 +79,14 @@ final class Round {
         return failures;
     }
 
-    private Void play(Deployment deployment, Duration duration) throws IOException {
+    private Void play(Deployment deployment, Deployment.Setup setup, Planner planner, Duration duration) throws IOException {
         try (Workload workload = new Workload(deployment, history)) {
             workload.start(random);
             history.note("the clock of this round started at " + Instant.now().minusMillis(history.nowMs()).truncatedTo(ChronoUnit.MILLIS));
-            Recovery.await(deployment, history, START_LIMIT, violations::add);
+            Recovery.await(deployment, setup, Situation.WHOLE, Recovery.START_LIMIT);
             try (HealthSampler _ = new HealthSampler(deployment, history)) {
-                while (isClean() && hasNextStep(deployment, duration)) {
-                    runStep(deployment, workload);
+                while (isClean() && planner.next(history.nowMs() < duration.toMillis()).orElse(null) instanceof Step step) {
+                    runStep(deployment, setup, workload, step);
                 }
             }
         }
@@ -97,28 +99,36 @@ final class Round {
         return null;
     }
 
-    private boolean hasNextStep(Deployment deployment, Duration duration) {
-        return options.steps().isEmpty() ? deployment.hasOldNodes() || history.nowMs() < duration.toMillis() : steps.size() < options.steps().size();
+    private Action announce(Step step, Deployment deployment) {
+        history.note("step " + steps.size() + ": " + step + (steps.isEmpty() ? "" : " with " + deployment.nodes()));
+        steps.add(step);
+        if (step.action().isProcedure && !deployment.actions().contains(step.action())) {
+            throw new IllegalArgumentException("this deployment has no action " + step);
+        }
+        return step.action();
     }
 
-    private void runStep(Deployment deployment, Workload workload) throws IOException {
-        // Each step has a generator of its own, so that a different outcome of one step changes the later ones as little as possible.
+    private void runStep(Deployment deployment, Deployment.Setup setup, Workload workload, Step step) throws IOException {
         Random stepRandom = new Random(random.nextLong());
-        Step step = options.steps().isEmpty() ? Planner.next(deployment, options.actions(), options.faults(), stepRandom)
-                : Step.parse(options.steps().get(steps.size()), stepRandom);
-        steps.add(step);
-        deployment.prepareStep();
-        history.note("step " + steps.size() + ": " + step + " with " + deployment.nodes());
-        StepRunner runner = new StepRunner(deployment, history, violations::add, step, stepRandom);
-        runner.run(workload);
+        Action action = announce(step, deployment);
+        if (action.before == Situation.WHOLE) {
+            deployment.prepareStep();
+        }
+        if (action.isProcedure) {
+            new Procedures((HostedDeployment) deployment, workload, stepRandom).perform(action);
+        } else {
+            StepRunner runner = new StepRunner(deployment, setup, step, stepRandom);
+            runner.run(workload);
+            if (runner.hungLeaderPauseMs() > 0) {
+                totals.addHungDiskPause(kind, runner.hungLeaderPauseMs());
+            }
+        }
         nodesSeen.addAll(deployment.nodes());
         deployment.awaitMachines();
-        long recoveryMs = Recovery.await(deployment, history, Recovery.LIMIT, violations::add);
-        history.note("  " + recoveryMs + " ms of recovery");
-        totals.addStep(recoveryMs);
-        if (runner.hungLeaderPauseMs() > 0) {
-            totals.addHungDiskPause(kind, runner.hungLeaderPauseMs());
-        }
+        Recovery.await(deployment, setup, action.after, options.deadline()).ifPresent(recoveryMs -> {
+            history.note("  " + recoveryMs + " ms of recovery");
+            totals.addStep(recoveryMs);
+        });
         workload.requireAlive();
     }
 
@@ -134,13 +144,16 @@ final class Round {
     /** A server that does not catch up in time is dumped as it is, and the checker names what it lacks. */
     private void dumpDatabases(Deployment deployment) throws IOException {
         long goal = deployment.servers().stream().mapToLong(Recovery::position).reduce(history.highestAcknowledged(), Math::max);
-        long endMs = history.nowMs() + Recovery.LIMIT.toMillis();
-        for (Node server : deployment.servers()) {
+        long endMs = history.nowMs() + options.deadline().toMillis();
+        // The first server is dumped again at the end, because the checker compares each dump with the one before.
+        for (Node server : Stream.concat(deployment.servers().stream(), deployment.servers().stream().limit(1)).toList()) {
             while (Recovery.position(server) < goal && history.nowMs() < endMs) {
                 Waiting.pause(Node.CONNECT_LIMIT.toMillis());
             }
             try (Client client = server.connect()) {
-                history.add(Queries.dump(server.toString(), client, DUMP_LIMIT));
+                Event.Dump dump = Queries.dump(server.toString(), client, DUMP_LIMIT);
+                history.add(dump);
+                goal = Math.max(goal, dump.state().n());
             }
         }
     }

@@ -18,6 +18,8 @@ final class SerialOrder {
     /** For each write, the highest position that any client had seen when the write started. */
     private final Map<Long, Long> floors = new HashMap<>();
     private final Map<Long, String> refusals = new HashMap<>();
+    private final Set<Long> discarded = new HashSet<>();
+    private Event.Dump previousDump;
     private long highest;
 
     /** @param check the property that is violated if this state was never committed */
@@ -61,6 +63,21 @@ final class SerialOrder {
         highest = Math.max(highest, state.n());
     }
 
+    /** Forgets the states after this one, which must itself be part of the order. */
+    void rollBack(State state) {
+        observe(state, Check.WRITES, "the forced promotion");
+        checkChain();
+        states.values().stream().filter(later -> later.state.n() > state.n()).forEach(later -> discarded.add(later.state.last()));
+        states.keySet().removeIf(n -> n > state.n());
+        positions.values().removeIf(n -> n > state.n());
+        highest = state.n();
+    }
+
+    void checkSaved(Set<Long> saved) {
+        discarded.stream().filter(write -> !saved.contains(write)).forEach(write -> report(Check.DISCARDS, "write " + write + " was discarded, but not saved"));
+        discarded.clear();
+    }
+
     /** Checks that neighbouring states follow from each other, and that no refused write has a position. */
     void checkChain() {
         states.forEach((n, sighting) -> {
@@ -96,6 +113,11 @@ final class SerialOrder {
                 || (seen != null && !seen.state.equals(state))) {
             report(Check.WRITES, dump.server() + " ends with " + state + ", which does not match its " + dump.writes().size() + " rows or the history");
         }
+        // A write without a reply may still commit between two dumps.
+        if (previousDump != null && !present.containsAll(previousDump.writes())) {
+            report(Check.WRITES, dump.server() + " lacks writes that " + previousDump.server() + " has");
+        }
+        previousDump = dump;
         if (!dump.isBlobIntact()) {
             report(Check.WRITES, dump.server() + " has a large value that no client wrote");
         }

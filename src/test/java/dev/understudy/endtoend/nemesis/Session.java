@@ -4,6 +4,8 @@ import dev.understudy.support.Json;
 import dev.understudy.support.pair.Client;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
 
@@ -23,7 +25,7 @@ final class Session implements AutoCloseable {
 
     /** @param patience how long the client waits for a reply before it gives up the connection */
     Session(String name, Node server, History history, Random random, Duration patience) throws IOException {
-        this.name = name + "@" + server;
+        this.name = name + "#" + history.nextConnection() + "@" + server;
         this.server = server;
         this.history = history;
         this.random = random;
@@ -74,12 +76,21 @@ final class Session implements AutoCloseable {
         grant = Event.UNFENCED;
     }
 
-    /** Writes once. Fails unless the write is acknowledged, and also if the server has reported that the lock was lost. */
-    void write() throws IOException {
-        boolean isLarge = random.nextInt(WRITES_PER_LARGE_WRITE) == 0;
-        long id = history.invoke(name, 1 + random.nextInt(ID_STRIDE_LIMIT));
-        client.send("transact", Queries.write(id, grant != Event.UNFENCED, isLarge));
-        Client.Reply reply = client.reply(patience);
+    /** Pipelines writes. Fails unless all are acknowledged, and also if the server has reported that the lock was lost. */
+    void write(int count) throws IOException {
+        Map<Long, Long> writesByRequest = new HashMap<>();
+        while (writesByRequest.size() < count) {
+            boolean isLarge = random.nextInt(WRITES_PER_LARGE_WRITE) == 0;
+            long id = history.invoke(name, 1 + random.nextInt(ID_STRIDE_LIMIT));
+            writesByRequest.put(client.send("transact", Queries.write(id, grant != Event.UNFENCED, isLarge)), id);
+        }
+        while (!writesByRequest.isEmpty()) {
+            Client.Reply reply = client.reply(patience);
+            recordOutcome(writesByRequest.remove(reply.id()), reply);
+        }
+    }
+
+    private void recordOutcome(long id, Client.Reply reply) throws IOException {
         if (!reply.committed()) {
             String error = String.valueOf(reply.error() != null ? reply.error() : reply.result());
             // The manual allows a canceled write to have happened.

@@ -1,40 +1,38 @@
 package dev.understudy.endtoend.nemesis;
 
+import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * An action that overlaps a fault. Its text form is ACTION:FAULT[:TARGET[:OFFSET_MS]].
+ * An action and the faults that overlap it. Its text form is ACTION[:INJECTION[+INJECTION]...].
  *
- * @param offsetMs how long after the start of the action the fault begins; negative if the fault comes first
+ * @param injections never empty: a step without a fault has one of {@link Fault#NONE}
  */
-record Step(Action action, Fault fault, Target target, int offsetMs) {
-    private static final int OFFSET_LIMIT_MS = 1_500;
-    /** Most actions take milliseconds, so half of the offsets are this small. */
-    private static final int CLOSE_OFFSET_LIMIT_MS = 100;
-    private static final int FIELD_LIMIT = 4;
-
-    /** Draws the offset at random. A slow disk matters only if it is slow during the action, so it always comes first. */
-    static Step of(Action action, Fault fault, Target target, Random random) {
-        int limitMs = random.nextBoolean() ? OFFSET_LIMIT_MS : CLOSE_OFFSET_LIMIT_MS;
-        return new Step(action, fault, target, random.nextInt(-limitMs, fault == Fault.SLOW ? 0 : limitMs));
+record Step(Action action, List<Injection> injections) {
+    Step {
+        if (action.isProcedure && injections.stream().anyMatch(injection -> injection.fault() != Fault.NONE)) {
+            throw new IllegalArgumentException(Words.of(action) + " cannot overlap a fault");
+        }
+        if (injections.size() > 1 && injections.stream().anyMatch(injection -> injection.fault().isDiskFault())) {
+            throw new IllegalArgumentException("a disk fault cannot overlap another fault");
+        }
     }
 
+    /** Draws the fields that the text leaves out. */
     static Step parse(String text, Random random) {
-        String[] fields = text.split(":");
-        if (fields.length < 2 || fields.length > FIELD_LIMIT) {
-            throw new IllegalArgumentException("'" + text + "' is not ACTION:FAULT[:TARGET[:OFFSET_MS]]");
-        }
-        Action action = Words.parse(Action.class, fields[0]);
-        Fault fault = Words.parse(Fault.class, fields[1]);
-        Target target = fields.length > 2 ? Words.parse(Target.class, fields[2]) : fault == Fault.DAMAGE ? Target.FOLLOWER : Target.ANY;
-        if (fault == Fault.DAMAGE && target != Target.FOLLOWER) {
-            throw new IllegalArgumentException("'" + text + "': only a follower can be damaged");
-        }
-        return fields.length == FIELD_LIMIT ? new Step(action, fault, target, Integer.parseInt(fields[3])) : of(action, fault, target, random);
+        String[] parts = text.split(":", 2);
+        return new Step(Words.parse(Action.class, parts[0]),
+                Stream.of((parts.length == 1 ? "none" : parts[1]).split("\\+")).map(part -> Injection.parse(part, random)).toList());
+    }
+
+    boolean hasFault() {
+        return injections.stream().anyMatch(injection -> injection.fault() != Fault.NONE);
     }
 
     @Override
     public String toString() {
-        return Words.of(action) + ":" + Words.of(fault) + ":" + Words.of(target) + ":" + offsetMs;
+        return Words.of(action) + (action.isProcedure ? "" : injections.stream().map(Injection::toString).collect(Collectors.joining("+", ":", "")));
     }
 }

@@ -1,21 +1,19 @@
 package dev.understudy.endtoend.nemesis;
 
+import dev.understudy.support.pair.Client;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/** Overlaps the action and the fault of one step, and checks the properties that must hold while the fault lasts. */
+/** Overlaps the action and the faults of one step, and checks the properties that must hold while a fault lasts. */
 final class StepRunner {
-    private static final long FAILOVER_LIMIT_MS = 15_000;
-    private static final int FAULT_MIN_MS = 500;
-    private static final int FAULT_LIMIT_MS = 7_000;
-    /** Longer than a server waits before it calls its disk stalled. */
-    private static final int SICK_DISK_MIN_MS = 3_000;
     /** Long enough for several changes of leader. */
     private static final int ALL_SLOW_MS = 12_000;
     /** Writes count as flowing if the last acknowledgement is no older than this. */
@@ -27,16 +25,18 @@ final class StepRunner {
     private static final int ACTION_LEADER_CHANGE_LIMIT = 2;
 
     private final Deployment deployment;
+    private final Deployment.Setup setup;
     private final History history;
     private final Consumer<Violation> violations;
     private final Step step;
     private final Random random;
     private long hungLeaderPauseMs;
 
-    StepRunner(Deployment deployment, History history, Consumer<Violation> violations, Step step, Random random) {
+    StepRunner(Deployment deployment, Deployment.Setup setup, Step step, Random random) {
         this.deployment = deployment;
-        this.history = history;
-        this.violations = violations;
+        this.setup = setup;
+        history = setup.history();
+        violations = setup.violations();
         this.step = step;
         this.random = random;
     }
@@ -46,72 +46,106 @@ final class StepRunner {
         return hungLeaderPauseMs;
     }
 
-    /** Returns when the action has ended and the fault has healed. */
+    /** Returns when the action has ended and all faults have healed. */
     void run(Workload workload) throws IOException {
-        boolean canSpareVictim = step.target() != Target.ALL && deployment.canSpareOne(step.action());
+        Injection first = step.injections().getFirst();
+        boolean canSpareVictim = first.target() != Target.ALL && deployment.canSpareOne(step.action());
         Deployment.Operation operation = deployment.prepare(step.action(), awaitLeader(), workload, random);
         Node leader = awaitLeader();
-        List<Node> victims = victims(leader);
-        Node subject = step.fault().isDiskFault() || random.nextBoolean() ? Planner.pick(victims, random) : Planner.pick(deployment.nodes(), random);
-        CompletableFuture<Void> action = CompletableFuture.runAsync(() -> perform(operation, subject, workload),
-                task -> Thread.ofPlatform().daemon().start(task));
-        try {
-            Waiting.pause(Math.max(0, step.offsetMs() + Workload.BURST_LEAD_MS));
-            if (step.fault() != Fault.NONE) {
-                history.note("  " + Words.of(step.fault()) + " on " + victims + "; the leader was " + leader);
-                for (Node victim : victims) {
-                    step.fault().inject(victim);
-                }
-                holdFault(victims.getFirst(), leader, canSpareVictim, action);
+        List<List<Node>> victims = step.injections().stream().map(injection -> victims(injection.target(), leader)).toList();
+        Node subject = Planner.pick(first.fault().isDiskFault() || random.nextBoolean() ? victims.getFirst() : deployment.nodes(), random);
+        int actionMs = step.injections().stream().mapToInt(injection -> -injection.offsetMs()).reduce(Workload.BURST_LEAD_MS, Math::max);
+        CompletableFuture<Void> action = after(actionMs - Workload.BURST_LEAD_MS, () -> perform(operation, subject, workload));
+        List<CompletableFuture<Void>> tasks = new ArrayList<>(List.of(action));
+        for (int i = 0; i < victims.size(); i++) {
+            Injection injection = step.injections().get(i);
+            List<Node> nodes = victims.get(i);
+            if (injection.fault() != Fault.NONE) {
+                tasks.add(after(actionMs + injection.offsetMs(), () -> {
+                    history.note("  " + Words.of(injection.fault()) + " on " + nodes + "; the leader was " + leader);
+                    withFault(injection.fault(), nodes, () -> holdFault(injection, nodes.getFirst(), leader, canSpareVictim, action));
+                }));
             }
+        }
+        CompletableFuture.allOf(tasks.toArray(CompletableFuture<?>[]::new)).join();
+    }
+
+    /** Uses a new thread, which inherits the caller's network namespace. */
+    private static CompletableFuture<Void> after(int delayMs, Work work) {
+        return CompletableFuture.runAsync(() -> {
+            Waiting.pause(delayMs);
+            try {
+                work.run();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }, task -> Thread.ofPlatform().daemon().start(task));
+    }
+
+    private void withFault(Fault fault, List<Node> victims, Work work) throws IOException {
+        try {
+            if (fault == Fault.POWER_CUT && victims.size() > 1 && deployment instanceof HostedDeployment) {
+                // Cutting the power takes a while, in which the remaining servers would sync what they hold.
+                for (Node victim : victims) {
+                    victim.pause();
+                }
+            }
+            for (Node victim : victims) {
+                fault.inject(victim);
+            }
+            work.run();
         } finally {
             for (Node victim : victims) {
-                step.fault().heal(victim);
+                fault.heal(victim);
             }
-            action.join();
         }
     }
 
     private Node awaitLeader() {
         AtomicReference<Node> leader = new AtomicReference<>();
-        Waiting.until(Recovery.LIMIT, () -> leader.updateAndGet(_ -> deployment.leader().orElse(null)) != null, () -> "a leader at the start of a step");
+        Waiting.until(setup.options().deadline(), () -> leader.updateAndGet(_ -> deployment.leader().orElse(null)) != null,
+                () -> "a leader at the start of a step");
         return leader.get();
     }
 
-    private List<Node> victims(Node leader) {
-        List<Node> candidates = switch (step.target()) {
+    private List<Node> victims(Target target, Node leader) {
+        List<Node> candidates = switch (target) {
             case LEADER -> List.of(leader);
             // A server that is about to join has no files to damage.
             case FOLLOWER -> deployment.servers().stream().filter(node -> node != leader && node.health().equals(Node.OK)).toList();
             case WITNESS -> deployment.nodes().stream().filter(node -> !deployment.servers().contains(node)).toList();
             case ANY, ALL -> deployment.nodes();
         };
-        if (candidates.isEmpty() && step.target() == Target.WITNESS) {
+        if (candidates.isEmpty() && target == Target.WITNESS) {
             throw new IllegalArgumentException("this deployment has no witness");
         }
-        return step.target() == Target.ALL ? candidates : List.of(candidates.isEmpty() ? leader : Planner.pick(candidates, random));
+        return target == Target.ALL ? candidates : List.of(candidates.isEmpty() ? leader : Planner.pick(candidates, random));
     }
 
     private void perform(Deployment.Operation operation, Node subject, Workload workload) {
-        Waiting.pause(Math.max(0, -step.offsetMs() - Workload.BURST_LEAD_MS));
         workload.burst();
         String result;
         try {
             result = operation.run(subject);
         } catch (IOException e) {
             result = "refused or unanswered: " + String.valueOf(e.getMessage()).replaceFirst("^.*ovs-appctl \\S+ -t \\S+ ", "");
+            boolean isRoutine = EnumSet.of(Action.SWITCHOVER, Action.COMPACT, Action.CONVERT).contains(step.action())
+                    || (step.action() == Action.TRANSFER_LEADERSHIP && deployment.canSpareOne(step.action()));
+            if (setup.options().audits() && isRoutine && !step.hasFault()) {
+                violations.accept(new Violation(Check.COMMANDS, result));
+            }
         }
         if (!result.isEmpty()) {
             history.note("  " + result.lines().findFirst().orElseThrow());
         }
     }
 
-    private void holdFault(Node victim, Node leader, boolean canSpareVictim, CompletableFuture<Void> action) throws IOException {
-        Fault fault = step.fault();
-        int durationMs = Math.max(0, -step.offsetMs()) + random.nextInt(fault.isDiskFault() ? SICK_DISK_MIN_MS : FAULT_MIN_MS, FAULT_LIMIT_MS);
+    private void holdFault(Injection injection, Node victim, Node leader, boolean canSpareVictim, CompletableFuture<Void> action) throws IOException {
+        Fault fault = injection.fault();
+        int durationMs = injection.durationMs();
         if (fault == Fault.DAMAGE) {
             damage(victim, action);
-        } else if ((fault == Fault.SLOW || fault == Fault.VERY_SLOW) && step.target() == Target.ALL) {
+        } else if ((fault == Fault.SLOW || fault == Fault.VERY_SLOW) && injection.target() == Target.ALL) {
             watchLeader(leader, fault == Fault.SLOW ? durationMs : ALL_SLOW_MS);
         } else if ((fault == Fault.HANG || fault == Fault.FAIL) && canSpareVictim) {
             long pauseMs = watchWrites(victim, durationMs);
@@ -119,6 +153,9 @@ final class StepRunner {
             hungLeaderPauseMs = fault == Fault.HANG && victim == leader ? pauseMs : 0;
         } else {
             Waiting.pause(durationMs);
+        }
+        if (fault == Fault.FULL && step.action() == Action.NONE) {
+            checkFullDisk(victim, leader);
         }
         if (fault == Fault.HANG) {
             // A restart has to end the process while its disk is still hung.
@@ -129,10 +166,24 @@ final class StepRunner {
         }
     }
 
+    private void checkFullDisk(Node victim, Node leader) {
+        if (victim == leader && !deployment.clientsNeedLeader()) {
+            // The file may have space reserved, so there is no deadline to meet.
+            Recovery.poll(victim + " reports in _Server that its full disk has disconnected it", () -> {
+                try (Client client = victim.connect()) {
+                    return !Queries.serverRow(client, Node.STATUS_LIMIT).isConnected();
+                }
+            });
+        }
+        if (setup.options().audits()) {
+            Recovery.await(deployment, setup, Situation.UNCERTAIN, setup.options().deadline());
+        }
+    }
+
     /** Damages the files only after the others have shown that they can do without them. */
     private void damage(Node victim, CompletableFuture<Void> action) throws IOException {
         action.join();
-        if (history.awaitNewWrite(Recovery.LIMIT)) {
+        if (history.awaitNewWrite(setup.options().deadline())) {
             history.note("  " + Damage.inflict(victim.database(), random));
         } else {
             history.note("  no damage, because the others take no writes without " + victim);
@@ -145,7 +196,7 @@ final class StepRunner {
         long longestMs = 0;
         for (long stalledMs = 0; history.nowMs() < endMs || stalledMs > FLOWING_LIMIT_MS; stalledMs = history.stalledMs()) {
             longestMs = Math.max(longestMs, stalledMs);
-            if (stalledMs > FAILOVER_LIMIT_MS) {
+            if (stalledMs > setup.options().deadline().toMillis()) {
                 violations.accept(new Violation(Check.FAILOVER, "no write for " + stalledMs + " ms, although only the disk of " + victim + " is faulty"));
                 break;
             }

@@ -22,10 +22,11 @@ final class Workload implements AutoCloseable {
     /** Longer than a cluster keeps the lock of a client whose server is lost. */
     private static final Duration LOCKER_PATIENCE = Duration.ofSeconds(7);
     private static final Duration READER_PATIENCE = Duration.ofSeconds(1);
-    private static final Duration START_LIMIT = Duration.ofSeconds(30);
     private static final int LOCKERS = 2;
     private static final int WRITES_PER_GRANT = 5;
     private static final int WRITES_PER_READ = 4;
+    private static final int PIPELINE_WRITES = 4;
+    private static final int TURNS_PER_PIPELINE = 8;
     private static final int REST_LIMIT_MS = 80;
     private static final int BURST_REST_LIMIT_MS = 4;
     private static final int BURST_MS = 400;
@@ -47,10 +48,6 @@ final class Workload implements AutoCloseable {
         void run(Session session, Random random) throws IOException;
     }
 
-    private interface Requests {
-        void send() throws IOException;
-    }
-
     Workload(Deployment deployment, History history) {
         this.deployment = deployment;
         this.history = history;
@@ -58,17 +55,29 @@ final class Workload implements AutoCloseable {
 
     /** Initializes the database and starts the clients. */
     void start(Random random) {
-        Waiting.until(START_LIMIT, () -> {
+        Recovery.poll("the first write", () -> {
             try (Client client = deployment.leader().orElseThrow(() -> new IOException("no leader")).connect()) {
                 return Queries.initialize(client, LOCKER_PATIENCE);
             }
-        }, () -> "the first write");
+        });
+        startWriters(random);
+        startReaders(random);
+    }
+
+    /** Also restarts the writers after {@link #close}. */
+    void startWriters(Random random) {
+        isStopped = false;
+        gate.drainPermits();
+        resumeWriters();
         for (int i = 0; i < WRITER_PATIENCE.size(); i++) {
             startClient("writer" + i, WRITER_PATIENCE.get(i), random.nextLong(), this::write);
         }
         for (int i = 0; i < LOCKERS; i++) {
             startClient("locker" + i, LOCKER_PATIENCE, random.nextLong(), this::writeUnderLock);
         }
+    }
+
+    void startReaders(Random random) {
         startClient("reader", READER_PATIENCE, random.nextLong(), this::read);
         for (String name : MONITORS) {
             Monitor monitor = new Monitor(name, history, deployment.clientsNeedLeader());
@@ -79,10 +88,10 @@ final class Workload implements AutoCloseable {
     private void startClient(String name, Duration patience, long seed, Script script) {
         threads.add(Thread.ofPlatform().name(name).daemon().start(() -> {
             Random random = new Random(seed);
-            for (int connection = 1; !isStopped; connection++) {
+            while (!isStopped) {
                 List<Node> servers = deployment.servers();
                 Node server = servers.get(random.nextInt(servers.size()));
-                try (Session session = new Session(name + "#" + connection, server, history, random, patience)) {
+                try (Session session = new Session(name, server, history, random, patience)) {
                     script.run(session, random);
                 } catch (IOException e) {
                     Waiting.pause(RECONNECT_PAUSE_MS);
@@ -95,10 +104,10 @@ final class Workload implements AutoCloseable {
     }
 
     /** Sends requests for a random time, with rests in between. */
-    private void repeat(Random random, Requests requests) throws IOException {
+    private void repeat(Random random, Work requests) throws IOException {
         long endMs = history.nowMs() + random.nextInt(CONNECTION_LIMIT_MS);
         while (!isStopped && history.nowMs() < endMs) {
-            requests.send();
+            requests.run();
             rest(random);
         }
     }
@@ -113,11 +122,11 @@ final class Workload implements AutoCloseable {
         Waiting.pause(BURST_LEAD_MS);
     }
 
-    private void throughGate(Requests requests) throws IOException {
+    private void throughGate(Work requests) throws IOException {
         gate.acquireUninterruptibly();
         try {
             if (!isStopped) {
-                requests.send();
+                requests.run();
             }
         } finally {
             gate.release();
@@ -127,7 +136,7 @@ final class Workload implements AutoCloseable {
     private void write(Session session, Random random) throws IOException {
         session.requireUsable(deployment.clientsNeedLeader());
         repeat(random, () -> {
-            throughGate(session::write);
+            throughGate(() -> session.write(random.nextInt(TURNS_PER_PIPELINE) == 0 ? PIPELINE_WRITES : 1));
             if (random.nextInt(WRITES_PER_READ) == 0) {
                 session.read();
             }
@@ -139,7 +148,7 @@ final class Workload implements AutoCloseable {
         repeat(random, () -> throughGate(() -> {
             session.lock(grants::incrementAndGet);
             for (int i = 0; i < WRITES_PER_GRANT; i++) {
-                session.write();
+                session.write(1);
                 rest(random);
             }
             session.unlock();

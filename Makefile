@@ -25,9 +25,9 @@ help:
 	@echo "make lab    build, then run a Pacemaker cluster of three nodes on this machine, as root, to look at and to break"
 	@echo "make bench-pacemaker  build, then measure such clusters through incidents, ours beside OVN's agent, as root (ROWS=, SERVERS=, ROUNDS=, SEED=)"
 	@echo "make simulate SEED=1 SEEDS=1000    play so many failovers with random faults; without SEEDS one, told in full"
-	@echo "make chaos SEED=1 SECONDS=60    build, then do what may befall a pair with a witness under writers, as root; nothing may be lost"
-	@echo "make chaos-cluster ROUNDS=1    build, then kill, stop and cut off the servers of a cluster, fill and damage their disks, under writers, as root"
-	@echo "make drill SEED=1 ROUNDS=10    build, then do to pairs what operators do to them, at random, under writers, as root; nothing may be lost"
+	@echo "make chaos SEED=1 SECONDS=60    a preset of the nemesis: overlapping faults on a pair with a witness"
+	@echo "make chaos-cluster ROUNDS=1    a preset of the nemesis: process, network, disk and power faults in turn on a cluster"
+	@echo "make drill SEED=1 ROUNDS=10    a preset of the nemesis: operator procedures, with each way to start servers (ACTS=, OTHER=)"
 	@echo "make nemesis SEED=1 MINUTES=120    build, then overlap operator actions with faults on pairs and clusters and check the history, as root"
 	@echo "make test-upgrade  as root: build earlier releases from git, then upgrade a cluster and a pair with a witness from them under writers"
 	@echo "make nemesis-reverts  as root: revert fixes one at a time, and check that the nemesis notices"
@@ -114,9 +114,11 @@ bench-pacemaker: build
 	@exec src/test/bin/bench-pacemaker --seed=$(if $(filter command line,$(origin SEED)),$(SEED)) --rows=$(ROWS) --servers=$(SERVERS) --rounds=$(ROUNDS) $(BENCH)
 
 chaos: build
+	@src/test/bin/install-packages
 	@exec src/test/bin/chaos $(SEED) $(SECONDS)
 
 chaos-cluster: build
+	@src/test/bin/install-packages
 	@exec src/test/bin/chaos-cluster $(ROUNDS)
 
 drill: build
@@ -128,21 +130,22 @@ nemesis: build
 	@exec src/test/bin/nemesis --seed=$(SEED) --minutes=$(if $(filter file,$(origin MINUTES)),$(if $(STEPS),0,120),$(MINUTES)) \
 		--deployment=$(DEPLOYMENT) --steps=$(STEPS) --actions=$(ACTIONS) --faults=$(FAULTS) --build=$(BUILD) --from=$(FROM)
 
-RELEASES = 4e3a6f4 47ce2de
+RELEASES = 4e3a6f4 47ce2de c25a4d6
 
-test-upgrade: build $(RELEASES:%=target/release-%/target/built)
+test-upgrade: build $(RELEASES:%=target/release-%/target/understudy.jar)
 	@src/test/bin/install-packages
 	for release in $(RELEASES); do \
 		src/test/bin/nemesis --seed=$(SEED) --from=target/release-$$release --deployment=cluster3,witness --round-seconds=0 || exit; \
 	done
 
-target/release-%/target/built:
+# Only the programs of an earlier release: no tests, and no ahead-of-time caches.
+target/release-%/target/understudy.jar:
 	rm -rf target/release-$*
 	mkdir -p target/release-$*
 	git archive --output=target/release-$*.tar $*
 	tar --extract --file=target/release-$*.tar --directory=target/release-$*
 	rm target/release-$*.tar
-	$(MAKE) -C target/release-$* build
+	cd target/release-$* && { $(MVN) -B -q process-classes || { rm -f target/understudy.jar; exit 1; }; }
 
 nemesis-reverts: build
 	@src/test/bin/install-packages

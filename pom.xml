@@ -235,7 +235,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- What the benchmarks and drills need besides, which src/test/bin runs from the compiled tests. -->
+            <!-- What the benchmarks and the nemesis need besides, which src/test/bin runs from the compiled tests. -->
             <id>test-jars</id>
             <phase>process-classes</phase>
             <goals>

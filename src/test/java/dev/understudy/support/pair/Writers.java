@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Clients that write without end, each on a thread with a connection of its own and some transactions in flight. One that is refused, disconnected or left
@@ -54,13 +53,8 @@ public final class Writers implements AutoCloseable {
         this(List.of(address), pen, numbers, count, firstNumber, 1, patience, restMs);
     }
 
-    /** Writers of something else, one transaction after the other. */
-    public Writers(List<InetSocketAddress> servers, Pen pen, int count, int firstNumber, Duration patience, long restMs) {
-        this(servers, pen, null, count, firstNumber, 1, patience, restMs);
-    }
-
     private Writers(List<InetSocketAddress> servers, Pen pen, ServerNumbers numbers, int count, int firstNumber, int inFlight, Duration patience, long restMs) {
-        this.servers = new CopyOnWriteArrayList<>(servers);
+        this.servers = List.copyOf(servers);
         this.pen = pen;
         this.numbers = numbers;
         this.inFlight = inFlight;
@@ -106,11 +100,6 @@ public final class Writers implements AutoCloseable {
                 writers.get(i).never = server;
             }
         }
-    }
-
-    /** From now on this server is reached at another address. */
-    public void move(int server, InetSocketAddress address) {
-        servers.set(server, address);
     }
 
     /** Whether each writer has had an answer. */

@@ -6,7 +6,7 @@
  * Open vSwitch's. {@link Writers} write all the while and keep a {@link Ledger} of every acknowledged write; a
  * {@link Round} does the harm, waits for the takeover, brings the lost server back, and compares what the survivor holds with the ledger.
  *
- * <p>The benchmark, the demonstration, the chaos and the tests of failover are made of this. It uses none of the product's own
+ * <p>The benchmark, the demonstration, the nemesis and the tests of failover are made of this. It uses none of the product's own
  * classes: a mistake there must not hide itself here. A power cut is real as far as the disk goes: the file system on a loop device is shut down by the kernel
  * without writing anything back, so what was not synced is gone when it is mounted again, as ext4's own crash tests do it.
  */

@@ -66,7 +66,7 @@ public final class Connection {
         this.name = name;
         this.reconnect = reconnect;
         this.owner = owner;
-        this.inbox = new Inbox(this, loops, new PendingEchoes(this, loop));
+        this.inbox = new Inbox(this, loops, new PendingEchoes(this, loop, tape.isLive()));
         this.probes = new ProbeTimer(this, loop, reconnect, tape.isLive());
         this.outbox = new Outbox(this, loop, inbox, probes, loops.limits().sendQueueBytes(),
                 tape.isLive() ? WireLimits.SEND_QUEUE_HIGH_BYTES : Long.MAX_VALUE);

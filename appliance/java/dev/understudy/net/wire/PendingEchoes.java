@@ -15,11 +15,14 @@ final class PendingEchoes {
     private final Connection connection;
     private final IoLoop loop;
     private final ArrayDeque<Echo> waiting = new ArrayDeque<>(0);
+    private final boolean mayOvertake;
     private boolean timed;
 
-    PendingEchoes(Connection connection, IoLoop loop) {
+    /** @param mayOvertake false while recording or replaying, when the order of replies must not depend on time */
+    PendingEchoes(Connection connection, IoLoop loop, boolean mayOvertake) {
         this.connection = connection;
         this.loop = loop;
+        this.mayOvertake = mayOvertake;
     }
 
     /** One request; run when it is its turn. */
@@ -56,7 +59,7 @@ final class PendingEchoes {
 
     /** Sees to it that a request is answered in time, if it is not yet. */
     void watch(Echo echo) {
-        if (!echo.answered) {
+        if (mayOvertake && !echo.answered) {
             waiting.add(echo);
             lookInTime();
         }

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Seed;
 import dev.understudy.support.ServerKind;
+import dev.understudy.support.pair.SickDisk;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -23,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -52,6 +55,7 @@ class RecordAndReplayTest {
     @TempDir
     Path directory;
     private final List<Process> started = new ArrayList<>();
+    private Map<String, String> environment = Map.of();
 
     @AfterEach
     void endProcesses() {
@@ -62,6 +66,7 @@ class RecordAndReplayTest {
         ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
         builder.redirectOutput(log.toFile());
         builder.environment().put("OVS_RUNDIR", directory.toString());
+        builder.environment().putAll(environment);
         Process process = builder.start();
         started.add(process);
         return process;
@@ -131,6 +136,23 @@ class RecordAndReplayTest {
 
     private interface Conversation {
         void hold() throws Exception;
+    }
+
+    @Test
+    void anEchoBehindACommitThatIsSlowOnlyInTheRecording() throws Exception {
+        SickDisk disk = new SickDisk(directory.resolve("disk"));
+        environment = disk.environment();
+        assertReplays(() -> {
+            try (JsonRpcClient client = connect()) {
+                disk.slow(Duration.ofSeconds(1));
+                client.sendText(Json.of("{'id':'write','method':'transact','params':['D',{'op':'insert','table':'T','row':{}},{'op':'commit','durable':true}]}")
+                        + Json.of("{'id':'echo','method':'echo','params':[]}").toString());
+                client.reply(Json.text("write")).expectResult();
+                client.reply(Json.text("echo")).expectResult();
+            } finally {
+                disk.heal();
+            }
+        });
     }
 
     @Test

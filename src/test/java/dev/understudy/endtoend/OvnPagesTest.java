@@ -72,10 +72,12 @@ class OvnPagesTest {
         client.transact("['OVN_Northbound',{'op':'delete','table':'Logical_Switch','where':[['name','==','net-0042']]},"
                 + "{'op':'comment','comment':'<img src=x id=markup>'}]");
         browser.open(address + "/history?db=OVN_Northbound");
-        browser.await("document.querySelector('#history article')?.textContent.includes('Logical_Switch_Port: 6 deleted')");
-        assertEquals("true true", browser.ask("document.querySelector('#history article').textContent.includes('<img src=x') + ' ' + !window.markup"));
+        // A later transaction of ovn-northd may be listed above it.
+        String deletion = "[...document.querySelectorAll('#history article')].find(entry => entry.textContent.includes('Logical_Switch_Port: 6 deleted'))";
+        browser.await(deletion + " != null");
+        assertEquals("true true", browser.ask(deletion + ".textContent.includes('<img src=x') + ' ' + !window.markup"));
         PageTest.photograph(browser, "ovn-changes");
-        browser.ask("document.querySelector('#history article a.id').click()");
+        browser.ask(deletion + ".querySelector('a.id').click()");
         browser.await("document.querySelector('#history pre')?.textContent.includes('deleted Logical_Switch net-0042')");
         browser.ask("[...document.querySelectorAll('#history a')].find(link => link.textContent == 'net-0042').click()");
         browser.await("document.querySelector('#row')?.textContent.includes('is not in Logical_Switch now')"

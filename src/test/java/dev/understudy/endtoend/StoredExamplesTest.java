@@ -12,6 +12,7 @@ import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,8 +38,6 @@ class StoredExamplesTest {
     private static final String SELECT = "{'op':'select','table':'Actor','where':[],'columns':['name']}";
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String MEMBERS = "--group=a=127.83.0.1:7800,b=127.83.0.2:7800,w=127.83.0.3:7800";
-    /** These servers end before the optimizing compiler would pay. */
-    private static final String SHORT_RUN = "-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining";
 
     @TempDir
     Path directory;
@@ -66,12 +65,15 @@ class StoredExamplesTest {
     /** Self-repair would hide a file that does not open. */
     private ServerProcess serve(String name, String database, String... options) {
         return ServerProcess.plan(ServerKind.underTest(), directory).name(name).database(directory.resolve(database)).options(List.of(options))
-                .option("--no-self-repair").jvmOptions(SHORT_RUN).start();
+                .option("--no-self-repair").start();
     }
 
+    /** A member that is still starting returns an error or disconnects. The result is then only a text, and the caller may try again. */
     private static JsonNode transact(ServerProcess server, String operation) {
         try (JsonRpcClient client = server.connect()) {
             return client.transact("['Theatre'," + operation + "]").get(0);
+        } catch (AssertionError | UncheckedIOException unavailable) {
+            return Json.text(unavailable.toString());
         }
     }
 
@@ -95,7 +97,7 @@ class StoredExamplesTest {
     }
 
     private static void awaitActors(ServerProcess server, Set<String> wanted) {
-        Waiting.until(LIMIT, () -> actors(server).equals(wanted), () -> actors(server) + " rather than " + wanted + "\n" + server.tail());
+        Waiting.until(LIMIT, () -> actors(server).equals(wanted), () -> transact(server, SELECT) + " rather than " + wanted + "\n" + server.tail());
     }
 
     private static void awaitWrite(ServerProcess server) {

@@ -109,7 +109,7 @@ final class FileLog implements LogStore, Votes {
         if (log == null) {
             return null;
         }
-        // A snapshot comes with the leader's newest members. If those were never committed, the log has another entry in their place.
+        // A snapshot may have come with the leader's newest members. If those were never committed, the log has another entry in their place.
         LogEntryProto members = LogEntryProto.parseFrom(log.snapshot().members());
         StoredEntry logged = log.stored(members.getIndex());
         return logged == null ? members : members.toBuilder().setIndex(log.snapshot().index()).build();

@@ -96,15 +96,16 @@ final class FileSnapshots implements Snapshots {
     @Override
     public Source openLatest() throws IOException {
         MemberLogFile log = file.log();
+        LogEntryProto members = log == null ? null : LogEntryProto.parseFrom(log.snapshot().members());
         FileChannel channel = FileChannel.open(file.path());
         if (log == null || !log.isInPlace()) {
             channel.close();
             throw new IOException(file.path() + ": has been replaced");
         }
-        return new Embedded(last(log), log.snapshot().layout(), channel);
+        return new Embedded(last(log), members, log.snapshot().layout(), channel);
     }
 
-    private record Embedded(TermIndex last, CompactFile layout, FileChannel channel) implements Source {
+    private record Embedded(TermIndex last, LogEntryProto members, CompactFile layout, FileChannel channel) implements Source {
         @Override
         public long lengthBytes() {
             return layout.lengthBytes();
@@ -179,16 +180,15 @@ final class FileSnapshots implements Snapshots {
         return MemberLogFile.create(path, last.getTerm(), last.getIndex(), members.toByteArray(), codec.servers(members), file.identity(), pace);
     }
 
-    /** The members as of an entry; or later ones, if the last snapshot came with those and the log has not reached them. */
+    /** The members as of an entry; or later ones, if the last snapshot came with those and the log names none up to that entry. */
     private static LogEntryProto membersAt(MemberLogFile log, long last) throws IOException {
-        LogEntryProto first = LogEntryProto.parseFrom(log.snapshot().members());
-        for (long index = last; index > log.snapshot().index() && first.getIndex() <= log.lastIndex(); index--) {
+        for (long index = last; index > log.snapshot().index(); index--) {
             byte[] members = log.stored(index).members();
             if (members != null) {
                 return LogEntryProto.parseFrom(members);
             }
         }
-        return first;
+        return LogEntryProto.parseFrom(log.snapshot().members());
     }
 
     /** Ratis decides whether the sender leads and whether the snapshot is needed, but gets none of its bytes. */

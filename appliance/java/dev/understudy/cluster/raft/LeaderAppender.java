@@ -328,8 +328,9 @@ final class LeaderAppender extends LogAppenderBase {
     /** @throws UncheckedIOException when the snapshot cannot be read */
     private void install() throws IOException {
         try (SnapshotParts parts = new SnapshotParts(snapshots)) {
+            LogEntryProto members = membersFor(parts);
             while (parts.hasNext()) {
-                InstallSnapshotRequestProto part = parts.next(leaderRequest(parts.last()));
+                InstallSnapshotRequestProto part = parts.next(leaderRequest(parts.last()).toBuilder().setLastRaftConfigurationLogEntryProto(members).build());
                 InstallSnapshotReplyProto reply = call(() -> transport.installSnapshot(part));
                 if (reply.getResult() != InstallSnapshotResult.SUCCESS && reply.getResult() != InstallSnapshotResult.ALREADY_INSTALLED) {
                     throw refusal(reply.getResult(), reply.getTerm());
@@ -339,6 +340,17 @@ final class LeaderAppender extends LogAppenderBase {
         }
         getFollower().setAttemptedToInstallSnapshot();
         getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+    }
+
+    /** See {@link SnapshotMembers}. */
+    private LogEntryProto membersFor(SnapshotParts parts) throws IOException {
+        // Read before the log, so that it is the list in force if none follows the snapshot.
+        LogEntryProto newest = leaderRequest(parts.last()).getLastRaftConfigurationLogEntryProto();
+        LogEntryProto inForce = log.membersAfter(parts.last().getIndex()).map(next -> SnapshotMembers.inForce(parts.last(), parts.savedMembers(), next))
+                .orElse(newest);
+        // A server that joins with the id of a removed member would conclude that it has joined, and then that it was removed. It has no list to revert to.
+        boolean isReturning = isJoining() && SnapshotMembers.names(inForce, getFollowerId()) && !SnapshotMembers.names(newest, getFollowerId());
+        return isReturning ? newest : inForce;
     }
 
     /** A request that names this leader, its term and the members. Ratis would name a later term too, in which another server leads. */

@@ -147,6 +147,18 @@ final class MemberLog extends RaftLogBase {
                 : LogEntryProto.newBuilder().setTerm(place.getTerm()).setIndex(index).setMetadataEntry(MetadataProto.getDefaultInstance()).build();
     }
 
+    /**
+     * The first member list after a snapshot.
+     *
+     * @throws IOException when a later snapshot has replaced entries that follow this one
+     */
+    synchronized Optional<LogEntryProto> membersAfter(long snapshot) throws IOException {
+        if (outline.start() > snapshot + 1) {
+            throw new IOException("entry " + (snapshot + 1) + " has just been removed");
+        }
+        return outline.configurations().stream().filter(entry -> entry.getIndex() > snapshot).findFirst();
+    }
+
     /** Whether an entry names other members than Ratis has in its file. */
     synchronized boolean changesMembers(LogEntryProto entry) {
         return entry.hasConfigurationEntry() && !entry.getConfigurationEntry().equals(saved);

@@ -7,6 +7,7 @@ import java.security.MessageDigest;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -33,6 +34,10 @@ final class SnapshotParts implements Closeable {
 
     TermIndex last() {
         return source.last();
+    }
+
+    LogEntryProto savedMembers() {
+        return source.members();
     }
 
     boolean hasNext() {

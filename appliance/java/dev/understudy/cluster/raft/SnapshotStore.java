@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -96,6 +97,11 @@ final class SnapshotStore implements Snapshots {
     }
 
     private record Stored(TermIndex last, long lengthBytes, MD5Hash checksum, FileChannel channel) implements Source {
+        @Override
+        public LogEntryProto members() {
+            return null;
+        }
+
         @Override
         public byte[] read(long offset, int count) throws IOException {
             return LogFile.read(channel, offset, count);

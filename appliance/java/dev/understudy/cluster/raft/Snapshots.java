@@ -6,6 +6,7 @@ import java.io.IOException;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -17,6 +18,9 @@ interface Snapshots {
     /** A snapshot as a standalone file. It stays readable while it is being replaced. */
     interface Source extends Closeable {
         TermIndex last();
+
+        /** The member list that is saved with it; null when the store saves none. */
+        LogEntryProto members();
 
         long lengthBytes();
 

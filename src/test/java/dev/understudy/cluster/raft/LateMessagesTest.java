@@ -15,6 +15,7 @@ import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.store.disk.FileLocks;
 import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.store.record.EphemeralColumns;
+import dev.understudy.store.record.Pace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -181,6 +182,19 @@ class LateMessagesTest {
         append(TERM, START + 1);
         append(TERM, START + 2);
         assertTrue(send(snapshot(START + 1)).getServerReply().getSuccess());
+        assertMembersOf(START + 2);
+    }
+
+    /** A leader of an earlier release sends a list that lies beyond its snapshot. */
+    @Test
+    void aCompactionKeepsTheLoggedListAndNotOneBeyondTheLog() throws IOException {
+        begin(LogKind.DATABASE);
+        send(snapshot(START + 1).setLastRaftConfigurationLogEntryProto(members(TERM, START + 100)));
+        append(TERM, START + 2);
+        try (Snapshots.Source old = follower.snapshots().openLatest()) {
+            assertTrue(follower.snapshots().write(TermIndex.valueOf(TERM, START + 2), Pace.full(),
+                    path -> Files.write(path, old.read(0, (int) old.lengthBytes()))));
+        }
         assertMembersOf(START + 2);
     }
 

@@ -46,7 +46,7 @@ class ControllerRequestsTest {
         try (ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).listen(endpoint).option("-vjsonrpc:file:dbg").database(
                         DatabaseFile.create(ServerKind.OURS, directory, "nb", DatabaseFile.NORTHBOUND),
                         DatabaseFile.create(ServerKind.OURS, directory, "sb", DatabaseFile.SOUTHBOUND)).start();
-                OvnNetwork network = new OvnNetwork(directory, endpoint, endpoint); Hypervisor hypervisor = new Hypervisor(directory, endpoint.active())) {
+                OvnNetwork network = new OvnNetwork(directory, endpoint, endpoint); Hypervisor hypervisor = new Hypervisor(directory, network)) {
             network.build();
             network.north("ls-add", "elsewhere");
             hypervisor.plug("ls1-p1");

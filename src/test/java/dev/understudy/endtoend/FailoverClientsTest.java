@@ -136,7 +136,7 @@ class FailoverClientsTest {
         start(List.of("OVN_Northbound", "OVN_Southbound", "log"), List.of(DatabaseFile.NORTHBOUND, DatabaseFile.SOUTHBOUND, schema));
         String remotes = members.get(0).remote() + "," + members.get(1).remote();
         try (Taps forNorthd = Taps.to(addresses()); Taps forFollower = Taps.to(addresses());
-                OvnNetwork network = new OvnNetwork(directory, remotes, forNorthd.remotes()); Hypervisor hypervisor = new Hypervisor(directory, remotes);
+                OvnNetwork network = new OvnNetwork(directory, remotes, forNorthd.remotes()); Hypervisor hypervisor = new Hypervisor(directory, network);
                 Program.Running follower = python("follow.py", forFollower.remotes(), schema, STOP).start()) {
             network.build();
             network.check();

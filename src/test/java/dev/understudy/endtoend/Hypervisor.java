@@ -13,8 +13,10 @@ final class Hypervisor implements AutoCloseable {
     private final Program.Running vswitchd;
     private final Program.Running controller;
 
-    /** @param south the remotes of the southbound database */
-    Hypervisor(Path directory, String south) {
+    Hypervisor(Path directory, OvnNetwork network) {
+        // ovn-controller 23.03 can crash if it connects before ovn-northd has filled the southbound database.
+        network.north("--wait=sb", "sync");
+        String south = network.southRemotes();
         this.directory = directory;
         server = ServerProcess.plan(ServerKind.OURS, directory).name("switch")
                 .database(DatabaseFile.create(ServerKind.OURS, directory, "conf", DatabaseFile.SWITCH)).start();

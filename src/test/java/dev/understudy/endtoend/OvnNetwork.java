@@ -46,6 +46,10 @@ final class OvnNetwork implements AutoCloseable {
                 .environment("OVN_RUNDIR", directory.toString()).environment("OVS_RUNDIR", directory.toString()).with(options);
     }
 
+    String southRemotes() {
+        return south;
+    }
+
     String north(String... arguments) {
         return ovn("ovn-nbctl", "--db=" + north, "--timeout=50").with(arguments).output();
     }

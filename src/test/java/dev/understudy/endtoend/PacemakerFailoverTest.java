@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One failover under real Pacemaker, with writers and OVN's daemons connected. {@link PacemakerTest} covers the other incidents, outside CI. */
-@Tag("system")
+@Tag("long")
 class PacemakerFailoverTest {
     private static final Duration TAKEOVER_LIMIT = Duration.ofMinutes(2);
     /** Long, so that corosync does not declare a node dead because other tests keep the machine busy. */
@@ -38,7 +38,7 @@ class PacemakerFailoverTest {
 
     private void failOverUnderOvn(Cluster cluster) throws IOException {
         try (OvnNetwork network = new OvnNetwork(directory, Cluster.REMOTE, Cluster.REMOTE);
-                Hypervisor hypervisor = new Hypervisor(directory, Cluster.REMOTE)) {
+                Hypervisor hypervisor = new Hypervisor(directory, network)) {
             network.north("ls-add", "switch");
             bind(network, hypervisor, "before");
             String binding = network.south("get", "Port_Binding", "before", "_uuid", "chassis");

@@ -112,7 +112,7 @@ class SwapTest {
     void ovnKeepsRunningThroughTheSwapAndBack() throws IOException {
         try (Members north = new Members("OVN_Northbound", DatabaseFile.NORTHBOUND); Members south = new Members("OVN_Southbound", DatabaseFile.SOUTHBOUND);
                 OvnNetwork network = new OvnNetwork(directory, north.remotes(), south.remotes(), north.remotes(), south.remotes(), List.of());
-                Hypervisor hypervisor = new Hypervisor(Files.createDirectory(directory.resolve("hv")), south.remotes())) {
+                Hypervisor hypervisor = new Hypervisor(Files.createDirectory(directory.resolve("hv")), network)) {
             network.build();
             List<String> ids = List.of(north.ids().toString(), south.ids().toString());
             for (ServerKind kind : List.of(ServerKind.OURS, ServerKind.PEER)) {

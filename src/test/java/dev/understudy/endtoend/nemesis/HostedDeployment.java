@@ -105,8 +105,10 @@ abstract class HostedDeployment implements Deployment {
         return switch (action) {
             case NONE -> _ -> "";
             case SWITCHOVER, TRANSFER_LEADERSHIP -> _ -> {
-                switchOver((HostedNode) leader);
-                return leader + " handed over";
+                // If a fault has taken the leader down, another server may have taken over.
+                HostedNode from = ((HostedNode) leader).shouldRun() ? (HostedNode) leader : partner((HostedNode) leader);
+                switchOver(from);
+                return from + " handed over";
             };
             case TRY_PROMOTE -> Deployment.command(any, "understudy/promote", Queries.DATABASE);
             case COMPACT -> Deployment.command(any, "ovsdb-server/compact");

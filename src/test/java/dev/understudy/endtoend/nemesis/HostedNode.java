@@ -149,7 +149,7 @@ final class HostedNode implements Node {
         ProcessBuilder builder = new ProcessBuilder(onHost(command, disk.environment())).redirectInput(new File("/dev/null")).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(file("console").toFile()));
         if (deployment.isCrowded()) {
-            builder.environment().putIfAbsent("UNDERSTUDY_JVM_OPTIONS", "-XX:TieredStopAtLevel=1");
+            builder.environment().merge("UNDERSTUDY_JVM_OPTIONS", "-XX:TieredStopAtLevel=1", (given, crowded) -> crowded + " " + given);
         }
         child = builder.start();
         return child.toHandle();

@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -43,18 +42,20 @@ final class Planner {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    /** Returns nothing at the end of the round. The time matters only if neither the steps nor their count is given. */
-    Optional<Step> next(boolean hasTime) {
-        boolean isRandom = options.steps().isEmpty();
-        if (planned.isEmpty()) {
-            if (situation != Situation.WHOLE || (isRandom && (deployment.hasOldNodes() || (options.count() == 0 && hasTime)))) {
-                planned.add(draw(situation));
-            } else if (isRandom && !hasDrawnAhead) {
-                drawAhead();
-            }
+    /** The time matters only if neither the steps nor their count is given. */
+    boolean hasNext(boolean hasTime) {
+        if (!planned.isEmpty() || situation != Situation.WHOLE) {
+            return true;
         }
-        Optional<Step> step = Optional.ofNullable(planned.poll());
-        step.ifPresent(next -> situation = next.action().after);
+        return options.steps().isEmpty() && (deployment.hasOldNodes() || (options.count() == 0 ? hasTime : !hasDrawnAhead));
+    }
+
+    Step next() {
+        if (situation == Situation.WHOLE && planned.isEmpty() && !deployment.hasOldNodes()) {
+            drawAhead();
+        }
+        Step step = planned.isEmpty() ? draw(situation) : planned.remove();
+        situation = step.action().after;
         return step;
     }
 

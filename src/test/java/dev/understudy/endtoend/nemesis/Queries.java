@@ -44,6 +44,8 @@ final class Queries {
         tables.forEach(table -> ((ObjectNode) table).put("isRoot", true));
         ObjectNode schema = (ObjectNode) Json.parse(Files.readString(NORTHBOUND_SCHEMA));
         ((ObjectNode) schema.get("tables")).setAll(tables);
+        // A cluster refuses to convert to a schema with ephemeral columns.
+        schema.findParents("ephemeral").forEach(column -> ((ObjectNode) column).remove("ephemeral"));
         return schema.put("version", "1.0." + version).toString();
     }
 

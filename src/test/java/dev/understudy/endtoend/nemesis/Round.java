@@ -52,7 +52,7 @@ final class Round {
         try (Deployment deployment = Deployment.of(kind, setup)) {
             try {
                 Planner planner = new Planner(options, deployment, new Random(random.nextLong()));
-                deployment.start(announce(planner.next(true).orElseThrow(), deployment));
+                deployment.start(announce(planner.next(), deployment));
                 deployment.asClient(() -> play(deployment, setup, planner, duration));
             } catch (IOException | RuntimeException | AssertionError e) {
                 e.printStackTrace(System.out);
@@ -85,8 +85,8 @@ final class Round {
             history.note("the clock of this round started at " + Instant.now().minusMillis(history.nowMs()).truncatedTo(ChronoUnit.MILLIS));
             Recovery.await(deployment, setup, Situation.WHOLE, Recovery.START_LIMIT);
             try (HealthSampler _ = new HealthSampler(deployment, history)) {
-                while (isClean() && planner.next(history.nowMs() < duration.toMillis()).orElse(null) instanceof Step step) {
-                    runStep(deployment, setup, workload, step);
+                while (isClean() && planner.hasNext(history.nowMs() < duration.toMillis())) {
+                    runStep(deployment, setup, workload, planner.next());
                 }
             }
         }

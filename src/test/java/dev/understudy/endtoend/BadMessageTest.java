@@ -10,6 +10,7 @@ import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
+import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -22,8 +23,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,28 +52,34 @@ class BadMessageTest {
             """;
 
     @TempDir
-    Path directory;
+    static Path directory;
 
-    private ServerProcess server;
-    private JsonRpcClient bystander;
+    private static ServerProcess server;
+    private static JsonRpcClient bystander;
 
-    @BeforeEach
-    void start() {
+    @BeforeAll
+    static void start() {
         server = ServerProcess.plan(ServerKind.underTest(), directory)
                 .database(DatabaseFile.create(ServerKind.underTest(), directory, "db", SCHEMA)).start();
+        Servers.control(server, "vlog/disable-rate-limit");
         bystander = server.connect();
         bystander.transact("['db',{'op':'insert','table':'Thing','row':{'name':'one','count':1}}]");
     }
 
+    @AfterAll
+    static void stop() {
+        try (ServerProcess _ = server) {
+            bystander.close();
+        }
+    }
+
     /** Whatever the test did, the server lives, its other client is connected, and the data are as they were. */
     @AfterEach
-    void stop() {
-        try (ServerProcess _ = server; JsonRpcClient _ = bystander) {
-            JsonNode rows = bystander.transact(
-                    "['db',{'op':'select','table':'Thing','where':[['name','==','one']],'columns':['name','count']}]");
-            assertEquals(Json.of("[{'rows':[{'name':'one','count':1}]}]"), rows);
-            assertTrue(server.isAlive(), server::tail);
-        }
+    void checkAndCleanUp() {
+        JsonNode rows = bystander.transact("['db',{'op':'select','table':'Thing','where':[['name','==','one']],'columns':['name','count']}]");
+        assertEquals(Json.of("[{'rows':[{'name':'one','count':1}]}]"), rows);
+        assertTrue(server.isAlive(), server::tail);
+        bystander.transact("['db',{'op':'delete','table':'Thing','where':[['name','!=','one']]}]");
     }
 
     @ParameterizedTest
@@ -97,11 +105,12 @@ class BadMessageTest {
         "}",
     })
     void nonsenseEndsTheConnection(String text) throws IOException {
+        int logged = server.logText().length();
         try (JsonRpcClient client = server.connect()) {
             client.sendText(text);
             assertTrue(client.closedWithin(LIMIT), text);
         }
-        Waiting.until(LIMIT, () -> server.logText().contains("|WARN|unix#"), server::tail);
+        Waiting.until(LIMIT, () -> server.logText().substring(logged).contains("|WARN|unix#"), server::tail);
     }
 
     /** The peer lets any bytes through; a server that stores them has a database that others cannot read. */

@@ -43,7 +43,7 @@ class CertifiedPairTest {
     }
 
     private static String status(ServerProcess server) {
-        return Program.of(ServerKind.OURS.appctl(), "-t", server.control().toString(), "understudy/status").output();
+        return Program.of(ServerKind.PEER.appctl(), "-t", server.control().toString(), "understudy/status").output();
     }
 
     @Test

@@ -64,13 +64,13 @@ class InstanceClusterTest {
 
         void write(int serial) {
             String insert = "[\"D\",{\"op\":\"insert\",\"table\":\"T\",\"row\":{\"serial\":" + serial + "}}]";
-            Waiting.until(LIMIT, () -> program(launcher("ovsdb-client"), "transact", "unix:" + home.resolve("nb.sock"), insert).run().out().contains("uuid"),
+            Waiting.until(LIMIT, () -> program(ServerKind.PEER.client(), "transact", "unix:" + home.resolve("nb.sock"), insert).run().out().contains("uuid"),
                     this::toString);
         }
 
         /** The first line of what is printed names the table. */
         void awaitRows(int count) {
-            Waiting.until(LIMIT, () -> program(launcher("ovsdb-client"), "--no-headings", "dump", "unix:" + home.resolve("nb.sock"), "D", "T", "serial").run()
+            Waiting.until(LIMIT, () -> program(ServerKind.PEER.client(), "--no-headings", "dump", "unix:" + home.resolve("nb.sock"), "D", "T", "serial").run()
                     .out().lines().skip(1).count() == count, this::toString);
         }
 

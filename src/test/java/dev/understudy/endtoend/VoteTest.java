@@ -14,7 +14,6 @@ import dev.understudy.support.Json;
 import dev.understudy.support.Seed;
 import dev.understudy.support.pair.Contents;
 import dev.understudy.support.pair.Fault;
-import dev.understudy.support.pair.LoopbackHost;
 import dev.understudy.support.pair.Member;
 import dev.understudy.support.pair.Product;
 import dev.understudy.support.pair.Round;
@@ -28,35 +27,50 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two of our servers and a witness as processes, who decide by themselves who is active. */
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class VoteTest {
 
-    @TempDir
-    Path directory;
+    /** The order of tests that leave the pair intact. They run first, on one pair, because starting one costs more than most tests. */
+    private static final int SHARES_PAIR = 1;
 
-    private PairStage stage;
-    private VotingPair pair;
+    @TempDir
+    static Path directory;
+
+    private static PairStage stage;
+    private static VotingPair pair;
+    /** Set as the last step of such a test. */
+    private static boolean isIntact;
 
     @BeforeEach
     void prepare() throws IOException {
-        stage = new PairStage(directory);
-        pair = new VotingPair(Contents.LEDGER, List.of(stage.member(Product.OURS, "a"), stage.member(Product.OURS, "b")), new LoopbackHost(directory, "w"),
-                List.of());
-        pair.start();
-        pair.awaitReady();
+        boolean reuses = isIntact;
+        isIntact = false;
+        if (reuses) {
+            Contents.clear(pair.active());
+            pair.awaitReady();
+        } else {
+            end();
+            stage = new PairStage(Files.createTempDirectory(directory, "pair"));
+            pair = stage.votingPair();
+        }
     }
 
-    @AfterEach
-    void end() {
-        pair.close();
-        stage.close();
+    @AfterAll
+    static void end() {
+        if (stage != null) {
+            stage.close();
+        }
     }
 
     private void play(Fault fault, int rounds) throws IOException {
@@ -71,14 +85,18 @@ class VoteTest {
     }
 
     @Test
+    @Order(SHARES_PAIR)
     void whoeverIsActiveIsKilledTurnByTurn() throws IOException {
         play(Fault.KILL, 4);
+        isIntact = true;
     }
 
     /** The server that was stopped wakes up and believes for a moment that nothing has happened. */
     @Test
+    @Order(SHARES_PAIR)
     void whoeverWasStoppedAcknowledgesNothingThatIsLost() throws IOException {
         play(Fault.PAUSE, 4);
+        isIntact = true;
     }
 
     private static Map<String, JsonNode> servers(Member asked) {
@@ -94,6 +112,7 @@ class VoteTest {
     }
 
     @Test
+    @Order(SHARES_PAIR)
     void withoutItsWitnessAPairGoesOnButNobodyIsPromoted() throws IOException {
         Member active = pair.active();
         Member backup = pair.backup();
@@ -118,13 +137,14 @@ class VoteTest {
         active.start();
         pair.awaitReady();
         assertEquals(numbers(1, 20), serials(active));
+        isIntact = true;
     }
 
     /** Takes its directory away from the voter of a server that runs; returns where that was. */
     private Path removeVotes(Member server) throws IOException {
         Path votes = server.host().disk().resolve(server.name() + ".vote");
         Waiting.until(PairStage.LIMIT, () -> hasJoined(votes), server::toString);
-        Files.move(votes, directory.resolve("removed"));
+        Files.move(votes, Files.createTempDirectory(directory, "removed").resolve("votes"));
         return votes;
     }
 
@@ -137,6 +157,7 @@ class VoteTest {
     }
 
     @Test
+    @Order(SHARES_PAIR)
     void aServerWhoseVotesAreRemovedSaysSoUntilItHasJoinedAnew() throws IOException {
         Member backup = pair.backup();
         Path votes = removeVotes(backup);
@@ -146,6 +167,7 @@ class VoteTest {
         backup.kill();
         backup.start();
         awaitJoined(backup, votes);
+        isIntact = true;
     }
 
     @Test

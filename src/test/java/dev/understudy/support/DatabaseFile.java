@@ -4,6 +4,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Making and reading database files with the peer's own tool. */
 public final class DatabaseFile {
@@ -11,14 +15,34 @@ public final class DatabaseFile {
     public static final Path SOUTHBOUND = Path.of(ServerKind.installed("/usr/share/ovn/ovn-sb.ovsschema"));
     public static final Path SWITCH = Path.of(ServerKind.installed("/usr/share/openvswitch/vswitch.ovsschema"));
 
+    /** What each tool has created from each schema. A copy saves the start of a JVM. */
+    private static final Map<Creation, byte[]> CREATED = new ConcurrentHashMap<>();
+
+    private record Creation(Path tool, String schema) {}
+
     private DatabaseFile() {
     }
 
     /** Creates {@code directory/name.db} with the schema of a file, using the tool that belongs to the server. */
     public static Path create(ServerKind kind, Path directory, String name, Path schema) {
-        Path file = directory.resolve(name + ".db");
-        Program.of(kind.tool(), "create", file.toString(), schema.toString()).output();
-        return file;
+        return create(Path.of(kind.tool()), directory.resolve(name + ".db"), schema);
+    }
+
+    /** Creates a file as this {@code ovsdb-tool} does, synced to disk. */
+    public static Path create(Path tool, Path file, Path schema) {
+        try {
+            Creation creation = new Creation(tool, Files.readString(schema));
+            byte[] created = CREATED.get(creation);
+            if (created == null) {
+                Program.of(tool.toString(), "create", file.toAbsolutePath().toString(), schema.toAbsolutePath().toString()).output();
+                CREATED.put(creation, Files.readAllBytes(file));
+                return file;
+            }
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")));
+            return Files.write(file, created, StandardOpenOption.SYNC);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The same with the schema as JSON text. */

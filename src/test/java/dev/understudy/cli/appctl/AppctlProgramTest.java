@@ -2,6 +2,7 @@ package dev.understudy.cli.appctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.understudy.support.ServerKind;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -84,10 +85,7 @@ class AppctlProgramTest {
     }
 
     private Result ours(String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
-                AppctlMain.class.getName()));
-        return run(command, words);
+        return run(new ArrayList<>(List.of(ServerKind.OURS.appctl())), words);
     }
 
     private Result peers(String... words) throws IOException, InterruptedException {

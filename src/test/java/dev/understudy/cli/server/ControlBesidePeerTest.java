@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.ServerKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -123,8 +124,7 @@ class ControlBesidePeerTest {
     @Test
     void bothAnswerTheSame() throws IOException, InterruptedException {
         Server peer = new Server("peer", List.of("ovsdb-server"));
-        Server ours = new Server("ours", List.of(Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "--enable-native-access=ALL-UNNAMED", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), ServerMain.class.getName()));
+        Server ours = new Server("ours", List.of(ServerKind.OURS.server()));
         TreeSet<String> names = names(ours.answer("list-commands"));
         names.removeAll(NEWER);
         // The peer has those of clusters only while it serves a clustered database.

@@ -38,6 +38,8 @@ final class Cluster implements AutoCloseable {
     private final List<String> options;
     /** Whether the members run with disks that a test can make sick. */
     private boolean hasSickDisks;
+    /** Off by default, because it costs each member seconds of CPU time. */
+    private boolean warmsUp;
 
     /** @param address where the other members reach it */
     record Member(Path file, String address, Endpoint.Tcp clients, ServerProcess server) {
@@ -66,6 +68,14 @@ final class Cluster implements AutoCloseable {
     static Cluster begin(Path directory, Path contents, String scheme, List<String> options) {
         Cluster cluster = new Cluster(directory, scheme, options);
         cluster.add(cluster.file(0), "create-cluster", contents.toString());
+        return cluster;
+    }
+
+    /** Starts the first server of an empty ledger, without turning off the members' warm-up. */
+    static Cluster withWarmUp(Path directory, String... options) {
+        Cluster cluster = new Cluster(directory, "tcp", List.of(options));
+        cluster.warmsUp = true;
+        cluster.add(cluster.file(0), "create-cluster", LedgerSchema.in(directory).toString());
         return cluster;
     }
 
@@ -125,7 +135,7 @@ final class Cluster implements AutoCloseable {
         tool.output();
         Endpoint.Tcp clients = new Endpoint.Tcp(Ports.free());
         ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).name("member-" + number).database(file).listen(clients).options(options)
-                .environment(hasSickDisks ? disk(number).environment() : Map.of()).start();
+                .options(warmsUp ? List.of() : List.of("--no-warm-up")).environment(hasSickDisks ? disk(number).environment() : Map.of()).start();
         members.add(new Member(file, address, clients, server));
         return number;
     }
@@ -180,7 +190,7 @@ final class Cluster implements AutoCloseable {
 
     /** Asks a server by its control socket. */
     String control(int number, String... words) {
-        return Program.of(ServerKind.OURS.appctl(), "-t", server(number).control().toString()).with(words).output();
+        return Program.of(ServerKind.PEER.appctl(), "-t", server(number).control().toString()).with(words).output();
     }
 
     String status(int number) {
@@ -252,6 +262,7 @@ final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        members.forEach(member -> member.server.close());
+        // A clean stop of each member in turn would have the others hold elections.
+        members.stream().map(Member::server).forEach(members.size() > 1 ? ServerProcess::kill : ServerProcess::close);
     }
 }

@@ -4,10 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,95 +22,110 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("long")
 class ClusterLocksTest {
-    @TempDir
-    Path directory;
+    private static Cluster cluster;
+    /** Each test has its own lock and rows, because the cluster may not yet have released the locks of the previous test's clients. */
+    private static int test;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        cluster = Cluster.ofLedger(directory, 3);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void awaitHealth() {
+        test++;
+        IntStream.range(0, cluster.size()).forEach(cluster::awaitOk);
+    }
+
+    private static JsonNode lock() {
+        return Json.of("['L" + test + "']");
+    }
 
     private static boolean asks(JsonRpcClient client, String method) {
-        return client.call(method, Json.of("['L']")).expectResult().path("locked").asBoolean();
+        return client.call(method, lock()).expectResult().path("locked").asBoolean();
     }
 
     private static void awaits(JsonRpcClient client, String method) {
-        assertEquals("{\"id\":null,\"method\":\"" + method + "\",\"params\":[\"L\"]}", client.notification(Cluster.LIMIT).toString());
+        assertEquals("{\"id\":null,\"method\":\"" + method + "\",\"params\":" + lock() + "}", client.notification(Cluster.LIMIT).toString());
     }
 
     /** What becomes of a write that is to happen only if the client holds the lock. */
     private static boolean writes(JsonRpcClient client, int serial) {
-        String insert = "{'op':'insert','table':'Entry','row':{'writer':1,'serial':" + serial + "}}";
-        String result = client.transact("['Ledger',{'op':'assert','lock':'L'}," + insert + "]").toString();
+        String insert = "{'op':'insert','table':'Entry','row':{'writer':" + test + ",'serial':" + serial + "}}";
+        String result = client.transact("['Ledger',{'op':'assert','lock':'L" + test + "'}," + insert + "]").toString();
         assertTrue(result.contains("uuid") || result.contains("not owner"), result);
         return result.contains("uuid");
     }
 
     @Test
     void oneClientOfAllHoldsALock() {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
-            int leader = cluster.leader();
-            try (JsonRpcClient here = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect();
-                    JsonRpcClient bert = cluster.server((leader + 2) % 3).connect()) {
-                asks(anna, "lock");
-                awaits(anna, "locked");
-                assertFalse(asks(bert, "lock"));
-                assertEquals("true false false", writes(anna, 1) + " " + writes(bert, 2) + " " + writes(here, 3));
-                anna.call("unlock", Json.of("['L']")).expectResult();
-                awaits(bert, "locked");
-                assertEquals("false true false", writes(anna, 4) + " " + writes(bert, 5) + " " + writes(here, 6));
-                assertTrue(asks(anna, "steal"));
-                awaits(bert, "stolen");
-                assertEquals("true false false", writes(anna, 7) + " " + writes(bert, 8) + " " + writes(here, 9));
-                anna.close();
-                awaits(bert, "locked");
-                assertFalse(asks(here, "lock"));
-                bert.call("unlock", Json.of("['L']")).expectResult();
-                awaits(here, "locked");
-                assertTrue(writes(here, 10));
-            }
+        int leader = cluster.leader();
+        try (JsonRpcClient here = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect();
+                JsonRpcClient bert = cluster.server((leader + 2) % 3).connect()) {
+            asks(anna, "lock");
+            awaits(anna, "locked");
+            assertFalse(asks(bert, "lock"));
+            assertEquals("true false false", writes(anna, 1) + " " + writes(bert, 2) + " " + writes(here, 3));
+            anna.call("unlock", lock()).expectResult();
+            awaits(bert, "locked");
+            assertEquals("false true false", writes(anna, 4) + " " + writes(bert, 5) + " " + writes(here, 6));
+            assertTrue(asks(anna, "steal"));
+            awaits(bert, "stolen");
+            assertEquals("true false false", writes(anna, 7) + " " + writes(bert, 8) + " " + writes(here, 9));
+            anna.close();
+            awaits(bert, "locked");
+            assertFalse(asks(here, "lock"));
+            bert.call("unlock", lock()).expectResult();
+            awaits(here, "locked");
+            assertTrue(writes(here, 10));
         }
     }
 
     @Test
     void aHolderOnADeposedLeaderHearsThatAnotherClientHadTheLock() {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
-            int leader = cluster.leader();
-            try (JsonRpcClient there = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect()) {
-                assertTrue(asks(there, "lock"));
-                asks(anna, "lock");
-                signal(cluster, leader, "-STOP");
-                awaits(anna, "locked");
-                releaseAndTakeAnother(anna);
-                signal(cluster, leader, "-CONT");
-                awaits(there, "stolen");
-                awaits(there, "locked");
-                assertTrue(writes(there, 1));
-            }
+        int leader = cluster.leader();
+        try (JsonRpcClient there = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect()) {
+            assertTrue(asks(there, "lock"));
+            asks(anna, "lock");
+            signal(leader, "-STOP");
+            awaits(anna, "locked");
+            releaseAndTakeAnother(anna);
+            signal(leader, "-CONT");
+            awaits(there, "stolen");
+            awaits(there, "locked");
+            assertTrue(writes(there, 1));
         }
     }
 
     @Test
     void aHolderHearsOfAStealThatEndedBeforeItsServerLooked() {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
-            int leader = cluster.leader();
-            int follower = (leader + 1) % 3;
-            try (JsonRpcClient here = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server(follower).connect()) {
-                asks(anna, "lock");
-                awaits(anna, "locked");
-                signal(cluster, follower, "-STOP");
-                assertTrue(asks(here, "steal"));
-                here.call("unlock", Json.of("['L']")).expectResult();
-                signal(cluster, follower, "-CONT");
-                awaits(anna, "stolen");
-                awaits(anna, "locked");
-                assertTrue(writes(anna, 1));
-            }
+        int leader = cluster.leader();
+        int follower = (leader + 1) % 3;
+        try (JsonRpcClient here = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server(follower).connect()) {
+            asks(anna, "lock");
+            awaits(anna, "locked");
+            signal(follower, "-STOP");
+            assertTrue(asks(here, "steal"));
+            here.call("unlock", lock()).expectResult();
+            signal(follower, "-CONT");
+            awaits(anna, "stolen");
+            awaits(anna, "locked");
+            assertTrue(writes(anna, 1));
         }
     }
 
-    private static void signal(Cluster cluster, int member, String signal) {
+    private static void signal(int member, String signal) {
         Program.of("kill", signal, Long.toString(cluster.server(member).pid())).output();
     }
 
     /** Releases the lock, and returns once the leader knows that: it hears of a later request no sooner. */
     private static void releaseAndTakeAnother(JsonRpcClient client) {
-        client.call("unlock", Json.of("['L']")).expectResult();
+        client.call("unlock", lock()).expectResult();
         if (!client.call("lock", Json.of("['M']")).expectResult().path("locked").asBoolean()) {
             assertEquals("locked", client.notification(Cluster.LIMIT).path("method").asText());
         }
@@ -113,25 +133,23 @@ class ClusterLocksTest {
 
     @Test
     void aLockOutlivesTheLeaderUnlessItsHolderWasThere() {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
-            int leader = cluster.leader();
-            try (JsonRpcClient there = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect();
-                    JsonRpcClient bert = cluster.server((leader + 2) % 3).connect()) {
-                assertTrue(asks(there, "lock"));
-                asks(anna, "lock");
-                cluster.server(leader).kill();
-                awaits(anna, "locked");
-                asks(bert, "lock");
-                assertEquals("true false", writes(anna, 1) + " " + writes(bert, 2));
-                cluster.server(leader).start();
-                cluster.awaitConnected(leader);
-                int next = cluster.leader();
-                cluster.control(next, "cluster/transfer-leadership", "Ledger");
-                assertEquals("true false", writes(anna, 3) + " " + writes(bert, 4));
-                anna.call("unlock", Json.of("['L']")).expectResult();
-                awaits(bert, "locked");
-                assertTrue(writes(bert, 5));
-            }
+        int leader = cluster.leader();
+        try (JsonRpcClient there = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect();
+                JsonRpcClient bert = cluster.server((leader + 2) % 3).connect()) {
+            assertTrue(asks(there, "lock"));
+            asks(anna, "lock");
+            cluster.server(leader).kill();
+            awaits(anna, "locked");
+            asks(bert, "lock");
+            assertEquals("true false", writes(anna, 1) + " " + writes(bert, 2));
+            cluster.server(leader).start();
+            cluster.awaitConnected(leader);
+            int next = cluster.leader();
+            cluster.control(next, "cluster/transfer-leadership", "Ledger");
+            assertEquals("true false", writes(anna, 3) + " " + writes(bert, 4));
+            anna.call("unlock", lock()).expectResult();
+            awaits(bert, "locked");
+            assertTrue(writes(bert, 5));
         }
     }
 }

@@ -99,7 +99,7 @@ class ClusterStartTest {
         Cluster.tool("join-cluster", second.toString(), "Ledger", "unix:" + second + ".raft", address).output();
         try (ServerProcess one = ServerProcess.plan(ServerKind.OURS, directory).name("one").database(first).start();
                 ServerProcess other = ServerProcess.plan(ServerKind.OURS, directory).name("two").database(second).start()) {
-            Program status = Program.of(ServerKind.OURS.appctl(), "-t", other.control().toString(), "cluster/status", "Ledger");
+            Program status = Program.of(ServerKind.PEER.appctl(), "-t", other.control().toString(), "cluster/status", "Ledger");
             Waiting.until(Cluster.LIMIT, () -> status.output().contains("\nStatus: cluster member\n"), () -> one.tail() + other.tail());
         }
         assertTrue(Cluster.tool("show-log", first.toString()).output().contains("Ledger"));

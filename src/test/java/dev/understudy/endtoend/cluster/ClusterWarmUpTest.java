@@ -7,7 +7,6 @@ import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +28,7 @@ class ClusterWarmUpTest {
 
     @Test
     void neitherItsLogNorAFailureTestNoticesThem() {
-        try (Cluster cluster = Cluster.begin(directory, LedgerSchema.in(directory), "tcp", List.of(VERBOSE))) {
+        try (Cluster cluster = Cluster.withWarmUp(directory, VERBOSE)) {
             cluster.control(0, "cluster/failure-test", "crash-before-sending-append-request");
             awaitWarm(cluster, 0);
             String log = cluster.server(0).logText();
@@ -42,14 +41,14 @@ class ClusterWarmUpTest {
     @Test
     void theyWaitForAMemberThatIsAway() throws IOException {
         Path other = Files.createDirectory(directory.resolve("other"));
-        try (Cluster cluster = Cluster.begin(directory, LedgerSchema.in(directory), "tcp", List.of(VERBOSE))) {
+        try (Cluster cluster = Cluster.withWarmUp(directory, VERBOSE)) {
             cluster.join();
             int away = cluster.join();
             cluster.server(away).kill();
             cluster.server(0).stop();
             Files.delete(cluster.server(0).log());
             cluster.server(0).start();
-            try (Cluster later = Cluster.begin(other, LedgerSchema.in(other), "tcp", List.of(VERBOSE))) {
+            try (Cluster later = Cluster.withWarmUp(other, VERBOSE)) {
                 awaitWarm(later, 0);
             }
             assertFalse(cluster.server(0).logText().contains(DONE));
@@ -61,8 +60,8 @@ class ClusterWarmUpTest {
     @Test
     void anOptionSwitchesThemOff() throws IOException {
         Path other = Files.createDirectory(directory.resolve("other"));
-        try (Cluster cold = Cluster.begin(directory, LedgerSchema.in(directory), "tcp", List.of(VERBOSE, "--no-warm-up"));
-                Cluster later = Cluster.begin(other, LedgerSchema.in(other), "tcp", List.of(VERBOSE))) {
+        try (Cluster cold = Cluster.withWarmUp(directory, VERBOSE, "--no-warm-up");
+                Cluster later = Cluster.withWarmUp(other, VERBOSE)) {
             awaitWarm(later, 0);
             assertFalse(cold.server(0).logText().contains(DONE));
         }

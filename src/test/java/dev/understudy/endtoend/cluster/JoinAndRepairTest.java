@@ -18,12 +18,14 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers that join, listen, or have damaged files end up as members, or say why they do not. */
@@ -173,34 +175,41 @@ class JoinAndRepairTest {
     /** What befalls the file of a member that is stopped. */
     enum Damage { LOG, SNAPSHOT, FIRST_LINE, END, EMPTY, MISSING }
 
-    @ParameterizedTest
-    @EnumSource(Damage.class)
-    void aMemberWithDamagedFilesRepairsItself(Damage damage) throws IOException {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
-            int member = (cluster.leader() + 1) % 3;
-            cluster.write(member, 1, 1);
-            String before = cluster.control(member, "cluster/sid", "Ledger").strip();
-            cluster.server(member).stop();
-            Path file = cluster.member(member).file();
-            switch (damage) {
-                case LOG -> flipAByte(file, "serial\":1");
-                case SNAPSHOT -> flipAByte(file, "tables");
-                case FIRST_LINE -> flipAByte(file, "OVSDB");
-                case END -> cluster.loseEnd(member);
-                case EMPTY -> Files.write(file, new byte[0]);
-                case MISSING -> Files.delete(file);
-            }
-            cluster.server(member).start();
-            cluster.awaitOk(member);
-            assertEquals(WRITTEN, cluster.entries(member));
-            cluster.server(member).awaitLog("|WARN|Ledger: repairing itself: ");
-            assertNotEquals(before, cluster.control(member, "cluster/sid", "Ledger").strip());
-            int leader = cluster.leader();
-            Waiting.until(Cluster.LIMIT, () -> cluster.status(leader).lines().filter(line -> line.contains(" at tcp:")).count() == 3,
-                    () -> cluster.status(leader));
-            if (damage != Damage.MISSING) {
-                Waiting.until(Cluster.LIMIT, () -> cluster.control(member, "understudy/status").contains(".damaged-"), () -> cluster.server(member).tail());
-            }
+    /** One cluster goes through all kinds of damage, because each repair leaves it whole. */
+    @TestFactory
+    Stream<DynamicTest> aMemberWithDamagedFilesRepairsItself() {
+        Cluster cluster = Cluster.ofLedger(directory, 3);
+        return Stream.of(Damage.values()).map(damage -> DynamicTest.dynamicTest(damage.name(), () -> checkRepair(cluster, damage))).onClose(cluster::close);
+    }
+
+    private void checkRepair(Cluster cluster, Damage damage) throws IOException {
+        int member = (cluster.leader() + 1) % 3;
+        int serial = damage.ordinal() + 1;
+        cluster.write(member, 1, serial);
+        Set<Ledger.Entry> written = cluster.entries(member);
+        String before = cluster.control(member, "cluster/sid", "Ledger").strip();
+        cluster.server(member).stop();
+        // Remove the traces of earlier repairs.
+        Files.delete(cluster.server(member).log());
+        Program.of("sh", "-c", "rm -rf -- *.damaged-*").in(directory).output();
+        Path file = cluster.member(member).file();
+        switch (damage) {
+            case LOG -> flipAByte(file, "serial\":" + serial);
+            case SNAPSHOT -> flipAByte(file, "tables");
+            case FIRST_LINE -> flipAByte(file, "OVSDB");
+            case END -> cluster.loseEnd(member);
+            case EMPTY -> Files.write(file, new byte[0]);
+            case MISSING -> Files.delete(file);
+        }
+        cluster.server(member).start();
+        cluster.awaitOk(member);
+        assertEquals(written, cluster.entries(member));
+        cluster.server(member).awaitLog("|WARN|Ledger: repairing itself: ");
+        assertNotEquals(before, cluster.control(member, "cluster/sid", "Ledger").strip());
+        int leader = cluster.leader();
+        Waiting.until(Cluster.LIMIT, () -> cluster.status(leader).lines().filter(line -> line.contains(" at tcp:")).count() == 3, () -> cluster.status(leader));
+        if (damage != Damage.MISSING) {
+            Waiting.until(Cluster.LIMIT, () -> cluster.control(member, "understudy/status").contains(".damaged-"), () -> cluster.server(member).tail());
         }
     }
 

@@ -95,7 +95,7 @@ class FullDiskTest {
                 next++;
             }
             assertTrue(acknowledged.size() > 10 && acknowledged.size() < 100, acknowledged.toString());
-            Program status = Program.of(ServerKind.OURS.appctl(), "-t", server.control().toString(), "understudy/status");
+            Program status = Program.of(ServerKind.PEER.appctl(), "-t", server.control().toString(), "understudy/status");
             assertTrue(status.output().matches("(?s)database T: failed,.*No space left on device.*df -h .*"), status::output);
             assertEquals(acknowledged, select(writer));
             // Small ones may still fit where the large one did not; each is answered with what became of it.
@@ -150,7 +150,7 @@ class FullDiskTest {
                         .options(List.of("--server-name=b", "--sync-from=" + active.remote()))
                         .database(DatabaseFile.create(ServerKind.OURS, disk, "T", TestServer.SCHEMA)).start();
                 JsonRpcClient writer = active.connect()) {
-            Program status = Program.of(ServerKind.OURS.appctl(), "-t", active.control().toString(), "understudy/status", "--json");
+            Program status = Program.of(ServerKind.PEER.appctl(), "-t", active.control().toString(), "understudy/status", "--json");
             Waiting.until(TestServer.PATIENCE, () -> status.output().contains(IN_SYNC), status::output);
             for (int k = 0; k < 10; k++) {
                 assertTrue(insert(writer, k, TEXT, ""));
@@ -179,13 +179,13 @@ class FullDiskTest {
                 ServerProcess backup = ServerProcess.plan(ServerKind.OURS, directory).name("b")
                         .options(List.of("--server-name=b", "--sync-from=" + active.remote()))
                         .database(DatabaseFile.create(ServerKind.OURS, disk, "T", TestServer.SCHEMA)).start()) {
-            Program own = Program.of(ServerKind.OURS.appctl(), "-t", backup.control().toString(), "understudy/status");
+            Program own = Program.of(ServerKind.PEER.appctl(), "-t", backup.control().toString(), "understudy/status");
             Waiting.until(TestServer.PATIENCE, () -> own.output().matches("(?s).*writing a copy failed .No space left on device.*df -h .*"), own::output);
             Files.delete(ballast);
             try (JsonRpcClient reader = backup.connect()) {
                 Waiting.until(TestServer.PATIENCE, () -> select(reader).equals(acknowledged), backup::tail);
             }
-            Program status = Program.of(ServerKind.OURS.appctl(), "-t", active.control().toString(), "understudy/status", "--json");
+            Program status = Program.of(ServerKind.PEER.appctl(), "-t", active.control().toString(), "understudy/status", "--json");
             Waiting.until(TestServer.PATIENCE, () -> status.output().contains(IN_SYNC), status::output);
         }
     }
@@ -202,7 +202,7 @@ class FullDiskTest {
             for (int k = 0; k < CLUSTER_ROWS; k++) {
                 ids.add(writer.request("transact", Json.of("['T',{'op':'insert','table':'a','row':{'k':" + k + ",'n':'" + TEXT.repeat(5) + "'}}]")));
             }
-            Program status = Program.of(ServerKind.OURS.appctl(), "-t", server.control().toString(), "cluster/status", "T");
+            Program status = Program.of(ServerKind.PEER.appctl(), "-t", server.control().toString(), "cluster/status", "T");
             Waiting.until(TestServer.PATIENCE, () -> status.output().contains("\nStatus: failed\n"), server::tail);
             Files.delete(ballast);
             for (JsonNode id : ids) {
@@ -222,7 +222,7 @@ class FullDiskTest {
     }
 
     private static Program.Outcome control(ServerProcess server, String command) {
-        return Program.of(ServerKind.OURS.appctl(), "-t", server.control().toString(), command).run();
+        return Program.of(ServerKind.PEER.appctl(), "-t", server.control().toString(), command).run();
     }
 
     private static void promote(ServerProcess server) {

@@ -1,5 +1,6 @@
 package dev.understudy.support.pair;
 
+import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ public final class Contents {
     public static void create(Member member) throws IOException {
         Path schema = member.host().runDirectory().resolve("ledger.ovsschema");
         Files.writeString(schema, SCHEMA);
-        Shell.run(member.program().tool().toString(), "create", member.database().toString(), schema.toString());
+        DatabaseFile.create(member.program().tool(), member.database(), schema);
     }
 
     /** All that writers wrote and this member shows. */
@@ -48,7 +49,7 @@ public final class Contents {
     }
 
     /** Removes what writers wrote, so that databases stay small. */
-    static void clear(Member member) throws IOException {
+    public static void clear(Member member) throws IOException {
         LEDGER.transact(member, "{'op':'delete','table':'Entry','where':[]},{'op':'delete','table':'Mark','where':[]}");
     }
 }

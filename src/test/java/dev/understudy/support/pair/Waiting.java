@@ -9,7 +9,9 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /** Waiting for what other threads and processes do: ask again until it is so, or fail with what was seen. */
 public final class Waiting {
-    private static final Duration PAUSE = Duration.ofMillis(5);
+    /** The pauses between polls grow by this much, so that a short wait ends promptly and a long one leaves the CPU to other tests. */
+    private static final long PAUSE_STEP_MS = 5;
+    private static final long PAUSE_LIMIT_MS = 50;
     /** For what takes moments on an idle machine. */
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -20,7 +22,8 @@ public final class Waiting {
     public static void until(Duration limit, Callable<Boolean> condition, Supplier<String> description) {
         try {
             Awaitility.await().pollInSameThread().dontCatchUncaughtExceptions().ignoreExceptionsInstanceOf(IOException.class)
-                    .pollDelay(Duration.ZERO).pollInterval(PAUSE).atMost(limit).until(condition);
+                    .pollDelay(Duration.ZERO).pollInterval((polls, _) -> Duration.ofMillis(Math.min(polls * PAUSE_STEP_MS, PAUSE_LIMIT_MS)))
+                    .atMost(limit).until(condition);
         } catch (ConditionTimeoutException e) {
             throw new Trouble("not within " + limit.toMillis() + " ms: " + description.get(), e.getCause());
         }

@@ -35,7 +35,9 @@ class OpenSslProviderTest {
     @ParameterizedTest
     @ValueSource(ints = {256, 384, 512})
     void theJdkVerifiesItsSignatures(int bits) throws GeneralSecurityException {
-        KeyPair keys = KeyPairGenerator.getInstance("RSA").generateKeyPair();
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+        generator.initialize(2_048);
+        KeyPair keys = generator.generateKeyPair();
         PSSParameterSpec parameters = new PSSParameterSpec("SHA-" + bits, "MGF1", new MGF1ParameterSpec("SHA-" + bits), bits / Byte.SIZE, 1);
         Signature signer = Signature.getInstance("RSASSA-PSS");
         signer.initSign(OpenSslProvider.adopt(keys.getPrivate()));

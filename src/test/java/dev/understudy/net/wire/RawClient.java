@@ -1,6 +1,7 @@
 package dev.understudy.net.wire;
 
 import dev.understudy.data.json.JsonFramer;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -52,22 +53,22 @@ final class RawClient implements AutoCloseable {
     /** The next message, or null at the end of the stream. */
     String receive() {
         try {
-            int scanned = 0;
+            ByteArrayOutputStream message = new ByteArrayOutputStream();
             while (true) {
-                int end = framer.scan(pending, scanned, pending.length);
+                int end = framer.scan(pending, 0, pending.length);
                 if (end >= 0) {
-                    String text = new String(pending, 0, end, StandardCharsets.UTF_8);
+                    message.write(pending, 0, end);
                     pending = Arrays.copyOfRange(pending, end, pending.length);
-                    return text;
+                    return message.toString(StandardCharsets.UTF_8);
                 }
-                scanned = pending.length;
+                message.writeBytes(pending);
+                pending = new byte[0];
                 ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
                 int count = channel.read(buffer);
                 if (count < 0) {
                     return null;
                 }
-                pending = Arrays.copyOf(pending, scanned + count);
-                System.arraycopy(buffer.array(), 0, pending, scanned, count);
+                pending = Arrays.copyOf(buffer.array(), count);
             }
         } catch (IOException reset) {
             return null;

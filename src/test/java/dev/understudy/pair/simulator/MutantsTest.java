@@ -3,6 +3,7 @@ package dev.understudy.pair.simulator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.pair.protocol.Participant;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +32,8 @@ class MutantsTest {
             .resolve("appliance/java/dev/understudy/pair/protocol");
     /** Within so many stories each mutant must be found. */
     private static final long STORIES = 10_000;
+    /** Seeds that find the rarer mutants, tried first. If a change to the protocol or the simulator outdates them, the search only takes longer. */
+    private static final long[] KNOWN_SEEDS = {68, 77, 81, 105, 135, 157, 604, 642, 1_337, 1_433, 7_518};
     /** How much is printed of what a mutant did. */
     private static final int FOUND_SHOWN = 200;
 
@@ -142,6 +144,9 @@ class MutantsTest {
             Method play = loader.loadClass(Simulation.class.getName()).getMethod("play", long.class, long.class);
             String found = "";
             try {
+                for (long seed : KNOWN_SEEDS) {
+                    play.invoke(null, seed, 1L);
+                }
                 play.invoke(null, 1L, STORIES);
             } catch (InvocationTargetException e) {
                 found = String.valueOf(e.getCause().getMessage());
@@ -152,32 +157,31 @@ class MutantsTest {
     }
 
     private Path compile(Mutant mutant) throws IOException {
-        mutant.edits().forEach(edit -> assertTrue(Files.exists(SOURCES.resolve(edit.file() + ".java")), "no file " + edit.file() + " for: " + mutant));
         Path sources = Files.createDirectories(directory.resolve("source"));
         List<String> arguments = new ArrayList<>(List.of("-nowarn", "-proc:none", "-d", directory.resolve("classes").toString(),
                 "-cp", System.getProperty("java.class.path")));
-        try (Stream<Path> files = Files.list(SOURCES)) {
-            for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
-                String text = Files.readString(file);
-                for (Edit edit : mutant.edits()) {
-                    if (file.getFileName().toString().equals(edit.file() + ".java")) {
-                        assertEquals(2, text.split(Pattern.quote(edit.right()), -1).length, "places for: " + mutant);
-                        text = text.replace(edit.right(), edit.wrong());
-                    }
-                }
-                arguments.add(Files.writeString(sources.resolve(file.getFileName()), text).toString());
+        for (Edit edit : mutant.edits()) {
+            Path copy = sources.resolve(edit.file() + ".java");
+            if (Files.notExists(copy)) {
+                arguments.add(Files.copy(SOURCES.resolve(copy.getFileName()), copy).toString());
             }
+            String text = Files.readString(copy);
+            assertEquals(2, text.split(Pattern.quote(edit.right()), -1).length, "places for: " + mutant);
+            Files.writeString(copy, text.replace(edit.right(), edit.wrong()));
         }
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         assertEquals(0, compiler.run(null, null, null, arguments.toArray(String[]::new)), "compiling: " + mutant);
         return directory.resolve("classes");
     }
 
-    /** Loads the protocol from its mutated copy, the simulator anew around it, and everything else as ever. */
+    /** Reloads the protocol and the simulator, with the mutated classes in place of the originals. */
     private static final class Own extends URLClassLoader {
         Own(Path mutated) throws MalformedURLException {
-            super(new URL[] {mutated.toUri().toURL(), Simulation.class.getProtectionDomain().getCodeSource().getLocation()},
-                    MutantsTest.class.getClassLoader());
+            super(new URL[] {mutated.toUri().toURL(), location(Participant.class), location(Simulation.class)}, MutantsTest.class.getClassLoader());
+        }
+
+        private static URL location(Class<?> type) {
+            return type.getProtectionDomain().getCodeSource().getLocation();
         }
 
         @Override

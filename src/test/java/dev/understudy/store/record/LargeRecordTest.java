@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LargeRecordTest {
     private static final long SEED = Seed.of(LargeRecordTest.class);
     private static final Position POSITION = new Position(UuidAtom.of(1, 2), 3, UuidAtom.of(4, 5));
+    private static final Database LARGE = large();
 
     @TempDir
     Path directory;
@@ -57,20 +58,19 @@ class LargeRecordTest {
 
     @Test
     void whereverABlockEndsTheRowsAreTheSame() throws IOException {
-        Database database = large();
-        String contents = Contents.of(database);
+        String contents = Contents.of(LARGE);
         Path path = directory.resolve("db");
         SplittableRandom random = new SplittableRandom(SEED);
         for (int i = 0; i < 24; i++) {
-            long size = writeSnapshot(path, database, "x".repeat(i < 12 ? i : random.nextInt(1_500_000)));
+            long size = writeSnapshot(path, LARGE, "x".repeat(i < 12 ? i : random.nextInt(1_500_000)));
             assertEquals(size, Files.size(path));
             assertTrue(size > 2 * RecordReader.LARGE_BYTES, "size " + size);
             FileReplay replay = replay(path);
             assertNull(replay.failure());
             assertEquals(POSITION, replay.chain().position());
             assertEquals(contents, Contents.of(replay.database()));
-            assertEquals(database.atomCount(), replay.database().atomCount(), "defaults of ephemeral columns count alike");
-            assertEquals(database.weakReferenceCount(), replay.database().weakReferenceCount());
+            assertEquals(LARGE.atomCount(), replay.database().atomCount(), "defaults of ephemeral columns count alike");
+            assertEquals(LARGE.weakReferenceCount(), replay.database().weakReferenceCount());
             RandomStory story = new RandomStory(SEED + 1 + i, replay.database(), 5);
             for (int j = 0; j < 20; j++) {
                 story.next();
@@ -81,7 +81,7 @@ class LargeRecordTest {
     @Test
     void aTornOrDamagedSnapshotLeavesNothing() throws IOException {
         Path path = directory.resolve("db");
-        writeSnapshot(path, large(), "");
+        writeSnapshot(path, LARGE, "");
         byte[] bytes = Files.readAllBytes(path);
         SplittableRandom random = new SplittableRandom(SEED);
         for (int i = 0; i < 40; i++) {

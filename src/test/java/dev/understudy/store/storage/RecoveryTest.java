@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Provenance;
@@ -29,6 +28,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RecoveryTest {
     private static final long SEED = Seed.of(RecoveryTest.class);
     private static final int LONG_LOG_BYTES = 64 << 10;
+    private static final int SHORT_LOGS = 8;
 
     @TempDir
     Path directory;
@@ -55,12 +57,16 @@ class RecoveryTest {
     }
 
     private Log write(Path path, int atLeastBytes, int textLength) throws IOException {
+        return write(path, atLeastBytes, textLength, SEED);
+    }
+
+    private Log write(Path path, int atLeastBytes, int textLength, long seed) throws IOException {
         new DatabaseCreator(new FileLocks(), new LocalDisk()).create(path, RandomStory.SCHEMA);
         List<Long> ends = new ArrayList<>();
         List<String> contents = new ArrayList<>();
         List<Position> positions = new ArrayList<>();
         try (DatabaseFile file = open(path)) {
-            RandomStory story = new RandomStory(SEED, file.database(), textLength);
+            RandomStory story = new RandomStory(seed, file.database(), textLength);
             for (long time = 0; time == 0 || file.sizeBytes() < atLeastBytes; time++) {
                 if (time > 0) {
                     Changes changes = story.next();
@@ -94,11 +100,11 @@ class RecoveryTest {
         assertEquals(log.ends().get(records - 1), replay.end());
     }
 
-    @Test
-    void aLogCutAtAnyByteIsAPrefix() throws IOException {
+    /** Each cut replays the log before it, so several short logs give as many cuts as a long one in a fraction of the time. */
+    @RepeatedTest(SHORT_LOGS)
+    void aLogCutAtAnyByteIsAPrefix(RepetitionInfo repetition) throws IOException {
         Path path = directory.resolve("log");
-        Log log = write(path, LONG_LOG_BYTES, 300);
-        assertTrue(log.bytes().length >= LONG_LOG_BYTES);
+        Log log = write(path, LONG_LOG_BYTES / SHORT_LOGS, 300, SEED + repetition.getCurrentRepetition());
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             int records = log.ends().size();
             for (int length = log.bytes().length; length >= 0; length--) {

@@ -7,12 +7,17 @@ SEED ?= 1
 SECONDS ?= 60
 MINUTES ?= 480
 FORKS ?= 3
+# Maven only starts other programs, so optimizing its own code would waste CPU time.
+export MAVEN_OPTS ?= -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
 
 help:
 	@echo "make run    build, then serve a sample database by a pair of servers in the foreground (PORT=$(PORT) and the next)"
 	@echo "make demo-failover  build, then kill the active one of a pair under writers, and count what is lost (SERVERS=peer: of Open vSwitch's)"
 	@echo "make test   install the Debian packages that the tests need (as root), then run the tests, but for the long ones"
-	@echo "make test-all  the same with the long ones (FORKS=$(FORKS) test classes at a time)"
+	@echo "make test-long  the long tests, with the package, Pacemaker and an upgrade (FORKS=$(FORKS) test classes at a time)"
+	@echo "make lint   check the Java sources with the compiler's warnings and Error Prone"
+	@echo "make test-all  test, lint and test-long, as CI runs them"
+	@echo "make soak MINUTES=60  run the random tests with fresh seeds"
 	@echo "make test-packages  as root: build the packages, then install and use them as the manual says, on machines of their own with a real systemd"
 	@echo "make test-newest  the tests that compare with Open vSwitch, and some with OVN, beside the newest version that Debian has"
 	@echo "make test-pacemaker  as root: the tests with real Pacemaker clusters, which take a quarter of an hour"
@@ -27,7 +32,7 @@ help:
 	@echo "make simulate SEED=1 SEEDS=1000    play so many failovers with random faults; without SEEDS one, told in full"
 	@echo "make chaos SEED=1 SECONDS=60    a preset of the nemesis: overlapping faults on a pair with a witness"
 	@echo "make chaos-cluster ROUNDS=1    a preset of the nemesis: process, network, disk and power faults in turn on a cluster"
-	@echo "make drill SEED=1 ROUNDS=10    a preset of the nemesis: operator procedures, with each way to start servers (ACTS=, OTHER=)"
+	@echo "make drill SEED=1 ROUNDS=10    a preset of the nemesis: operator procedures, with each way to start servers (ACTS=, DEPLOYMENT=, OTHER=)"
 	@echo "make nemesis SEED=1 MINUTES=120    build, then overlap operator actions with faults on pairs and clusters and check the history, as root"
 	@echo "make test-upgrade  as root: build earlier releases from git, then upgrade a cluster and a pair with a witness from them under writers"
 	@echo "make nemesis-reverts  as root: revert fixes one at a time, and check that the nemesis notices"
@@ -47,10 +52,32 @@ target/understudy.jar: pom.xml $(shell find appliance/java appliance/resources)
 	$(MVN) -B -q process-classes
 
 # Some tests end programs by signals that they would ignore under nohup, or in the background of a script.
-# Training the ahead-of-time caches pays only with the many servers of the long tests.
-test test-all: tools
+WITH_SIGNALS = env --default-signal=HUP,INT,QUIT
+
+test: tools
 	@src/test/bin/install-packages
-	env --default-signal=HUP,INT,QUIT $(MVN) -B verify -DforkCount=$(FORKS) $(if $(filter test-all,$@),-DexcludedGroups=,-Drehearsal.skip)
+	$(WITH_SIGNALS) $(MVN) -B verify -DforkCount=$(FORKS)
+
+LONG_TESTS_NEED = packages target/release-$(lastword $(RELEASES))/target/understudy.jar
+
+test-long: tools
+	@src/test/bin/install-packages pacemaker
+	$(MAKE) $(LONG_TESTS_NEED)
+	status=0; \
+	$(WITH_SIGNALS) $(MVN) -B test -DexcludedGroups= -Dgroups=long -Dtest.jvm.options= -DforkCount=$(FORKS) || status=1; \
+	$(WITH_SIGNALS) $(MVN) -B test -DexcludedGroups= -Dgroups=alone -Dserver.jvm.options= -DforkCount=1 && exit $$status
+
+lint: tools
+	$(MVN) -B -q dependency:build-classpath -Dmdep.outputFile=target/lint-class-path
+	src/test/bin/lint target/lint-class-path
+
+test-all:
+	@.ci/run
+
+soak: build
+	@src/test/bin/install-packages pacemaker
+	$(MAKE) $(LONG_TESTS_NEED)
+	@exec $(WITH_SIGNALS) src/test/bin/soak $(if $(filter file,$(origin MINUTES)),60,$(MINUTES))
 
 test-packages: tools
 	@src/test/bin/install-packages packages
@@ -61,10 +88,10 @@ CLIENT_TESTS = OvnTest,ResumeTest,VsctlTest,PythonIdlTest,PythonIndexTest,Failov
 
 test-newest: build target/newest-peer target/stable-peer
 	@src/test/bin/install-packages
-	env --default-signal=HUP,INT,QUIT $(MVN) -B test -Dunderstudy.newest=target/newest-peer -Dunderstudy.differential.transactions=100000 \
+	$(WITH_SIGNALS) $(MVN) -B test -Dserver.jvm.options= -Dunderstudy.newest=target/newest-peer -Dunderstudy.differential.transactions=100000 \
 		-Dtest='dev/understudy/endtoend/commands/*Test,dev/understudy/endtoend/differential/*Test,CompatibilityTest,LibovsdbTest,ControllerRequestsTest,$(CLIENT_TESTS)'
-	$(MVN) -B test -Dunderstudy.newest=target/stable-peer -Dtest='$(CLIENT_TESTS)'
-	$(MVN) -B test -Dunderstudy.differential.transactions=100000 -Dtest=DifferentialTest
+	$(MVN) -B test -Dserver.jvm.options= -Dunderstudy.newest=target/stable-peer -Dtest='$(CLIENT_TESTS)'
+	$(MVN) -B test -Dserver.jvm.options= -Dunderstudy.differential.transactions=100000 -Dtest=DifferentialTest
 
 target/newest-peer:
 	src/test/bin/newest-peer $@
@@ -74,7 +101,7 @@ target/stable-peer:
 
 test-pacemaker: tools
 	@src/test/bin/install-packages pacemaker
-	$(MVN) -B test -Dtest=PacemakerTest
+	$(MVN) -B test -Dserver.jvm.options= -Dtest=PacemakerTest
 
 test-pacemaker3: target/pacemaker3
 	PACEMAKER_SYSTEM=$(CURDIR)/target/pacemaker3 $(MAKE) test-pacemaker
@@ -119,7 +146,7 @@ chaos: build
 
 chaos-cluster: build
 	@src/test/bin/install-packages
-	@exec src/test/bin/chaos-cluster $(ROUNDS)
+	@exec src/test/bin/chaos-cluster $(or $(ROUNDS),1) $(SEED)
 
 drill: build
 	@src/test/bin/install-packages
@@ -145,7 +172,7 @@ target/release-%/target/understudy.jar:
 	git archive --output=target/release-$*.tar $*
 	tar --extract --file=target/release-$*.tar --directory=target/release-$*
 	rm target/release-$*.tar
-	cd target/release-$* && { $(MVN) -B -q process-classes || { rm -f target/understudy.jar; exit 1; }; }
+	cd target/release-$* && { JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 $(MVN) -B -q process-classes || { rm -f target/understudy.jar; exit 1; }; }
 
 nemesis-reverts: build
 	@src/test/bin/install-packages
@@ -158,7 +185,7 @@ build: tools target/built
 
 # Made anew when a file is newer than what was built last.
 target/built: pom.xml $(shell find appliance ocf src)
-	$(MVN) -B -q -DskipTests package
+	$(MVN) -B -q -DskipTests -Drehearsal.option= package
 	@touch $@
 
 packages: tools target/understudy.jar
@@ -185,4 +212,4 @@ simulate: tools
 	$(MVN) -B -q test-compile
 	@exec "$$(appliance/bin/find-java)" -cp target/classes:target/test-classes dev.understudy.pair.simulator.Simulation $(SEED) $(SEEDS)
 
-.PHONY: help run test test-all test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate man clean tools
+.PHONY: help run test test-long lint test-all soak test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate man clean tools

@@ -13,10 +13,16 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <java.release>25</java.release>
     <rehearsal.skip>false</rehearsal.skip>
+    <!-- "make build" clears this to train the caches fully. -->
+    <rehearsal.option>--short</rehearsal.option>
     <!-- JVMs that run test classes side by side; at most 4 (Ports). Much of a test is waiting for servers. -->
     <forkCount>3</forkCount>
-    <!-- Tests with this tag are left to "make test-all". -->
-    <excludedGroups>long</excludedGroups>
+    <!-- docs/testing.md describes the tags. -->
+    <excludedGroups>long,alone,release</excludedGroups>
+    <!-- For the programs that tests start. Most end within seconds, before compiling would pay. Not relocating the cache saves a tenth of a start. -->
+    <server.jvm.options>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0</server.jvm.options>
+    <!-- For the JVMs of the tests. Only long tests gain from the optimizing compiler. -->
+    <test.jvm.options>-XX:TieredStopAtLevel=1</test.jvm.options>
     <!-- The time of every file in the jar and in the packages, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
     <netty.version>4.2.18.Final</netty.version>
@@ -101,7 +107,7 @@
       <version>${ratis.version}</version>
     </dependency>
     <dependency>
-      <!-- For CompilerTest. -->
+      <!-- For src/test/bin/lint. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_core</artifactId>
       <version>2.53.0</version>
@@ -168,6 +174,13 @@
         <version>3.16.0</version>
         <configuration>
           <release>${java.release}</release>
+          <!-- The compiler ends before the JVM's optimizer would pay. -->
+          <fork>true</fork>
+          <compilerArgs>
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-Xms768m</arg>
+          </compilerArgs>
         </configuration>
       </plugin>
       <plugin>
@@ -176,18 +189,12 @@
         <version>3.6.1</version>
         <configuration>
           <runOrder>alphabetical</runOrder>
-          <argLine>--enable-native-access=ALL-UNNAMED -Dunderstudy.fork=${surefire.forkNumber}</argLine>
+          <argLine>-XX:+UseSerialGC ${test.jvm.options} --enable-native-access=ALL-UNNAMED -Dunderstudy.fork=${surefire.forkNumber}</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <excludes>
-            <exclude>**/*$*</exclude>
-            <!-- Clusters take their time: make test-pacemaker runs it. -->
-            <exclude>**/PacemakerTest.java</exclude>
-            <!-- It fetches its client from Debian's sid: make test-newest runs it. -->
-            <exclude>**/LibovsdbTest.java</exclude>
-          </excludes>
           <environmentVariables>
             <!-- The tests call the peer's programs by name, also for somebody who has put ours first. -->
             <PATH>/usr/sbin:/usr/bin:${env.PATH}</PATH>
+            <UNDERSTUDY_JVM_OPTIONS>${server.jvm.options}</UNDERSTUDY_JVM_OPTIONS>
           </environmentVariables>
         </configuration>
       </plugin>
@@ -298,10 +305,7 @@
               <workingDirectory>${project.basedir}</workingDirectory>
               <arguments>
                 <argument>-c</argument>
-                <argument>exec "$(appliance/bin/find-java)" "$@"</argument>
-                <argument>java</argument>
-                <argument>appliance/rehearsal/Rehearsal.java</argument>
-                <argument>${project.basedir}</argument>
+                <argument>exec "$(appliance/bin/find-java)" -XX:TieredStopAtLevel=1 appliance/rehearsal/Rehearsal.java ${rehearsal.option} "$PWD"</argument>
               </arguments>
             </configuration>
           </execution>
@@ -337,6 +341,7 @@
       <properties>
         <rehearsal.skip>true</rehearsal.skip>
         <excludedGroups/>
+        <test.jvm.options/>
       </properties>
     </profile>
     <!-- The packages contain the Java runtime of the machine that builds them, and are labelled with its architecture. -->

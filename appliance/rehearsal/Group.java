@@ -33,7 +33,7 @@ final class Group {
     }
 
     /** The first of two neighbouring ports that are free now: a voter needs both. */
-    static int freePorts() throws IOException {
+    static synchronized int freePorts() throws IOException {
         for (int attempt = 0; attempt < PORT_SEARCH_LIMIT; attempt++) {
             int port = next;
             next += 2;

@@ -7,6 +7,9 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -19,6 +22,8 @@ import java.util.regex.Pattern;
  *
  * <p>With a second argument, a directory, it makes no caches, but writes there which classes the programs loaded: for the packages, whose archives of
  * classes shall not depend on how one run went ({@code make class-lists}).
+ *
+ * <p>With {@code --short CHECKOUT} it quickly makes caches for the tests, unless the checkout has current ones.
  *
  * <p>With {@code --package DIRECTORY} it trains the package that is installed there.
  */
@@ -56,17 +61,29 @@ public final class Rehearsal {
     /** How the log names the port of the one remote that is not a unix socket. */
     private static final Pattern LISTENING = Pattern.compile("listening on port (\\d+)");
 
-    private final Stage stage;
+    /** A short rehearsal divides its rows, rounds, terms and writes by this. */
+    private static final int SHORT_DIVISOR = 10;
 
-    private Rehearsal(Stage stage) {
+    private final Stage stage;
+    private final int divisor;
+
+    private Rehearsal(Stage stage, int divisor) {
         this.stage = stage;
+        this.divisor = divisor;
     }
 
     public static void main(String[] arguments) throws Exception {
-        Stage.Yield yield = arguments.length == 1 ? Stage.Yield.CACHES
-                : arguments[0].equals("--package") ? Stage.Yield.PACKAGE_CACHES : Stage.Yield.CLASS_LISTS;
-        try (Stage stage = new Stage(Path.of(arguments[yield == Stage.Yield.PACKAGE_CACHES ? 1 : 0]).toAbsolutePath(), yield)) {
-            Rehearsal rehearsal = new Rehearsal(stage);
+        Stage.Yield yield = switch (arguments[0]) {
+            case "--package" -> Stage.Yield.PACKAGE_CACHES;
+            case "--short" -> Stage.Yield.TEST_CACHES;
+            default -> arguments.length == 1 ? Stage.Yield.CACHES : Stage.Yield.CLASS_LISTS;
+        };
+        try (Stage stage = new Stage(Path.of(arguments[arguments[0].startsWith("--") ? 1 : 0]).toAbsolutePath(), yield)) {
+            if (yield == Stage.Yield.TEST_CACHES) {
+                new Rehearsal(stage, SHORT_DIVISOR).forTests();
+                return;
+            }
+            Rehearsal rehearsal = new Rehearsal(stage, 1);
             rehearsal.tool();
             rehearsal.server();
             rehearsal.group();
@@ -77,6 +94,24 @@ public final class Rehearsal {
                 ClassList.merge(stage.resolve(""), List.of("server"), lists.resolve("server.classes"));
                 ClassList.merge(stage.resolve(""), List.of("member", "cluster", "witness"), lists.resolve("member.classes"));
             }
+        }
+    }
+
+    /** Writing a cache takes one core, so two parts run at a time. */
+    private void forTests() throws Exception {
+        // Each thread ends with one of these.
+        if (stage.hasCurrentCache("witness") && stage.hasCurrentCache("cluster")) {
+            return;
+        }
+        tool();
+        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            Future<Void> group = thread.submit(() -> {
+                group();
+                return null;
+            });
+            server();
+            cluster();
+            group.get();
         }
     }
 
@@ -95,7 +130,7 @@ public final class Rehearsal {
                     "--remote=pssl:0:127.0.0.1", "--private-key=" + certificate.key(), "--certificate=" + certificate.certificate(),
                     "--ca-cert=" + certificate.certificate()));
             try (Client client = Client.overUnixSocket(server.socket()); Client watcher = Client.overUnixSocket(server.socket())) {
-                new Conversation(client).methods(watcher, ROUNDS);
+                new Conversation(client).methods(watcher, ROUNDS / divisor);
             }
             Matcher listening = LISTENING.matcher(server.log());
             if (!listening.find()) {
@@ -175,17 +210,17 @@ public final class Rehearsal {
     }
 
     /** Writes through both members of a cluster of two, while they hand the lead to each other. */
-    private static void writeThrough(Daemon one, Daemon other) throws Exception {
+    private void writeThrough(Daemon one, Daemon other) throws Exception {
         awaitEnsemble(one);
         awaitEnsemble(other);
         try (Client first = Client.overUnixSocket(one.socket()); Client second = Client.overUnixSocket(other.socket())) {
             first.call("monitor_cond_since", "\"Ensemble\",\"since\",{\"Actor\":[{}]},\"00000000-0000-0000-0000-000000000000\"");
-            for (int term = 0; term < TERMS; term++) {
+            for (int term = 0; term < TERMS / divisor; term++) {
                 // Beside the writes: what becomes of those that are under way is what writers wait for.
                 FutureTask<Daemon> transfer = new FutureTask<>(() -> handOver(one, other, "cluster/transfer-leadership", "\"Ensemble\""));
                 Thread.startVirtualThread(transfer);
                 long deadline = System.nanoTime() + TERM_LIMIT_NS;
-                for (int write = 0; write < WRITES_A_TERM && System.nanoTime() < deadline || !transfer.isDone(); write++) {
+                for (int write = 0; write < WRITES_A_TERM / divisor && System.nanoTime() < deadline || !transfer.isDone(); write++) {
                     first.send("transact", insert("Chorus " + term + "." + write));
                     second.send("transact", insert("Crowd " + term + "." + write));
                     first.awaitSuccess();
@@ -201,12 +236,12 @@ public final class Rehearsal {
     }
 
     /** Has each of two servers be active for a while, and the other one follow. */
-    private static void changePlaces(Daemon one, Daemon other) throws Exception {
+    private void changePlaces(Daemon one, Daemon other) throws Exception {
         int failures = 0;
         for (int turn = 0; turn < 2 + failures; turn++) {
             try (Client client = Client.overUnixSocket(handOver(one, other, "understudy/switchover", "").socket())) {
                 Conversation conversation = new Conversation(client);
-                for (int round = 0; round < ROUNDS; round++) {
+                for (int round = 0; round < ROUNDS / divisor; round++) {
                     conversation.transactions("Stand-in " + turn + "." + round);
                 }
             } catch (IOException e) {
@@ -273,10 +308,10 @@ public final class Rehearsal {
         return appendActors(database, LOADED_ROWS);
     }
 
-    private static Path appendActors(Path database, int first) throws Exception {
+    private Path appendActors(Path database, int first) throws Exception {
         MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
         StringBuilder records = new StringBuilder();
-        for (int from = first; from < first + LOADED_ROWS; from += ROWS_A_RECORD) {
+        for (int from = first; from < first + LOADED_ROWS / divisor; from += ROWS_A_RECORD) {
             StringBuilder rows = new StringBuilder();
             for (int i = from; i < from + ROWS_A_RECORD; i++) {
                 rows.append(i == from ? "" : ",").append(("'%08x-0000-4000-8000-000000000000':{'name':'Walk-on %d','languages':['set',['en','l%d']],"

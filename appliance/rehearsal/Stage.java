@@ -12,6 +12,8 @@ final class Stage implements AutoCloseable {
     enum Yield {
         /** An ahead-of-time cache for each program of a checkout. */
         CACHES,
+        /** The same from short runs. They hold the classes, which is all that the tests' short-lived programs need, but no profiles. */
+        TEST_CACHES,
         /** Lists of the classes that the programs of a checkout load. */
         CLASS_LISTS,
         /** A cache for each program of an installed package. Its name ends in ".new", so that no program uses it before it is whole. */
@@ -54,6 +56,15 @@ final class Stage implements AutoCloseable {
         return home.resolve(isPackage() ? "sample" : "appliance/resources/dev/understudy/sample").resolve(name);
     }
 
+    /** Whether a program of a checkout has a cache that is newer than everything that it was made with. */
+    boolean hasCurrentCache(String program) throws IOException {
+        Path cache = home.resolve("target").resolve(program + ".aot");
+        try (Stream<Path> rehearsal = Files.list(home.resolve("appliance/rehearsal"))) {
+            Stream<Path> programs = Stream.of("target/understudy.jar", "appliance/bin/launcher.sh", System.getProperty("java.home")).map(home::resolve);
+            return Stream.concat(programs, rehearsal).allMatch(input -> input.toFile().lastModified() < cache.toFile().lastModified());
+        }
+    }
+
     /** Where the cache of a program shall be, or the list of its classes. There is no cache from now on: a JVM uses none while it makes either. */
     Path newCache(String program) throws IOException {
         if (isPackage()) {
@@ -61,7 +72,7 @@ final class Stage implements AutoCloseable {
         }
         Path cache = home.resolve("target").resolve(program + ".aot");
         Files.deleteIfExists(cache);
-        return yield == Yield.CACHES ? cache : directory.resolve(program + ".classes");
+        return yield == Yield.CLASS_LISTS ? directory.resolve(program + ".classes") : cache;
     }
 
     /**
@@ -78,9 +89,12 @@ final class Stage implements AutoCloseable {
         // Voters keep their votes there: what others on this machine have decided is none of the rehearsal's business.
         builder.environment().put("OVS_DBDIR", directory.toString());
         builder.environment().put("UNDERSTUDY_JAVA", System.getProperty("java.home"));
+        if (yield == Yield.TEST_CACHES) {
+            builder.environment().put("UNDERSTUDY_JVM_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:-AOTRecordTraining");
+        }
         if (cache != null) {
             switch (yield) {
-                case CACHES, PACKAGE_CACHES -> builder.environment().put("UNDERSTUDY_AOT_OUTPUT", cache.toString());
+                case CACHES, TEST_CACHES, PACKAGE_CACHES -> builder.environment().put("UNDERSTUDY_AOT_OUTPUT", cache.toString());
                 case CLASS_LISTS -> builder.environment().put("UNDERSTUDY_JVM_OPTIONS", "-XX:DumpLoadedClassList=" + cache);
             }
         }

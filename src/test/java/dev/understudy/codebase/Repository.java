@@ -39,7 +39,10 @@ final class Repository {
 
                 @Override
                 public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                    files.add(ROOT.relativize(file));
+                    // In a git worktree, .git is a file.
+                    if (!file.endsWith(".git")) {
+                        files.add(ROOT.relativize(file));
+                    }
                     return FileVisitResult.CONTINUE;
                 }
             });

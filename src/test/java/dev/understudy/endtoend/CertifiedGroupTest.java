@@ -6,12 +6,10 @@ import dev.understudy.support.Certificates;
 import dev.understudy.support.pair.VotingPair;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A pair with a witness whose servers have certificates for their clients, and so use them in the group too. */
-@Tag("long")
 class CertifiedGroupTest {
     @TempDir
     Path directory;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The current libovsdb in leader-only mode, as ovn-kubernetes, kube-ovn and Incus use it. */
-@Tag("long")
+@Tag("release")
 class LibovsdbTest {
     private static final Path CLIENT = Path.of("target/libovsdb/leader").toAbsolutePath();
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);

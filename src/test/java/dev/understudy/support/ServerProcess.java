@@ -132,7 +132,7 @@ public final class ServerProcess implements AutoCloseable {
             builder.environment().put("OVS_RUNDIR", directory.toString());
             builder.environment().put("OVS_LOGDIR", directory.toString());
             builder.environment().put("OVS_DBDIR", directory.toString());
-            builder.environment().put("UNDERSTUDY_JVM_OPTIONS", jvmOptions);
+            builder.environment().merge("UNDERSTUDY_JVM_OPTIONS", jvmOptions, (inherited, own) -> inherited + " " + own);
             builder.environment().putAll(environment);
             process = builder.start();
             // No server outlives a test run that is interrupted.

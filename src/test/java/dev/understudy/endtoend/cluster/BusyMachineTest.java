@@ -2,7 +2,6 @@ package dev.understudy.endtoend.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.understudy.support.MachineLock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,8 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member starts while others want all processors. */
 @Timeout(300)
-@Tag("long")
-@Tag(MachineLock.ALONE)
+@Tag("alone")
 class BusyMachineTest {
     private static final int ENTRIES = 3_000;
     private static final int THREADS_A_PROCESSOR = 2;

@@ -10,14 +10,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers are killed under writers: every write that was acknowledged is in the database afterwards, once. */
 @Timeout(300)
-@Tag("long")
 class KillTest {
     private static final int ROUNDS = 4;
     private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -2,7 +2,6 @@ package dev.understudy.endtoend.nemesis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.understudy.support.MachineLock;
 import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.util.List;
@@ -13,8 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A short run of {@code make nemesis}, with its deadlines but without Pacemaker. Needs root. */
-@Tag("long")
-@Tag(MachineLock.ALONE)
+@Tag("alone")
 class NemesisTest {
     /** Each deployment gets another seed, so that clusters of different sizes meet different steps. */
     @ParameterizedTest

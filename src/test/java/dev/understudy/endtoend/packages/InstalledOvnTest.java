@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The installed Debian package serves OVN under systemd. This is the part of {@link PackagesIT} that CI runs. */
-@Tag("system")
+@Tag("long")
 class InstalledOvnTest {
     @Test
     void ovnBindsPortsThroughARestartAndAKill(@TempDir Path packages) throws IOException {

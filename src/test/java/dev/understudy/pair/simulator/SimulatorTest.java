@@ -8,17 +8,26 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Thousands of stories, of which none may end badly; and the same seed tells the same story twice. */
-@Tag("long")
 class SimulatorTest {
-    private static final long STORIES = Long.getLong("understudy.simulator.stories", 10_000);
+    private static final long STORIES = 10_000;
+    private static final long SHORT_RUN_STORIES = 300;
     private static final long FIRST_SEED = Seed.of(SimulatorTest.class);
 
     @Test
-    void noStoryEndsBadly() {
-        Simulation.Figures figures = Simulation.play(FIRST_SEED, STORIES);
-        System.out.println(figures + "; others: make simulate SEED=" + (FIRST_SEED + STORIES) + " SEEDS=" + STORIES);
-        assertTrue(figures.acknowledged() > 100 * STORIES, () -> "the stories were too quiet: " + figures);
-        assertTrue(figures.promotions() > STORIES, () -> "the stories were too quiet: " + figures);
+    void theFirstStoriesEndWell() {
+        play(FIRST_SEED, SHORT_RUN_STORIES);
+    }
+
+    @Test
+    @Tag("long")
+    void theOtherStoriesEndWell() {
+        play(FIRST_SEED + SHORT_RUN_STORIES, STORIES - SHORT_RUN_STORIES);
+    }
+
+    private static void play(long firstSeed, long count) {
+        Simulation.Figures figures = Simulation.play(firstSeed, count);
+        assertTrue(figures.acknowledged() > 100 * count, () -> "the stories were too quiet: " + figures);
+        assertTrue(figures.promotions() > count, () -> "the stories were too quiet: " + figures);
     }
 
     /** The active server is restored whole, and only a backup that was not in sync knows how far it had come. */

@@ -108,6 +108,8 @@ final class MemberChanges {
         } else if (change.message() != ClusterMessage.REMOVE && !next.voters().containsKey(leader.self())) {
             return change.address() + " is the leader: have another one lead first (cluster/transfer-leadership)";
         }
-        return change.refusal(present, leader.confirm(confirmed -> next.voters().isEmpty() || change.canCommit(present, confirmed)));
+        String refusal = change.refusal(present, leader.confirm(confirmed -> next.voters().isEmpty() || change.canCommit(present, confirmed)));
+        // An earlier change may have ended meanwhile. A member that it removed confirms nothing, and no longer counts.
+        return refusal == null || leader.members().equals(present) ? refusal : refusal(change);
     }
 }

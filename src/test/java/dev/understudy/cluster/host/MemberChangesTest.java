@@ -1,6 +1,7 @@
 package dev.understudy.cluster.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.cluster.raft.MemberSet;
@@ -23,7 +24,7 @@ class MemberChangesTest {
     private static final int ADDRESSES = 6;
 
     /** A cluster in which only the members that are up confirm entries. */
-    private static final class SimulatedLeader implements MemberChanges.Leader {
+    private static class SimulatedLeader implements MemberChanges.Leader {
         private final Set<String> up = new TreeSet<>(Set.of("s0"));
         private MemberSet members = new MemberSet(new TreeMap<>(Map.of("s0", address(0))), new TreeMap<>());
         private String self = "s0";
@@ -81,6 +82,23 @@ class MemberChangesTest {
         }
         String target = members.get(random.nextInt(members.size()));
         return new MemberChange(random.nextBoolean() ? ClusterMessage.REMOVE : ClusterMessage.LISTEN, target, leader.members.address(target));
+    }
+
+    @Test
+    void aKickIsNotRefusedForTheSilenceOfAMemberThatWasRemovedMeanwhile() {
+        MemberSet two = new MemberSet(new TreeMap<>(Map.of("s0", address(0), "s2", address(2))), new TreeMap<>());
+        SimulatedLeader leader = new SimulatedLeader() {
+            @Override
+            public Set<String> confirm(Predicate<Set<String>> isEnough) {
+                change(two);
+                return super.confirm(isEnough);
+            }
+        };
+        leader.members = two.with("s1", address(1), true);
+        leader.up.addAll(leader.members.voters().keySet());
+        MemberChange kick = new MemberChange(ClusterMessage.REMOVE, "s2", address(2));
+        assertNull(ClusterMessage.refusal(new MemberChanges("T", leader, Runnable::run).take(kick).join()));
+        assertEquals(Set.of("s0"), leader.members.voters().keySet());
     }
 
     @Test

@@ -139,16 +139,18 @@ class RecordAndReplayTest {
     }
 
     @Test
-    void anEchoBehindACommitThatIsSlowOnlyInTheRecording() throws Exception {
+    void anEchoBehindCommitsThatAreSlowOnlyInTheRecording() throws Exception {
         SickDisk disk = new SickDisk(directory.resolve("disk"));
         environment = disk.environment();
         assertReplays(() -> {
             try (JsonRpcClient client = connect()) {
-                disk.slow(Duration.ofSeconds(1));
-                client.sendText(Json.of("{'id':'write','method':'transact','params':['D',{'op':'insert','table':'T','row':{}},{'op':'commit','durable':true}]}")
-                        + Json.of("{'id':'echo','method':'echo','params':[]}").toString());
-                client.reply(Json.text("write")).expectResult();
-                client.reply(Json.text("echo")).expectResult();
+                disk.slow(Duration.ofMillis(20));
+                // Each lock request waits for the commit before it. The I/O loop runs the echo's timer only after many such steps.
+                String turn = "{'id':1,'method':'transact','params':['D',{'op':'insert','table':'T','row':{}},{'op':'commit','durable':true}]}"
+                        + "{'id':2,'method':'lock','params':['l']}{'id':3,'method':'unlock','params':['l']}";
+                String end = "{'id':4,'method':'echo','params':[]}{'id':'done','method':'list_dbs','params':[]}";
+                client.sendText((turn.repeat(150) + end).replace('\'', '"'));
+                client.reply(Json.text("done")).expectResult();
             } finally {
                 disk.heal();
             }

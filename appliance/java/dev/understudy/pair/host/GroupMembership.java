@@ -38,7 +38,7 @@ final class GroupMembership implements Membership, AutoCloseable {
      * @param names whether the server has certificates; then members are encrypted to each other with them
      * @param remotes where others can follow this server, given its address in the group
      * @param reports how this server's databases stand; must not wait
-     * @param follow is told where the active server of a database can be reached, best first, if it is another one; nothing when it has not said that
+     * @param follow is told where the active server of a database can be reached, best first, if it is another one; empty when it has published none
      * @throws AdministrationException when this server cannot be a member
      */
     static GroupMembership join(FailoverSettings settings, TlsNames names, Tls tls, Function<MemberAddress, List<String>> remotes,
@@ -49,17 +49,34 @@ final class GroupMembership implements Membership, AutoCloseable {
         try {
             Group group = Group.open(settings.group(), names.privateKey() == null ? null : tls::current,
                     () -> GroupReports.publication(settings, remotes, reports.get()));
-            group.listen(new GroupListener() {
-                @Override
-                public void activeChanged(String database, ActiveServer active) {
-                    if (!active.name().equals(settings.serverName())) {
-                        follow.accept(database, active.remotes());
-                    }
-                }
-            });
+            group.listen(new ActiveRemotes(group, follow));
             return new GroupMembership(settings, group);
         } catch (GroupException e) {
             throw new AdministrationException("--group: " + e.getMessage());
+        }
+    }
+
+    /** Reports the remotes that another active server has published. Until its first publication they are unknown, not missing. */
+    private record ActiveRemotes(GroupView group, BiConsumer<String, List<String>> follow) implements GroupListener {
+        @Override
+        public void activeChanged(String database, ActiveServer active) {
+            Member member = group.member(active.name());
+            if (member != null && !member.isSelf() && member.publishedMs() > 0) {
+                follow.accept(database, member.publication().remotes());
+            }
+        }
+
+        /** A first publication without remotes leaves the {@link ActiveServer} as it was, so only this method sees it. */
+        @Override
+        public void changed(Member member) {
+            if (member.publication().remotes().isEmpty()) {
+                for (DatabaseReport report : member.publication().databases()) {
+                    ActiveServer active = group.active(report.database());
+                    if (active != null && active.name().equals(member.name())) {
+                        activeChanged(report.database(), active);
+                    }
+                }
+            }
         }
     }
 

@@ -43,6 +43,7 @@ class VoteTest {
 
     /** The order of tests that leave the pair intact. They run first, on one pair, because starting one costs more than most tests. */
     private static final int SHARES_PAIR = 1;
+    private static final String NO_ADDRESS = "it needs a ptcp: or pssl: remote";
 
     @TempDir
     static Path directory;
@@ -64,6 +65,8 @@ class VoteTest {
             stage = new PairStage(Files.createTempDirectory(directory, "pair"));
             pair = stage.votingPair();
         }
+        // A server can be in sync seconds before it has seen all members, and it never suspects a member that it has not seen.
+        pair.members().forEach(server -> awaitStatus(server, "Ledger: ok"));
     }
 
     @AfterAll
@@ -120,8 +123,7 @@ class VoteTest {
         awaitPresence(active, "w", "suspected");
         awaitPresence(backup, "w", "suspected");
         for (Member server : List.of(active, backup)) {
-            String status = control(server, "understudy/status");
-            assertTrue(status.contains("degraded: no word from w,"), status);
+            awaitStatus(server, "degraded: no word from w,");
         }
         write(active, 1, 10);
         awaitSerials(backup, numbers(1, 10));
@@ -202,17 +204,29 @@ class VoteTest {
         Member active = pair.active();
         Member backup = pair.backup();
         backup.kill();
-        control(active, "ovsdb-server/list-remotes").lines().filter(remote -> remote.startsWith("ptcp:"))
-                .forEach(remote -> control(active, "ovsdb-server/remove-remote", remote));
+        removeTcpRemote(active);
         backup.start();
-        awaitStatus(backup, "it needs a ptcp: or pssl: remote");
+        // An active server that once followed the backup reconnects to it, and would replicate over that connection.
+        removeTcpRemote(backup);
+        awaitStatus(backup, NO_ADDRESS);
+
+        backup.kill();
+        active.kill();
+        backup.start();
+        awaitPresence(backup, "w", "present");
+        String status = control(backup, "understudy/status");
+        assertFalse(status.contains(NO_ADDRESS), () -> "blames the remotes of a server that it has not heard from: " + status);
+    }
+
+    private static void removeTcpRemote(Member server) {
+        control(server, "ovsdb-server/remove-remote", "ptcp:" + server.host().port() + ":" + server.host().listen());
     }
 
     @Test
     void aBackupFollowsWhenTheActiveServerListensElsewhere() throws IOException {
         Member active = pair.active();
         control(active, "ovsdb-server/add-remote", "ptcp:0:127.0.0.1");
-        control(active, "ovsdb-server/remove-remote", "ptcp:" + active.host().port() + ":" + active.host().listen());
+        removeTcpRemote(active);
         write(active, 1, 10);
         awaitSerials(pair.backup(), numbers(1, 10));
     }
@@ -238,7 +252,7 @@ class VoteTest {
 
         Map<String, JsonNode> atBackup = servers(pair.backup());
         assertEquals("active", atBackup.get(active.name()).get("role").asText(), atBackup::toString);
-        assertEquals("present", atBackup.get("w").get("presence").asText(), atBackup::toString);
+        awaitPresence(pair.backup(), "w", "present");
         pair.backup().kill();
         awaitPresence(active, pair.backup().name(), "suspected");
         String table = control(active, "understudy/status");

@@ -32,8 +32,6 @@ class MutantsTest {
             .resolve("appliance/java/dev/understudy/pair/protocol");
     /** Within so many stories each mutant must be found. */
     private static final long STORIES = 10_000;
-    /** Seeds that find the rarer mutants, tried first. If a change to the protocol or the simulator outdates them, the search only takes longer. */
-    private static final long[] KNOWN_SEEDS = {68, 77, 81, 105, 135, 157, 604, 642, 1_337, 1_433, 7_518};
     /** How much is printed of what a mutant did. */
     private static final int FOUND_SHOWN = 200;
 
@@ -46,15 +44,16 @@ class MutantsTest {
     /**
      * A protocol with a mistake.
      *
+     * @param seed a story that finds it, tried first. If a change to the protocol or the simulator outdates it, the search only takes longer.
      * @param name what it does wrong, after the number of the rule that it breaks
      */
-    private record Mutant(String name, List<Edit> edits) {
-        Mutant(String name, String file, String right, String wrong) {
-            this(name, List.of(new Edit(file, right, wrong)));
+    private record Mutant(long seed, String name, List<Edit> edits) {
+        Mutant(long seed, String name, String file, String right, String wrong) {
+            this(seed, name, List.of(new Edit(file, right, wrong)));
         }
 
-        Mutant(String name, String file, String right, String wrong, String otherRight, String otherWrong) {
-            this(name, List.of(new Edit(file, right, wrong), new Edit(file, otherRight, otherWrong)));
+        Mutant(long seed, String name, String file, String right, String wrong, String otherRight, String otherWrong) {
+            this(seed, name, List.of(new Edit(file, right, wrong), new Edit(file, otherRight, otherWrong)));
         }
 
         @Override
@@ -65,75 +64,76 @@ class MutantsTest {
 
     static List<Mutant> mutants() {
         return List.of(
-                new Mutant("1: backups in sync are not waited for", "Followers", "follower == null ? 0 : follower.held", "Long.MAX_VALUE"),
-                new Mutant("1: the own disk is not waited for", "ActiveRole", ": leastHeld(self.durable());", ": leastHeld(self.log.last().index());"),
-                new Mutant("1: async without a bound", "ActiveRole", "leastHeld(self.log.last().index()) + maximumLag", "Long.MAX_VALUE"),
-                new Mutant("2: the active server shows what is not committed", "ActiveRole", "self.release(committable(nowMs));",
+                new Mutant(68, "1: backups in sync are not waited for", "Followers", "follower == null ? 0 : follower.held", "Long.MAX_VALUE"),
+                new Mutant(604, "1: the own disk is not waited for", "ActiveRole", ": leastHeld(self.durable());", ": leastHeld(self.log.last().index());"),
+                new Mutant(21, "1: async without a bound", "ActiveRole", "leastHeld(self.log.last().index()) + maximumLag", "Long.MAX_VALUE"),
+                new Mutant(68, "2: the active server shows what is not committed", "ActiveRole", "self.release(committable(nowMs));",
                         "self.release(self.log.last().index());"),
-                new Mutant("2: a backup shows what is not committed", "FollowerReports", "self.release(committed);",
+                new Mutant(68, "2: a backup shows what is not committed", "FollowerReports", "self.release(committed);",
                         "self.release(self.log.last().index());"),
-                new Mutant("2: a restart shows what is not committed", "ParticipantState",
+                new Mutant(1_337, "2: a restart shows what is not committed", "ParticipantState",
                         "Math.clamp(facts.committedIndex(), log.first().index(), log.last().index())", "log.last().index()"),
-                new Mutant("3: a backup is left out before the register says so", "ActiveRole", "propose(holding(register.without(late)), nowMs);",
+                new Mutant(1_337, "3: a backup is left out before the register says so", "ActiveRole", "propose(holding(register.without(late)), nowMs);",
                         "propose(holding(register.without(late)), nowMs); register = proposed; proposed = null;"),
-                new Mutant("4: only the old value counts while one is proposed", "ActiveRole",
+                new Mutant(77, "4: only the old value counts while one is proposed", "ActiveRole",
                         "return proposed == null ? least : followers.leastHeld(proposed, least);", "return least;"),
-                new Mutant("4: only the new value counts while one is proposed", "ActiveRole", "long least = followers.leastHeld(register, ownIndex);",
+                new Mutant(1_337, "4: only the new value counts while one is proposed", "ActiveRole", "long least = followers.leastHeld(register, ownIndex);",
                         "long least = proposed == null ? followers.leastHeld(register, ownIndex) : ownIndex;"),
-                new Mutant("4: a backup counts before it has caught up", "ActiveRole", "follower.held >= Math.max(self.released(), begin)", "true"),
-                new Mutant("5: a server that is not in sync is promoted", "PromotingRole", "!isForced && !mayHaveEverything(latest)", "false"),
-                new Mutant("5: a promotion does not ask the register", "PromotingRole",
+                new Mutant(13, "4: a backup counts before it has caught up", "ActiveRole", "follower.held >= Math.max(self.released(), begin)", "true"),
+                new Mutant(68, "5: a server that is not in sync is promoted", "PromotingRole", "!isForced && !mayHaveEverything(latest)", "false"),
+                new Mutant(68, "5: a promotion does not ask the register", "PromotingRole",
                         "self.add(new Effect.Propose(value));", "accepted(value, nowMs);"),
-                new Mutant("5: a proposal that was refused counts as accepted", "PromotingRole", "if (current.equals(next)) {",
+                new Mutant(15, "5: a proposal that was refused counts as accepted", "PromotingRole", "if (current.equals(next)) {",
                         "if (current.version() >= next.version()) {"),
-                new Mutant("5: a server that makes its copy equal is promoted", "FollowingRole", "phase == FollowerPhase.BUSY ?", "false ?"),
-                new Mutant("5: a server that has lost its disk is promoted", "PromotingRole", " && !self.hasLost();", ";"),
-                new Mutant("5: a server with an older log believes that it is whole", "ParticipantState", "lacks(facts.committed()) ?", "false ?"),
-                new Mutant("5: a server with an older disk believes that it is whole", "ParticipantState",
+                new Mutant(105, "5: a server that makes its copy equal is promoted", "FollowingRole", "phase == FollowerPhase.BUSY ?", "false ?"),
+                new Mutant(135, "5: a server that has lost its disk is promoted", "PromotingRole", " && !self.hasLost();", ";"),
+                new Mutant(7_518, "5: a server with an older log believes that it is whole", "ParticipantState", "lacks(facts.committed()) ?", "false ?"),
+                new Mutant(135, "5: a server with an older disk believes that it is whole", "ParticipantState",
                         "return counted.inSync().contains(id) ? counted.held() : null;", "return null;"),
-                new Mutant("5: a server believes that it is whole after a copy of less than it had", "ParticipantState",
+                new Mutant(642, "5: a server believes that it is whole after a copy of less than it had", "ParticipantState",
                         "lose(hasLost() || log.last().lineage().equals(end.lineage()) && log.last().index() > end.index());", ""),
-                new Mutant("7: what a conversion made of a log counts as committed", "ParticipantState",
+                new Mutant(135, "7: what a conversion made of a log counts as committed", "ParticipantState",
                         "facts.committedIndex() < log.first().index() ? Epoch.NONE : facts.committedIn()", "facts.committedIn()"),
-                new Mutant("1: sync-strict acknowledges what was written when its backup had lost its disk", "ActiveRole", "return isWaiting ?",
+                new Mutant(22, "1: sync-strict acknowledges what was written when its backup had lost its disk", "ActiveRole", "return isWaiting ?",
                         "return false ?"),
-                new Mutant("6: earlier epochs are listened to", List.of(
+                new Mutant(1_433, "6: earlier epochs are listened to", List.of(
                         new Edit("Participant", "message) && self.seen().isAfter(epoch)", "message) && epoch.number() < 0"),
                         new Edit("FollowingRole", "if (from.equals(source)) {", "if (from != null) {"))),
-                new Mutant("6: a later epoch does not depose", "Participant", "giveWay(epoch, nowMs);", ""),
-                new Mutant("7: the surplus stays", "FollowingRole", "found.index() < self.log.last().index()", "false"),
-                new Mutant("7: a late answer decides where to cut", "DivergenceSearch", "number == question", "true"),
-                new Mutant("8: an error promotes", "FollowingRole", "case Event.Failed(String reason) -> breakDown(reason);",
+                new Mutant(105, "6: a later epoch does not depose", "Participant", "giveWay(epoch, nowMs);", ""),
+                new Mutant(77, "7: the surplus stays", "FollowingRole", "found.index() < self.log.last().index()", "false"),
+                new Mutant(6, "7: a late answer decides where to cut", "DivergenceSearch", "number == question", "true"),
+                new Mutant(68, "8: an error promotes", "FollowingRole", "case Event.Failed(String reason) -> breakDown(reason);",
                         "case Event.Failed(String reason) -> { return PromotingRole.begin(self, connected, true, reason, nowMs); }"),
-                new Mutant("a report before the disk has it", "ParticipantState", "log.at(Math.max(durable, log.first().index()))", "log.last()"),
-                new Mutant("what was cut counts as on disk", "ParticipantState", "durable = Math.min(durable, index);", ""),
-                new Mutant("5: a promotion in an epoch of which nothing is known", "PromotingRole",
+                new Mutant(68, "a report before the disk has it", "ParticipantState", "log.at(Math.max(durable, log.first().index()))", "log.last()"),
+                new Mutant(77, "what was cut counts as on disk", "ParticipantState", "durable = Math.min(durable, index);", ""),
+                new Mutant(81, "5: a promotion in an epoch of which nothing is known", "PromotingRole",
                         "boolean isLatest = !self.seen().isAfter(current.epoch()) || self.seen().active().equals(self.id);", "boolean isLatest = true;"),
-                new Mutant("5: a backup that has heard from nobody is promoted", "ParticipantState", "return !isAlone() || hasCaughtUp || isUnfinished;",
+                new Mutant(105, "5: a backup that has heard from nobody is promoted", "ParticipantState", "return !isAlone() || hasCaughtUp || isUnfinished;",
                         "return true;"),
-                new Mutant("8: a restart continues an epoch though another may have begun", "ParticipantState",
+                new Mutant(44, "8: a restart continues an epoch though another may have begun", "ParticipantState",
                         "server.equals(id) || agreeing.contains(server)", "true"),
-                new Mutant("8: a restart continues an epoch with an older log", List.of(
+                new Mutant(17, "8: a restart continues an epoch with an older log", List.of(
                         new Edit("Participant", "String obstacle = self.hasLost() ?", "String obstacle = false ?"),
                         new Edit("PromotingRole", "if (self.hasLost()) {", "if (false) {"),
                         new Edit("ParticipantState", "!hasCaughtUp && !hasLost() &&", "!hasCaughtUp &&"))),
-                new Mutant("8: a server that is told to be active takes over from another, as with a launcher that says so at every start", "Participant",
+                new Mutant(157, "8: a server that is told to be active takes over from another, as with a launcher that says so at every start", "Participant",
                         ": !isFirst && !isLast ?", ": false ?", "} else if (isFirst && told.begins()) {", "} else if (!isLast && told.begins()) {"),
-                new Mutant("8: a demotion is forgotten at a restart", "Participant", ": self.isDemoted() ?", ": false ?"),
-                new Mutant("8: a restart continues an epoch that is over", "ParticipantState",
+                new Mutant(1_337, "8: a demotion is forgotten at a restart", "Participant", ": self.isDemoted() ?", ": false ?"),
+                new Mutant(105, "8: a restart continues an epoch that is over", "ParticipantState",
                         "return facts.seen().active().equals(id) && facts.register().epoch().equals(facts.seen());",
                         "return facts.begun().active().equals(id) && facts.register().inSync().contains(id);"),
-                new Mutant("5: a restart continues an epoch whose fork was lost", "PromotingRole", "} else if (self.hasBegun()) {", "} else if (true) {"),
-                new Mutant("a switchover does not wait for writes under way", "ActiveRole", "!isDrained || ", ""),
-                new Mutant("7: a replica puts aside what its source does not have yet", "Followers",
+                new Mutant(157, "5: a restart continues an epoch whose fork was lost", "PromotingRole", "} else if (self.hasBegun()) {", "} else if (true) {"),
+                new Mutant(39, "a switchover does not wait for writes under way", "ActiveRole", "!isDrained || ", ""),
+                new Mutant(68, "7: a replica puts aside what its source does not have yet", "Followers",
                         "!isActive && (!isSure || reached >= self.released())", "false"),
-                new Mutant("7: what a source lacked a moment ago is not asked for again", "DivergenceSearch",
+                new Mutant(604, "7: what a source lacked a moment ago is not asked for again", "DivergenceSearch",
                         "Between(common.index(), probes.get(place + 1).index())", "Between(common.index(), probes.get(place + 1).index() - 1)",
                         " || isLast && !common.equals(self.log.last())) {", ") {"),
-                new Mutant("2: a replica is sent what is not committed", "Followers", "return follower.isReplica ? self.released() : self.log.last().index();",
+                new Mutant(68, "2: a replica is sent what is not committed", "Followers",
+                        "return follower.isReplica ? self.released() : self.log.last().index();",
                         "return self.log.last().index();"),
-                new Mutant("the window is never full", "Follower", "underwayBytes += bytes;", ""),
-                new Mutant("the window never opens again", "Follower", "underwayBytes -= underway.poll().bytes();", "underway.poll();"));
+                new Mutant(77, "the window is never full", "Follower", "underwayBytes += bytes;", ""),
+                new Mutant(77, "the window never opens again", "Follower", "underwayBytes -= underway.poll().bytes();", "underway.poll();"));
     }
 
     @ParameterizedTest
@@ -144,9 +144,7 @@ class MutantsTest {
             Method play = loader.loadClass(Simulation.class.getName()).getMethod("play", long.class, long.class);
             String found = "";
             try {
-                for (long seed : KNOWN_SEEDS) {
-                    play.invoke(null, seed, 1L);
-                }
+                play.invoke(null, mutant.seed(), 1L);
                 play.invoke(null, 1L, STORIES);
             } catch (InvocationTargetException e) {
                 found = String.valueOf(e.getCause().getMessage());

@@ -37,6 +37,11 @@ monitored() {
     await sh -c "/usr/bin/ovs-appctl -t '$S/server.ctl' memory/show | grep -q 'monitors:$1'"
 }
 
+# Waits until the server has noticed that the clients of earlier command lines are gone.
+no_clients() {
+    await sh -c "! /usr/bin/ovs-appctl -t '$S/server.ctl' memory/show | grep -Eq '(monitors|sessions):[1-9]'"
+}
+
 # Ends processes of this shell with SIGTERM and waits until they are gone; returns the last one's exit status.
 # usage: quit PID...
 quit() {

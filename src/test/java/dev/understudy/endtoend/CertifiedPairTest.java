@@ -1,6 +1,5 @@
 package dev.understudy.endtoend;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -63,7 +62,8 @@ class CertifiedPairTest {
                 assertFalse(writer.transact("['D',{'op':'insert','table':'T','row':{'n':1}}]").get(0).has("error"));
             }
             try (JsonRpcClient reader = nb2.connect()) {
-                assertEquals(1, reader.transact("['D',{'op':'select','table':'T','where':[]}]").get(0).get("rows").size());
+                // The backup learns of the commit in a message that races with the writer's reply.
+                Waiting.until(LIMIT, () -> reader.transact("['D',{'op':'select','table':'T','where':[]}]").get(0).get("rows").size() == 1, nb2::tail);
             }
             assertTrue(hv17.isAlive() && !status(nb1).contains("hv17  backup"), () -> status(nb1));
         }

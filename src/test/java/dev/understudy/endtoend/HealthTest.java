@@ -1,6 +1,5 @@
 package dev.understudy.endtoend;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.pair.ManualPair;
@@ -45,7 +44,7 @@ class HealthTest {
             assertLogged(pair.backup(), "failover database=Ledger epoch=2 " + active + " was=\\S+");
             pair.active().stop();
             Waiting.until(PairStage.LIMIT, () -> status(pair.backup(), "/readyz") == 503, () -> "ready although it follows nobody");
-            assertEquals("503 503 200", statuses(pair.backup(), "/replica", "/sync", "/health"));
+            awaitStatuses("503 503 200", pair.backup(), "/replica", "/sync", "/health");
         }
     }
 
@@ -118,10 +117,13 @@ class HealthTest {
     }
 
     private static void assertRoles(ManualPair pair) throws IOException {
-        Waiting.until(PairStage.LIMIT, () -> status(pair.active(), "/primary") == 200, () -> "the active server does not know that it is");
-        assertEquals("503 503 200", statuses(pair.active(), "/replica", "/sync", "/readyz"));
-        Waiting.until(PairStage.LIMIT, () -> status(pair.backup(), "/sync") == 200, () -> "the backup does not know that it is in sync");
-        assertEquals("503 200 200 200", statuses(pair.backup(), "/primary", "/replica", "/replica?lag=0", "/readyz"));
+        awaitStatuses("200 503 503 200", pair.active(), "/primary", "/replica", "/sync", "/readyz");
+        awaitStatuses("200 503 200 200 200", pair.backup(), "/sync", "/primary", "/replica", "/replica?lag=0", "/readyz");
+    }
+
+    private static void awaitStatuses(String expected, Member member, String... paths) {
+        Waiting.until(PairStage.LIMIT, () -> statuses(member, paths).equals(expected),
+                () -> List.of(paths) + " return " + statuses(member, paths) + ", not " + expected);
     }
 
     private static String statuses(Member member, String... paths) {

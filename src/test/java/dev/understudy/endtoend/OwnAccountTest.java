@@ -39,14 +39,14 @@ class OwnAccountTest {
             Member backup = pair.backup();
             awaitHealth(active, "ok");
             awaitHealth(backup, "ok");
-            assertTrue(get(active, "/").contains("all is well"), () -> get(active, "/"));
+            awaitPage(active, "/", "all is well");
 
             backup.stop();
             awaitHealth(active, "degraded");
+            awaitPage(active, "/", "0 of 1 backups in sync");
             String page = get(active, "/");
             assertFalse(page.contains("all is well"), page);
-            assertTrue(page.contains("0 of 1 backups in sync"), page);
-            assertTrue(get(active, "/metrics").contains("\nunderstudy_backups_in_sync{database=\"Ledger\"} 0"), () -> get(active, "/metrics"));
+            awaitPage(active, "/metrics", "\nunderstudy_backups_in_sync{database=\"Ledger\"} 0");
             assertEquals("200 200", status(active, "/health") + " " + status(active, "/readyz"));
 
             backup.start();
@@ -54,9 +54,8 @@ class OwnAccountTest {
             awaitHealth(backup, "ok");
             active.kill();
             awaitHealth(backup, "degraded");
-            String told = PairStage.control(backup, "understudy/status");
-            assertTrue(told.matches("(?s)database Ledger: degraded, .*, since 20.*make this server the active one: understudy promote Ledger\n.*"), told);
-            assertTrue(get(backup, "/").contains("understudy promote Ledger"), () -> get(backup, "/"));
+            awaitStatus(backup, "database Ledger: degraded, .*, since 20.*make this server the active one: understudy promote Ledger\n.*");
+            awaitPage(backup, "/", "understudy promote Ledger");
             pair.takeOver();
             awaitHealth(pair.active(), "degraded");
         }
@@ -79,9 +78,8 @@ class OwnAccountTest {
             Member alone = stage.member(Product.OURS, "a");
             alone.start(List.of("--http=0", "--active", "--sync-from=tcp:nowhere.invalid:6641"));
             awaitHealth(alone, "degraded");
-            String told = PairStage.control(alone, "understudy/status");
-            assertTrue(told.contains("tcp:nowhere.invalid:6641 does not follow"), told);
-            assertTrue(get(alone, "/metrics").contains("\nunderstudy_backups_in_sync{database=\"Ledger\"} 0"), () -> get(alone, "/metrics"));
+            awaitStatus(alone, ".*tcp:nowhere\\.invalid:6641 does not follow.*");
+            awaitPage(alone, "/metrics", "\nunderstudy_backups_in_sync{database=\"Ledger\"} 0");
         }
     }
 
@@ -111,7 +109,7 @@ class OwnAccountTest {
             assertTrue(findings(server).contains("nobody can connect to " + busy + ": Address already in use"), () -> findings(server));
             assertTrue(findings(server).contains("none/sock: No such file or directory"), () -> findings(server));
 
-            assertTrue(get(server, "/metrics").contains("\nunderstudy_discarded_files{database=\"Ledger\"} 0"), () -> get(server, "/metrics"));
+            awaitPage(server, "/metrics", "\nunderstudy_discarded_files{database=\"Ledger\"} 0");
             Files.writeString(server.database().resolveSibling(server.database().getFileName() + ".discarded-1f2e3d4c-1-2.json"), "");
             Waiting.until(PairStage.LIMIT, () -> get(server, "/metrics").contains("\nunderstudy_discarded_files{database=\"Ledger\"} 1"),
                     () -> get(server, "/metrics"));
@@ -166,6 +164,15 @@ class OwnAccountTest {
 
     private static void awaitHealth(Member member, String health) {
         Waiting.until(PairStage.LIMIT, () -> database(member).get("health").asText().equals(health), () -> "not " + health + ": " + database(member));
+    }
+
+    private static void awaitStatus(Member member, String pattern) {
+        Waiting.until(PairStage.LIMIT, () -> member.control("understudy/status").matches("(?s)" + pattern),
+                () -> PairStage.control(member, "understudy/status"));
+    }
+
+    private static void awaitPage(Member member, String path, String text) {
+        Waiting.until(PairStage.LIMIT, () -> get(member, path).contains(text), () -> text + " is not in\n" + get(member, path));
     }
 
     private static String findings(Member member) {

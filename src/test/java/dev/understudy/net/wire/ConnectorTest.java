@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.net.wire.Reconnect.State;
+import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,11 +58,8 @@ class ConnectorTest {
     }
 
     @Test
-    void itWaitsForAServerThatIsNotThereYet() throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+    void itWaitsForAServerThatIsNotThereYet() {
+        int port = Ports.free();
         try (Connector connector = wire.connect("tcp:127.0.0.1:" + port, Recorder.into(made))) {
             Waiting.until("a refusal", () -> "Connection refused".equals(connector.status().lastError()));
             wire.awaitLog("reconnect\\|INFO\\|tcp:127.0.0.1:" + port + ": connection attempt failed \\(Connection refused\\)$");

@@ -43,6 +43,7 @@ class WarmUpTest {
         Path file = DatabaseFile.create(ServerKind.OURS, directory, "T", TestServer.SCHEMA);
         try (ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).database(file).options(certificates.options("server"))
                 .option("-vjsonrpc:file:dbg").start()) {
+            Waiting.until("the session of the start-up probe ends", () -> !appctl(server, "memory/show").output().contains("sessions:"));
             List<String> before = traces(server, file);
             long sockets = sockets(server);
             try (Program.Running command = appctl(server, "understudy/warm-up").start()) {

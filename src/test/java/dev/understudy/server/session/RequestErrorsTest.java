@@ -11,6 +11,7 @@ import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
+import dev.understudy.support.pair.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -223,7 +224,7 @@ class RequestErrorsTest {
         try (TestServer ours = TestServer.start(directory, 1); JsonRpcClient client = ours.connect()) {
             client.sendText("{\"id\":1,\"result\":{},\"error\":null}");
             assertTrue(client.closedWithin(PATIENCE));
-            assertTrue(ours.log().contains("|WARN|unix#"), ours.log());
+            Waiting.until(PATIENCE, () -> ours.log().contains("|WARN|unix#"), ours::log);
         }
     }
 }

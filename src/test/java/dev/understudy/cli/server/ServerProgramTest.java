@@ -257,12 +257,12 @@ class ServerProgramTest {
         assertEquals("status 2: Configuration file was not specified on command line" + end, appctl(socket, "ovsdb-server/reload"));
         assertEquals("status 2: Invalid probe interval, integer value expected" + end,
                 appctl(socket, "ovsdb-server/set-relay-source-probe-interval", "x"));
-        assertEquals("", appctl(socket, "ovsdb-server/add-db", "relay:r:tcp:1.2.3.4:5"));
+        assertEquals("", appctl(socket, "ovsdb-server/add-db", "relay:r:tcp:127.0.0.1:5"));
         assertEquals("", appctl(socket, "ovsdb-server/set-relay-source-probe-interval", "7"));
         assertEquals("Can't parse excluded table: x\n", appctl(socket, "ovsdb-server/set-sync-exclude-tables", "a:b,x"));
-        assertEquals("", appctl(socket, "ovsdb-server/set-active-ovsdb-server", "tcp:1.2.3.4:5"));
+        assertEquals("", appctl(socket, "ovsdb-server/set-active-ovsdb-server", "tcp:127.0.0.1:5"));
         assertEquals("", appctl(socket, "ovsdb-server/connect-active-ovsdb-server"));
-        assertEquals("state: backup\nconnecting: tcp:1.2.3.4:5\n", appctl(socket, "ovsdb-server/sync-status"));
+        assertEquals("state: backup\nconnecting: tcp:127.0.0.1:5\n", appctl(socket, "ovsdb-server/sync-status"));
         assertEquals("", appctl(socket, "exit"));
         assertEquals(0, server.waitFor());
     }

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.pair.Ports;
+import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -66,6 +68,7 @@ class CallerTest {
         Credentials credentials = way.equals("tls") ? SECRET : null;
         GrpcCaller first = new GrpcCaller(address, directory, credentials);
         try (Port _ = open(address, credentials); Caller caller = new Caller(address, directory, credentials)) {
+            Waiting.until("gRPC has loaded, which can outlast the limit of a call", () -> Arrays.equals(WORD, first.call(Call.MESSAGE, WORD)));
             for (int length : new int[] {0, 1, 65_536, 65_537, 3_000_000}) {
                 byte[] request = new byte[length];
                 IntStream.range(0, length).forEach(i -> request[i] = (byte) (i % 251));

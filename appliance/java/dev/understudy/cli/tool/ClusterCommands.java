@@ -271,7 +271,7 @@ final class ClusterCommands {
         });
     }
 
-    private static ClusterHeader headerOf(String path) {
+    static ClusterHeader headerOf(String path) {
         try (RecordFile file = RecordFile.open(Path.of(path), EnumSet.allOf(FileKind.class))) {
             if (file.kind() != FileKind.CLUSTERED) {
                 throw new FatalException(path + ": not a clustered database");

@@ -42,7 +42,7 @@ final class ToolProgram {
                 questions.compareVersions(),
                 new Command("help", "", 0, Command.ANY, arguments -> print(help())),
                 new Command("list-commands", "", 0, Command.ANY, arguments -> print(listCommands())),
-                clusters.toStandalone(), clusters.recover(), clusters.raftHeader(), clusters.rejoin());
+                clusters.toStandalone(), clusters.recover(), clusters.raftHeader(), clusters.rejoin(), new AddressCommand(surroundings).command());
         this.options = List.of(log.more(), transactions.role(), clusters.clusterId(), clusters.serverId(), clusters.electionTimer(),
                 new LogOptions(Vlog.system(), directories, program).verbose(),
                 Option.answer("help", 'h', this::help),

@@ -6,14 +6,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The address at which the servers of a cluster reach each other: {@code tcp:HOST:PORT}, {@code ssl:HOST:PORT} or {@code unix:FILE}. */
-final class ClusterAddress {
+public final class ClusterAddress {
     private static final Logger LOG = LoggerFactory.getLogger("socket_util");
     private static final int PORT_MAX = 65535;
 
     private ClusterAddress() {}
 
     /** Checks an address; throws an {@link OvsdbException} with the peer's text when it is none. */
-    static void check(String address) {
+    public static void check(String address) {
         if (address.startsWith("unix:")) {
             return;
         }

@@ -9,7 +9,6 @@ import dev.understudy.store.disk.Disk;
 import dev.understudy.store.disk.FileLocks;
 import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.disk.IoErrors;
-import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.store.disk.LogFile;
 import dev.understudy.store.disk.Quarantine;
 import dev.understudy.store.record.AppendBuffer;
@@ -25,6 +24,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,11 +34,13 @@ import org.slf4j.LoggerFactory;
  * the {@link MemberLogFile}, and replaces that by a new one. Thread-safe; only the methods that change something wait for the disk.
  */
 public final class ClusterFile implements AutoCloseable {
+    /** Stands for the end of a log whose indexes cannot be compared with those that the member has synced. */
+    private static final long NO_INDEX = -1;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final String name;
     private final Path path;
-    private final Disk disk = new LocalDisk();
+    private final Disk disk;
     private final FileLocks.Held lock;
     private final MemberHint hint;
     private volatile MemberIdentity identity;
@@ -47,6 +49,8 @@ public final class ClusterFile implements AutoCloseable {
     /** Null until it has been opened, and while the member has no snapshot. */
     private volatile MemberLogFile log;
     private volatile boolean isRenaming;
+    /** The newest members that a joining server has been told of; or null. */
+    private SortedMap<UuidAtom, String> namedServers;
     private boolean hasLeft;
     private boolean isClosed;
 
@@ -55,7 +59,8 @@ public final class ClusterFile implements AutoCloseable {
         void apply(MemberLogFile log) throws IOException;
     }
 
-    private ClusterFile(Path given, FileLocks locks) {
+    private ClusterFile(Path given, FileLocks locks, Disk disk) {
+        this.disk = disk;
         this.name = given.toString();
         this.path = FilePaths.followLinks(given);
         this.lock = locks.lock(path, name);
@@ -73,8 +78,8 @@ public final class ClusterFile implements AutoCloseable {
      *
      * @throws OvsdbException when it is locked, when neither it nor its {@link MemberHint} names a member, or when the server has left its cluster
      */
-    public static ClusterFile open(Path given, FileLocks locks) {
-        return new ClusterFile(given, locks);
+    public static ClusterFile open(Path given, FileLocks locks, Disk disk) {
+        return new ClusterFile(given, locks, disk);
     }
 
     private void identify() {
@@ -132,6 +137,10 @@ public final class ClusterFile implements AutoCloseable {
         return log;
     }
 
+    public Disk disk() {
+        return disk;
+    }
+
     public Path path() {
         return path;
     }
@@ -164,16 +173,6 @@ public final class ClusterFile implements AutoCloseable {
      */
     public synchronized boolean reopen() throws IOException {
         closeLog();
-        try {
-            return resume();
-        } catch (DamagedFileException e) {
-            // The notes that name the newest members may be among what is lost.
-            identity = hint.identityOr(identity);
-            throw e;
-        }
-    }
-
-    private boolean resume() throws IOException {
         if (Files.notExists(path)) {
             throw new DamagedFileException(path, "is missing");
         } else if (!mayBeDamaged(path)) {
@@ -184,8 +183,13 @@ public final class ClusterFile implements AutoCloseable {
             return false;
         }
         long droppedBytes = Files.size(path) - scan.end;
-        requireSynced(scan, droppedBytes > 0);
-        log = MemberLogFile.resume(path, scan);
+        long synced = hint.index(header());
+        // A disk may write the unsynced end in any order, so a few intact records may follow a tear.
+        if (scan.tear != null && (lacksSynced(scan.lastIndex(), scan.vote) || scan.followers > (synced < 0 ? 0 : MemberLogFile.UNSYNCED_LIMIT_ENTRIES))) {
+            throw new DamagedFileException(path, scan.tear);
+        }
+        requirePromises(scan.lastIndex(), scan.vote, droppedBytes > 0);
+        log = MemberLogFile.resume(disk, path, scan);
         vote = scan.vote;
         if (droppedBytes > 0) {
             LOG.warn("{}: torn at offset {}, as by a power cut: dropped {} bytes, which this server had not acknowledged", path, scan.end, droppedBytes);
@@ -194,20 +198,32 @@ public final class ClusterFile implements AutoCloseable {
         return true;
     }
 
-    private void requireSynced(MemberScan scan, boolean isTorn) throws DamagedFileException {
-        long synced = hint.index(header().serverId());
-        boolean lacksSynced = scan.lastIndex() < synced || scan.vote.term() < hint.term(header().serverId());
-        // A disk may write the unsynced end in any order, so a few intact records may follow a tear.
-        if (scan.tear != null && (lacksSynced || scan.followers > (synced < 0 ? 0 : MemberLogFile.UNSYNCED_LIMIT_ENTRIES))) {
-            throw new DamagedFileException(path, scan.tear);
-        } else if (!lacksSynced) {
+    private boolean lacksSynced(long lastIndex, Vote lastVote) {
+        return lastIndex < hint.index(header()) || lastVote.term() < hint.term(header());
+    }
+
+    /** The check that every file passes before the member runs on it. Only a server that was alone may go back to an older copy. */
+    private void requirePromises(long lastIndex, Vote lastVote, boolean isTorn) throws DamagedFileException {
+        if (!lacksSynced(lastIndex, lastVote)) {
             return;
         }
-        String loss = "ends with entry " + scan.lastIndex() + " in term " + scan.vote.term() + ", but there was more, up to entry " + synced + " at least";
-        if (isTorn || !(hint.identity().header().origin() instanceof ClusterHeader.Member member && member.servers().size() == 1)) {
+        String loss = (lastIndex == NO_INDEX ? "is an older copy, or Open vSwitch has rewritten it without a majority"
+                : "ends with entry " + lastIndex + " in term " + lastVote.term())
+                + ", but there was more, up to entry " + hint.index(header()) + " in term " + hint.term(header()) + " at least";
+        if (isTorn || !hint.identity().isAlone()) {
             throw new DamagedFileException(path, loss + " (if the files of all servers were replaced by older copies on purpose, remove " + hint.path() + ")");
         }
-        LOG.warn("{}: {}: it is an older copy", path, loss);
+        LOG.warn("{}: {}; continuing, because this server is the only member", path, loss);
+    }
+
+    /** Whether a server with this file's id is known to have stored entries. */
+    public synchronized boolean wasUsed() {
+        return hint.identity() != null && hint.identity().header().serverId().equals(header().serverId());
+    }
+
+    /** The file is damaged or old, so the hint knows better who the server and the other members are. */
+    public synchronized void recallIdentity() {
+        identity = hint.identityOr(identity);
     }
 
     /** Changes the log, durably. */
@@ -276,11 +292,22 @@ public final class ClusterFile implements AutoCloseable {
      * Replaces the file by one that was converted from it.
      *
      * @param member who the member is by the new file
+     * @param isRenumbered whether the indexes differ from Understudy's. Only a commit in a later term then shows that no promise is missing
+     * @throws DamagedFileException when the member may lack something that it has promised
      */
-    public synchronized void convert(MemberLogFile next, MemberIdentity member, Vote nextVote) throws IOException {
-        identity = member;
-        vote = nextVote;
-        replace(null, next, false);
+    public synchronized void convert(MemberLogFile next, MemberIdentity member, Vote nextVote, boolean isRenumbered) throws IOException {
+        MemberLogFile old = log;
+        MemberIdentity before = identity;
+        try {
+            requirePromises(!isRenumbered ? next.lastIndex() : next.snapshot().term() > hint.term(header()) ? Long.MAX_VALUE : NO_INDEX, nextVote, false);
+            identity = member;
+            vote = nextVote;
+            replace(old, next, false);
+        } finally {
+            try (MemberLogFile _ = log == old ? next : old) {
+                identity = log == old ? before : member;
+            }
+        }
     }
 
     /**
@@ -323,15 +350,30 @@ public final class ClusterFile implements AutoCloseable {
         saveHint();
     }
 
+    /** The log names other members, though perhaps not committed. Call within a {@link #change}. */
+    public synchronized void noteServers(SortedMap<UuidAtom, String> servers) throws IOException {
+        if (servers.containsKey(header().serverId())) {
+            namedServers = servers;
+            if (header().origin() instanceof ClusterHeader.Member member && !member.servers().equals(servers)) {
+                log.append(with(servers));
+                identity = with(servers);
+            }
+        }
+    }
+
     /**
-     * The member has joined, or its cluster has other servers.
+     * A committed list of members names this server.
      *
      * @throws OvsdbException "I/O error" when that fails, as all methods that save the identity do
      */
-    public synchronized void saveMembers(UuidAtom clusterId, SortedMap<UuidAtom, String> servers) {
-        ClusterHeader header = header();
-        save(new MemberIdentity(new ClusterHeader(clusterId, header.serverId(), header.name(), header.localAddress(), new ClusterHeader.Member(servers, null)),
-                electionTimerMs()));
+    public synchronized void saveJoined(SortedMap<UuidAtom, String> servers) {
+        if (header().origin() instanceof ClusterHeader.Joining) {
+            save(with(Objects.requireNonNullElse(namedServers, servers)));
+        }
+    }
+
+    private MemberIdentity with(SortedMap<UuidAtom, String> servers) {
+        return new MemberIdentity(header().with(new ClusterHeader.Member(servers, null)), electionTimerMs());
     }
 
     /** A server that joins has found its cluster. That is saved with the first snapshot. */
@@ -360,17 +402,17 @@ public final class ClusterFile implements AutoCloseable {
         }
     }
 
-    /** The server has left the cluster, for good. A file that could not be opened stays as it is. */
+    /** The server has left the cluster, for good. A file that could not be opened stays as it is, and so does the hint that exposes it. */
     public synchronized void saveLeft() {
         try {
             if (log != null) {
                 change(MemberLogFile::appendLeft);
+                hint.delete();
             }
         } catch (IOException e) {
             throw IoErrors.of(name + ": write failed", e);
         } finally {
             hasLeft = true;
-            hint.delete();
         }
     }
 
@@ -391,6 +433,7 @@ public final class ClusterFile implements AutoCloseable {
         replace(path, Arrays.copyOf(record.bytes(), record.length()), disk);
         identity = new MemberIdentity(next, electionTimerMs());
         form = MemberSummary.Form.JOINING;
+        namedServers = null;
         vote = Vote.NONE;
         return kept;
     }

@@ -2,7 +2,6 @@ package dev.understudy.cluster.file;
 
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.OvsdbException;
-import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.disk.IoErrors;
 import dev.understudy.store.disk.LocalDisk;
@@ -17,13 +16,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
 import java.util.HexFormat;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A small hidden file beside a member's file, {@code .NAME.member}, that helps when that file is damaged. It says who the member is, and how far its log and
- * its term were synced: a file that has lost its end could not tell. It may be deleted at any time, so an error here only ends its use. It is written in place
- * and left to the kernel; after a power cut it may say too little, and never too much. Used by one thread at a time.
+ * its term were synced: a file that has lost its end could not tell. It may be deleted at any time, so an error here only ends its use. It is written in
+ * place, and synced only with a new identity; after a power cut it may say too little, and never too much. Used by one thread at a time.
  */
 public final class MemberHint implements AutoCloseable {
     private static final HexFormat HEX = HexFormat.of();
@@ -90,21 +90,23 @@ public final class MemberHint implements AutoCloseable {
 
     /** What the hint knows of the same server; else what was given. */
     MemberIdentity identityOr(MemberIdentity known) {
-        return isOf(known.header().serverId()) ? identity : known;
+        return isOf(known.header()) ? identity : known;
     }
 
     /** The last entry that a server is known to have synced; -1 when none is. */
-    long index(UuidAtom server) {
+    long index(ClusterHeader server) {
         return isOf(server) ? index : -1;
     }
 
     /** The same for its term. */
-    long term(UuidAtom server) {
+    long term(ClusterHeader server) {
         return isOf(server) ? term : -1;
     }
 
-    private boolean isOf(UuidAtom server) {
-        return identity != null && identity.header().serverId().equals(server);
+    /** A server that has repaired itself has a new id at the same address. The files of its earlier ids are old copies too. */
+    private boolean isOf(ClusterHeader server) {
+        return identity != null && Objects.equals(identity.header().clusterId(), server.clusterId())
+                && (identity.header().serverId().equals(server.serverId()) || identity.header().localAddress().equals(server.localAddress()));
     }
 
     /** The member's file is on the disk with this identity, log and term. */
@@ -121,6 +123,7 @@ public final class MemberHint implements AutoCloseable {
             int length = channel.write(ByteBuffer.wrap((isNews ? mark + member.text() + "\n" : mark).getBytes(StandardCharsets.UTF_8)), 0);
             if (isNews) {
                 channel.truncate(length);
+                channel.force(false);
             }
         } catch (IOException e) {
             giveUp(e);

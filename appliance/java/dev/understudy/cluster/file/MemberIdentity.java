@@ -5,6 +5,8 @@ import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.JsonMembers;
 import dev.understudy.data.value.UuidAtom;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 
 /**
@@ -15,6 +17,18 @@ import java.util.SortedMap;
  */
 public record MemberIdentity(ClusterHeader header, long electionTimerMs) {
     public static final int ELECTION_TIMER_DEFAULT_MS = 1_000;
+
+    /** Whether the server is the only member of its cluster. */
+    public boolean isAlone() {
+        return header.origin() instanceof ClusterHeader.Member member && member.servers().size() == 1;
+    }
+
+    /** The addresses of the other servers that it knows. */
+    public List<String> otherAddresses() {
+        return header.origin() instanceof ClusterHeader.Member member
+                ? member.servers().entrySet().stream().filter(server -> !server.getKey().equals(header.serverId())).map(Map.Entry::getValue).toList()
+                : ((ClusterHeader.Joining) header.origin()).remoteAddresses();
+    }
 
     static MemberIdentity parse(JsonReader reader) {
         JsonMembers members = new JsonMembers(reader, "identity of a member");

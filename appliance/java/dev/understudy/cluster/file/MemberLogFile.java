@@ -7,13 +7,14 @@ import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.disk.DamagedFileException;
+import dev.understudy.store.disk.Disk;
 import dev.understudy.store.disk.FilePaths;
-import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.store.disk.LogFile;
 import dev.understudy.store.disk.SpareSpace;
 import dev.understudy.store.record.AppendBuffer;
 import dev.understudy.store.record.CompactFile;
 import dev.understudy.store.record.Pace;
+import dev.understudy.store.record.Position;
 import dev.understudy.store.record.RecordFile;
 import dev.understudy.store.storage.LoggedDatabase;
 import java.io.Closeable;
@@ -26,6 +27,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -71,19 +73,19 @@ public final class MemberLogFile implements Closeable {
     }
 
     /** Opens a file that was scanned, cuts off its torn end, and makes the rest durable. */
-    static MemberLogFile resume(Path path, MemberScan scan) throws IOException {
-        FileChannel channel = LocalDisk.channel(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    static MemberLogFile resume(Disk disk, Path path, MemberScan scan) throws IOException {
+        FileChannel channel = disk.open(path, Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE));
         try {
             channel.truncate(scan.end);
             // The last sync may have failed, and Linux marks such pages clean: another sync alone would prove nothing.
             long unsure = scan.entries.size() > UNSYNCED_LIMIT_ENTRIES ? scan.entries.get(scan.entries.size() - UNSYNCED_LIMIT_ENTRIES).offset()
                     : scan.snapshot.layout().lengthBytes();
             LogFile.transfer(channel, unsure, scan.end - unsure, channel, unsure);
-            MemberLogFile log = new MemberLogFile(new LogFile(new LocalDisk(), path, channel, scan.end, null), scan.snapshot, scan.entries);
+            MemberLogFile log = new MemberLogFile(new LogFile(disk, path, channel, scan.end, null), scan.snapshot, scan.entries);
             log.hasReplacedData = scan.hasReplacedData;
             log.commitIndex = scan.commitIndex;
             log.sync();
-            new LocalDisk().syncDirectory(FilePaths.directory(path));
+            disk.syncDirectory(FilePaths.directory(path));
             return log;
         } catch (IOException e) {
             channel.close();
@@ -97,16 +99,16 @@ public final class MemberLogFile implements Closeable {
      * @param members an entry of the log that names the members
      * @param servers the same members, for Open vSwitch
      */
-    public static MemberLogFile create(Path path, long term, long index, byte[] members, SortedMap<UuidAtom, String> servers, MemberIdentity identity,
-            Pace pace) throws IOException {
-        FileChannel channel = LocalDisk.channel(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    public static MemberLogFile create(Disk disk, Path path, long term, long index, byte[] members, SortedMap<UuidAtom, String> servers,
+            MemberIdentity identity, Pace pace) throws IOException {
+        FileChannel channel = disk.open(path, Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE));
         try {
             CompactFile layout = CompactFile.of(channel, path.toString());
             if (layout == null) {
                 throw new IOException(path + ": is not a snapshot of two records");
             }
             EmbeddedSnapshot snapshot = new EmbeddedSnapshot(term, index, members, layout).embed(channel, identity, servers, pace);
-            MemberLogFile log = new MemberLogFile(new LogFile(new LocalDisk(), path, channel, channel.size(), null), snapshot, new ArrayList<>());
+            MemberLogFile log = new MemberLogFile(new LogFile(disk, path, channel, channel.size(), null), snapshot, new ArrayList<>());
             log.append(MemberNotes.record(MemberNotes.SNAPSHOT, snapshot.text()));
             log.append(identity);
             return log;
@@ -128,6 +130,14 @@ public final class MemberLogFile implements Closeable {
     /** Null when the file does not have that entry. */
     public synchronized StoredEntry stored(long index) {
         return index <= snapshot.index() || index > lastIndex() ? null : entries.get((int) (index - snapshot.index() - 1));
+    }
+
+    /** The entry with an index, or else the nearest one: the snapshot's or the last. */
+    public synchronized LogMark mark(long index) {
+        long nearest = Math.clamp(index, snapshot.index(), lastIndex());
+        StoredEntry entry = stored(nearest);
+        Position after = entry == null ? snapshot.layout().position() : entry.after();
+        return new LogMark(entry == null ? snapshot.term() : entry.term(), nearest, after.index(), after.id());
     }
 
     /** Whether an entry with that term and index follows the snapshot. */

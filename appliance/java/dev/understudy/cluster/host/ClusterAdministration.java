@@ -43,6 +43,11 @@ public interface ClusterAdministration {
         }
 
         @Override
+        public void changeAddress(String database, String address) {
+            throw unknown();
+        }
+
+        @Override
         public void transferLeadership(String database, String server) {
             throw unknown();
         }
@@ -104,6 +109,9 @@ public interface ClusterAdministration {
      * @param server its address, or the beginning of its id; null for the one that has most of the log
      */
     void transferLeadership(String database, String server);
+
+    /** Moves this server to another address, and returns when the cluster has committed that. */
+    void changeAddress(String database, String address);
 
     /** Has something fail in the clusters of this process. */
     void testFailure(FailureTest test);

@@ -43,7 +43,7 @@ final class ClusterAvailability implements AutoCloseable {
     private final ElectionTimer electionTimer;
     private final DatabaseOwner owner;
     private final ScheduledExecutorService timer;
-    private final CompletableFuture<Void> available = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> available = new CompletableFuture<>();
     private final AtomicBoolean isAsking = new AtomicBoolean();
     private final AtomicBoolean isTelling = new AtomicBoolean();
     private volatile boolean connected;
@@ -110,6 +110,14 @@ final class ClusterAvailability implements AutoCloseable {
     void abandon() {
         isAbandoned = true;
         owner.dismissClients("database " + self.database() + " has failed");
+    }
+
+    /** Stops serving the database until a leader has brought it up to date again. */
+    void withdraw() {
+        if (available.isDone()) {
+            available = new CompletableFuture<>();
+            owner.dismissClients("database " + self.database() + " is being replaced");
+        }
     }
 
     /** Looks soon, on the timer's thread. If clients are being served, their writes go first. */

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Which of the other members answer this one. By the log only the leader speaks to all; so each member greets each, now and then. The leader's answer has the
- * election timer: a member that got a snapshot in place of the log has not read there of a change. A member that was removed while it was away hears
- * that from whoever answers, since the log does not come to it any more. Any thread may call.
+ * election timer: a member that got a snapshot in place of the log has not read there of a change. A member that was removed while it was away learns
+ * from any answer that it should ask for its {@link Standing}. Any thread may call.
  */
 final class ClusterContacts implements AutoCloseable {
     private static final int GREETING_PERIOD_MS = 1_000;
@@ -77,26 +77,26 @@ final class ClusterContacts implements AutoCloseable {
         try {
             MemberStatus status = member.status();
             lagClock.mark(status.committed(), clockMs.getAsLong());
-            byte[] text = ClusterMessage.greeting(self.id(), member.newestMembers());
-            List<String> others = status.members().stream().map(MemberStatus.Peer::id).filter(id -> !id.equals(self.id())).toList();
-            contacts.keySet().retainAll(others);
-            others.forEach(other -> greet(member, other, text, contacts.computeIfAbsent(other, id -> new Contact())));
+            byte[] text = ClusterMessage.greeting(self.id(), Math.min(member.newestMembers(), status.committed()));
+            List<MemberStatus.Peer> others = status.members().stream().filter(peer -> !peer.id().equals(self.id())).toList();
+            contacts.keySet().retainAll(others.stream().map(MemberStatus.Peer::id).toList());
+            others.forEach(other -> greet(member, other, text, contacts.computeIfAbsent(other.id(), id -> new Contact())));
+            membership.announceAddress(member);
         } catch (IOException | IllegalStateException e) {
             LOG.debug("{}: no member to greet: {}", self.database(), e.getMessage());
         }
     }
 
-    private void greet(Member member, String other, byte[] text, Contact contact) {
+    private void greet(Member member, MemberStatus.Peer other, byte[] text, Contact contact) {
         if (contact.isGreeted) {
             return;
         }
         contact.isGreeted = true;
-        String greeter = self.id();
-        member.ask(other, text).whenComplete((answer, trouble) -> {
+        member.query(other.id(), text).whenComplete((answer, trouble) -> {
             if (trouble == null) {
                 contact.answeredAtMs = clockMs.getAsLong();
                 contact.answersSinceMs = Math.min(contact.answersSinceMs, contact.answeredAtMs);
-                learn(greeter, other, answer);
+                learn(other, answer);
             } else if (contact.isConnected) {
                 contact.answersSinceMs = Long.MAX_VALUE;
                 disconnections.incrementAndGet();
@@ -106,11 +106,11 @@ final class ClusterContacts implements AutoCloseable {
         });
     }
 
-    private void learn(String greeter, String other, byte[] answer) {
-        if (Arrays.equals(answer, ClusterMessage.NO) && greeter.equals(self.id())) {
-            membership.removed();
+    private void learn(MemberStatus.Peer other, byte[] answer) {
+        if (Arrays.equals(answer, ClusterMessage.NO)) {
+            membership.repair().doubtedBy(other.address());
         }
-        if (other.equals(supervisor.leader())) {
+        if (other.id().equals(supervisor.leader())) {
             electionTimer.learn(answer);
         }
     }

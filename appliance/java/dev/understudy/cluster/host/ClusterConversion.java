@@ -27,6 +27,9 @@ import java.util.concurrent.CompletableFuture;
  * Used on the database's writer, but for {@link #convert}.
  */
 final class ClusterConversion {
+    /** Names the index of the position at which another member has tried a conversion. */
+    static final String TRIED_AT = "tried_at";
+
     /** How long a conversion waits for transactions that came before it to be committed, while those that come after it wait. */
     private static final int WAIT_LIMIT_MS = 5_000;
 
@@ -41,8 +44,8 @@ final class ClusterConversion {
     private UuidAtom triedAt;
     /** Who waits for that; or null. */
     private Wish asked;
-    /** Whether this server has proposed it, as the leader. */
-    private boolean isProposed;
+    /** The index of the position after the last conversion. */
+    private long convertedIndex;
     private volatile boolean isClosed;
 
     /**
@@ -50,9 +53,15 @@ final class ClusterConversion {
      *
      * @param before what was served when he asked
      * @param isPassedOn whether another member asked for a client of its own
+     * @param seenIndex the position that the other member had reached; a conversion after it makes the request stale
      * @param deadlineMs when it is given up if it has not begun
      */
-    private record Wish(ServedDatabase before, DatabaseSchema schema, boolean isPassedOn, long deadlineMs, CompletableFuture<ServedDatabase> done) {}
+    private record Wish(ServedDatabase before, DatabaseSchema schema, boolean isPassedOn, long seenIndex, long deadlineMs,
+            CompletableFuture<ServedDatabase> done) {
+        boolean isFor(DatabaseSchema other) {
+            return Arrays.equals(schema.text(), other.text());
+        }
+    }
 
     ClusterConversion(ClusterIdentity self, ClusterWriter writer, CommitProgress progress, ClusterStateMachine copy, MemberSupervisor supervisor,
             UuidSource uuids) {
@@ -68,19 +77,20 @@ final class ClusterConversion {
      * Has the database converted. Any thread.
      *
      * @param expected what serves it now
-     * @return done, on the writer, with what serves it then; or fails with an {@link OvsdbException}
+     * @return done, on the writer, with what serves it then, or with null if another request has brought the same schema meanwhile;
+     *     or fails with an {@link OvsdbException}
      */
     CompletableFuture<ServedDatabase> convert(ServedDatabase expected, DatabaseSchema schema) {
-        return begin(expected, schema, false);
+        return begin(expected, schema, false, Long.MAX_VALUE);
     }
 
     /** The same for another member, which has tried it; returns what is to be said to that. */
-    CompletableFuture<byte[]> convert(DatabaseSchema schema) {
-        return begin(writer.served(), schema, true).handle((now, failure) -> failure == null ? ClusterMessage.YES : ClusterMessage.NO);
+    CompletableFuture<byte[]> convert(DatabaseSchema schema, long seenIndex) {
+        return begin(writer.served(), schema, true, seenIndex).handle((now, failure) -> failure == null ? ClusterMessage.YES : ClusterMessage.NO);
     }
 
-    private CompletableFuture<ServedDatabase> begin(ServedDatabase expected, DatabaseSchema schema, boolean isPassedOn) {
-        Wish wish = new Wish(expected, schema, isPassedOn, writer.nowMs() + WAIT_LIMIT_MS, new CompletableFuture<>());
+    private CompletableFuture<ServedDatabase> begin(ServedDatabase expected, DatabaseSchema schema, boolean isPassedOn, long seenIndex) {
+        Wish wish = new Wish(expected, schema, isPassedOn, seenIndex, writer.nowMs() + WAIT_LIMIT_MS, new CompletableFuture<>());
         writer.execution().executeLong(() -> attempt(wish));
         return wish.done;
     }
@@ -88,33 +98,47 @@ final class ClusterConversion {
     private void attempt(Wish wish) {
         Transactor transactor = writer.transactor();
         try {
-            if (isClosed || writer.served() != wish.before) {
-                throw new OvsdbException(ErrorTag.ABORTED, "database " + wish.before.name() + " was removed or converted meanwhile");
+            boolean isOvertaken = writer.served() != wish.before || wish.seenIndex < convertedIndex;
+            if (isOvertaken && wish.isFor(writer.served().schema())) {
+                transactor.setPaused(asked != null);
+                wish.done.complete(null);
+            } else if (isClosed || isOvertaken) {
+                throw overtaken(wish);
             } else if (wish.isPassedOn && progress.leading() == 0) {
                 throw new OvsdbException(ErrorTag.NOT_ALLOWED, "only the leader of the cluster converts database " + wish.before.name());
             } else if (asked != null || !copy.isSettled()) {
-                if (writer.nowMs() >= wish.deadlineMs) {
-                    throw new OvsdbException(ErrorTag.TIMED_OUT, "transactions that came before are not committed yet");
-                }
-                transactor.setPaused(true);
-                writer.later(() -> writer.execution().executeLong(() -> attempt(wish)));
+                retry(wish, "transactions that came before are not committed yet");
             } else {
                 requireLasting(wish.schema);
                 tried = Conversion.convert(copy.database().snapshot(), wish.schema, uuids);
                 triedAt = progress.committed().id();
                 transactor.setPaused(true);
                 asked = wish;
-                isProposed = progress.leading() != 0;
-                if (!isProposed) {
+                if (!progress.leads()) {
                     passOn(wish);
                 } else if (!propose(new Entry.Conversion(progress.leading(), triedAt, wish.schema.text()))) {
-                    fail(new OvsdbException(ErrorTag.ABORTED, "the cluster has another leader now"));
+                    asked = null;
+                    retry(wish, "the cluster has no stable leader");
                 }
             }
         } catch (RuntimeException | Error e) {
-            transactor.setPaused(false);
+            asked = asked == wish ? null : asked;
+            transactor.setPaused(asked != null);
             wish.done.completeExceptionally(e);
         }
+    }
+
+    /** A conversion to the same schema is waited for, however long it takes. */
+    private void retry(Wish wish, String obstacle) {
+        if (writer.nowMs() >= wish.deadlineMs && (asked == null || !asked.isFor(wish.schema))) {
+            throw new OvsdbException(ErrorTag.TIMED_OUT, obstacle);
+        }
+        writer.transactor().setPaused(true);
+        writer.later(() -> writer.execution().executeLong(() -> attempt(wish)));
+    }
+
+    private static OvsdbException overtaken(Wish wish) {
+        return new OvsdbException(ErrorTag.ABORTED, "database " + wish.before.name() + " was removed or converted meanwhile");
     }
 
     private boolean propose(Entry entry) {
@@ -132,7 +156,8 @@ final class ClusterConversion {
             return;
         }
         String leader = supervisor.leader();
-        byte[] request = new JsonWriter().beginObject().name(ClusterMessage.CONVERT.word()).raw(wish.schema.text()).endObject().toByteArray();
+        byte[] request = new JsonWriter().beginObject().name(ClusterMessage.CONVERT.word()).raw(wish.schema.text())
+                .name(TRIED_AT).value(progress.committed().index()).endObject().toByteArray();
         Member member = supervisor.member();
         CompletableFuture<byte[]> answer = member == null || leader == null || leader.equals(self.id()) ? CompletableFuture.completedFuture(ClusterMessage.NO)
                 : member.ask(leader, request);
@@ -167,10 +192,12 @@ final class ClusterConversion {
         }
     }
 
-    /** A conversion that this server has proposed and that is not in the log now will never be. */
+    /** A conversion that is not in the log now will never be, so it starts again. */
     void termBegan() {
-        if (isProposed) {
-            fail(new OvsdbException(ErrorTag.ABORTED, "the cluster has got another leader before the conversion was committed"));
+        Wish wish = asked;
+        asked = null;
+        if (wish != null) {
+            writer.execution().executeLong(() -> attempt(wish));
         }
     }
 
@@ -180,6 +207,7 @@ final class ClusterConversion {
         Database converted = isTried ? tried
                 : Conversion.convert(log.database().snapshot(), SchemaReader.read(new JsonReader(schemaText)), uuids);
         Position position = log.positionAfterConversion(converted.schema());
+        convertedIndex = position.index();
         tried = null;
         return new LoggedDatabase(converted, log.ephemeral().in(converted.schema()), position);
     }
@@ -188,6 +216,9 @@ final class ClusterConversion {
     boolean isAnswered(ServedDatabase last, ServedDatabase now) {
         Wish wish = asked;
         if (wish == null || wish.before != last) {
+            return false;
+        } else if (!wish.isFor(now.schema())) {
+            fail(overtaken(wish));
             return false;
         }
         asked = null;

@@ -100,7 +100,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         this.means = means;
         this.owner = owner;
         this.locks = locks;
-        this.file = ClusterFile.open(path, means.locks());
+        this.file = ClusterFile.open(path, means.locks(), means.disk());
         this.self = new ClusterIdentity(file, UuidAtom.of(uuids.nextHigh(), uuids.nextLow()).toString());
         this.execution = means.execution().apply(self.database());
         this.writer = new ClusterWriter(execution);
@@ -110,7 +110,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         this.availability = new ClusterAvailability(self, writer, progress, supervisor, membership::hasJoined, locks, electionTimer, owner, execution.timer());
         this.contacts = new ClusterContacts(self, supervisor, membership, electionTimer, availability::leads, execution.clockMs(), execution.timer());
         this.outgoing = new OutgoingTransactions(self, writer, progress, supervisor);
-        this.incoming = new IncomingTransactions(writer, progress, supervisor, locks);
+        this.incoming = new IncomingTransactions(writer, progress, supervisor, (origin, number, lock) -> locks.judge(this, origin, number, lock));
         this.compaction = new ClusterCompaction(writer, supervisor, availability::isAvailable, means.onCompacted());
         this.copy = new ClusterStateMachine(new CopyOwner(), writer, progress, new Proposals(supervisor::member, this::proposeLater), compaction, outgoing,
                 incoming);
@@ -237,12 +237,6 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
                 LOG.debug("{}: no member took over: {}", self.database(), e.getMessage());
             }
         }
-    }
-
-    /** The contents are wrong. This member stops voting and leading, and is replaced like one with a damaged file. */
-    void discard(String reason) {
-        needsSnapshot = true;
-        membership.condemn(reason);
     }
 
     Path path() {
@@ -403,7 +397,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
             });
             case POSITION -> onWriter(() -> !progress.leads() || !availability.isAvailable() ? ClusterMessage.NO
                     : Long.toString(progress.committed().index()).getBytes(StandardCharsets.US_ASCII));
-            case CONVERT -> conversion.convert(SchemaReader.read(reader));
+            case CONVERT -> conversion.convert(SchemaReader.read(reader), ClusterMessage.extra(text, ClusterConversion.TRIED_AT, Long.MAX_VALUE));
             case GREETING -> CompletableFuture.completedFuture(contacts.answer(reader));
             case LOCKS -> CompletableFuture.completedFuture(locks.take(this, reader));
             case HOLDERS -> {
@@ -411,13 +405,19 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
                 yield CompletableFuture.completedFuture(ClusterMessage.YES);
             }
             case VERIFY -> served().answerVerification(ClusterMessage.raw(reader));
-            case JOIN, REMOVE, LISTEN -> membership.asked(message, reader, text);
+            case STANDING -> membership.standing(ClusterMessage.words(reader));
+            case JOIN, REMOVE, LISTEN, MOVE -> membership.asked(message, reader, text);
             case null -> CompletableFuture.completedFuture(ClusterMessage.NO);
         };
     }
 
     private CompletableFuture<byte[]> onWriter(Supplier<byte[]> answer) {
         return CompletableFuture.supplyAsync(answer, writer::run);
+    }
+
+    @Override
+    public void contradictedBy(String address) {
+        membership.repair().doubtedBy(address);
     }
 
     @Override
@@ -500,6 +500,12 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         @Override
         public void handOver() {
             ClusterHost.this.handOver(TRANSFER_LIMIT_MS);
+        }
+
+        @Override
+        public void replaced() {
+            needsSnapshot = true;
+            availability.withdraw();
         }
     }
 

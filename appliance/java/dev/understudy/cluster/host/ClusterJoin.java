@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,10 +56,25 @@ final class ClusterJoin {
         }
     }
 
+    /** Returns when this server may join under its id. */
+    void checkId(MemberRepair repair) throws InterruptedException {
+        while (true) {
+            try {
+                if (repair.ensureUnusedId()) {
+                    return;
+                }
+                obstacles.failed(SUBJECT, self.database() + ": cannot join the cluster: it has no leader with a majority");
+            } catch (IOException e) {
+                obstacles.failed(SUBJECT, self.database() + ": cannot take a new server id: " + e.getMessage());
+            }
+            Thread.sleep(RETRY_MS);
+        }
+    }
+
     /** Asks to be added, until this server is a member. */
-    void request(MemberClient members, List<String> addresses, BooleanSupplier hasJoined) throws InterruptedException {
+    void request(MemberClient members, Supplier<List<String>> addresses, BooleanSupplier hasJoined) throws InterruptedException {
         while (!hasJoined.getAsBoolean()) {
-            String obstacle = request(members, addresses);
+            String obstacle = request(members, addresses.get());
             if (obstacle == null) {
                 obstacles.clear(SUBJECT);
             } else {

@@ -32,6 +32,7 @@ final class ClusterLocks {
     private static final int SILENCE_LIMIT_MS = 5_000;
     /** How long a new leader waits to hear who holds locks at the others: who is too late there may lose its lock to somebody else. */
     private static final int GATHERING_LIMIT_MS = 1_000;
+    private static final String LAST_REQUEST = "last_request";
     private static final byte[] ASK = ClusterMessage.HOLDERS.alone();
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
@@ -76,6 +77,8 @@ final class ClusterLocks {
         private final Map<Long, Remote> clients = new ConcurrentHashMap<>();
         private long lastReport;
         private long heardAtMs;
+        /** The last request for a lock that its reports cover. */
+        private volatile long lastRequest;
 
         Other(String server) {
             this.server = server;
@@ -219,7 +222,7 @@ final class ClusterLocks {
         for (LockTable.Claim claim : lines.claims()) {
             report.beginArray().value(claim.number()).value(claim.lock()).value(claim.state().name()).value(claim.stole()).endArray();
         }
-        member.ask(leader, report.endArray().endObject().toByteArray()).whenComplete((answer, failure) -> {
+        member.ask(leader, report.endArray().name(LAST_REQUEST).value(lines.version()).endObject().toByteArray()).whenComplete((answer, failure) -> {
             boolean isTaken = failure == null && !Arrays.equals(answer, ClusterMessage.NO);
             answered(leader, term, lines.version(), nowMs, isTaken ? answer : null);
         });
@@ -286,6 +289,7 @@ final class ClusterLocks {
         other.lastReport = number;
         other.heardAtMs = cluster.nowMs();
         enter(other, report);
+        other.lastRequest = ClusterMessage.extra(report.text(), LAST_REQUEST, other.clients.keySet().stream().reduce(other.lastRequest, Math::max));
         look();
         return answer(other);
     }
@@ -339,19 +343,28 @@ final class ClusterLocks {
         return new JsonWriter().beginArray().raw(holders.endArray().toByteArray()).raw(gone.endArray().toByteArray()).endArray().toByteArray();
     }
 
+    /** What a leader knows of a client that held a lock when its member forwarded a transaction. */
+    enum Verdict {
+        HOLDS, LOST,
+        /** The member has yet to report its clients, and the lock may have gone to another one. */
+        UNREPORTED
+    }
+
     /**
-     * Whether a client of another member that says it holds a lock does so.
+     * Only the deciding cluster knows better than the client's own member.
      *
      * @param origin the start of that member
-     * @param number its number for the request; one that is not known here is believed, unless its member is late with its first report
-     *     and the lock may have gone to another client
+     * @param number its number for the request. One that no report covers yet is a steal, which always succeeds
      */
-    boolean isHeldBy(String origin, long number, String lock) {
+    Verdict judge(Decider cluster, String origin, long number, String lock) {
         Other other = others.get(origin);
-        if (other == null) {
-            return leads ? table.isUntouched(lock) : !table.isHeld(lock);
+        if (cluster != decider.get()) {
+            return Verdict.HOLDS;
+        } else if (other == null) {
+            return (leads ? table.isUntouched(lock) : !table.isHeld(lock)) ? Verdict.HOLDS : Verdict.UNREPORTED;
         }
+        boolean isCovered = number <= other.lastRequest;
         Remote client = other.clients.get(number);
-        return client == null || client.holds();
+        return (client == null ? !isCovered : client.holds()) ? Verdict.HOLDS : Verdict.LOST;
     }
 }

@@ -24,7 +24,6 @@ import dev.understudy.store.disk.IoErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,8 +48,6 @@ final class ClusterMembership implements AutoCloseable {
     /** For how many of those periods a server that is leaving keeps a lead that it was given. */
     private static final int LEAD_ROUNDS = 2;
     private static final int ANSWER_LIMIT_MS = 5_000;
-    /** How long the members have to show that they can commit. Less than a member waits for the leader's answer. */
-    private static final int CONFIRM_LIMIT_MS = 2_500;
 
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
@@ -62,6 +60,9 @@ final class ClusterMembership implements AutoCloseable {
 
         /** Has another member lead, if this one does. */
         void handOver();
+
+        /** The file has been given up, and so must the contents that came from it. */
+        void replaced();
     }
 
     private final Owner owner;
@@ -73,18 +74,17 @@ final class ClusterMembership implements AutoCloseable {
     private final MemberChanges changes;
     private final ClusterJoin join;
     private final MemberRepair repair;
+    private final MemberMove move;
     private final AtomicBoolean isLeaving = new AtomicBoolean();
     private volatile UuidAtom clusterId;
     private volatile boolean hasJoined;
     /** Whether the removal of this server is committed, or an operator has forced it. */
     private volatile boolean isRemoved;
     private volatile boolean isClosed;
-    /** The members that the log has named last; or null. */
-    private volatile SortedMap<String, String> members;
+    /** The members that the log has named last. */
+    private volatile SortedMap<String, String> members = new TreeMap<>();
     /** Joins, leaves, or waits for the address; or null. */
     private volatile Thread attempt;
-    /** Why the contents of this member are wrong; or null. */
-    private volatile DamagedFileException condemnation;
 
     ClusterMembership(Owner owner, ClusterIdentity self, MemberSupervisor supervisor, ClusterResources means, ScheduledExecutorService timer) {
         this.owner = owner;
@@ -95,7 +95,8 @@ final class ClusterMembership implements AutoCloseable {
         this.timer = timer;
         this.changes = new MemberChanges(self.database(), new Leadership(), task -> Thread.ofPlatform().daemon().name("raft-members").start(task));
         this.join = new ClusterJoin(self);
-        this.repair = new MemberRepair(file, new RandomUuids());
+        this.repair = new MemberRepair(new RepairOwner(), self, supervisor, new StandingInquiry(self, () -> settings(clusterId)), means.repairsItself());
+        this.move = new MemberMove(self, supervisor, means.runDirectory());
         this.clusterId = file.header().clusterId();
         this.hasJoined = !(file.header().origin() instanceof ClusterHeader.Joining);
     }
@@ -122,7 +123,7 @@ final class ClusterMembership implements AutoCloseable {
     String obstacle() {
         Member member = supervisor.member();
         String ofLog = member == null ? null : member.obstacle();
-        return ofLog != null || hasJoined ? ofLog : join.obstacle();
+        return ofLog != null ? ofLog : hasJoined ? repair.obstacle() : join.obstacle();
     }
 
     /**
@@ -147,10 +148,10 @@ final class ClusterMembership implements AutoCloseable {
         try {
             participate();
         } catch (DamagedFileException e) {
-            if (!canRepair()) {
+            if (!repair.isPossible()) {
                 throw failure(new IOException(e.withAdvice(), e));
             }
-            supervisor.failed(awaitingRepair(e), true);
+            supervisor.failed(repair.awaiting(e), true);
         } catch (IOException e) {
             if (!MemberSupervisor.mayPass(IoErrors.reason(e))) {
                 throw failure(e);
@@ -164,16 +165,8 @@ final class ClusterMembership implements AutoCloseable {
         return IoErrors.of(self.database() + ": this server cannot be a member of its cluster at " + self.address() + where, cause);
     }
 
-    private boolean canRepair() {
-        return means.repairsItself() && repair.isPossible();
-    }
-
-    private static String awaitingRepair(DamagedFileException damage) {
-        return damage.getMessage() + "; this server repairs itself as soon as the other members have a leader";
-    }
-
     private boolean isAlone() {
-        return file.header().origin() instanceof ClusterHeader.Member member && member.servers().size() == 1;
+        return file.identity().isAlone();
     }
 
     /** What may take any time. */
@@ -198,50 +191,49 @@ final class ClusterMembership implements AutoCloseable {
         Optional.ofNullable(attempt).ifPresent(Thread::interrupt);
     }
 
-    /** Stops the member, and has it replaced although its file can be read. */
-    void condemn(String reason) {
-        condemnation = new DamagedFileException(file.path(), reason);
-        supervisor.failed(condemnation.getMessage(), true);
+    MemberRepair repair() {
+        return repair;
+    }
+
+    void move(String address) {
+        move.move(address, owner::handOver);
+    }
+
+    /** Asks the leader to record a move. A copy of the file from before a move agrees with its own list, so it never draws the cluster back. */
+    void announceAddress(Member member) throws IOException {
+        MemberSet listed = member.members();
+        if (listed.address(self.id()) == null || listed.isAt(self.id(), self.address()) && !move.isAwaited()) {
+            return;
+        }
+        byte[] request = ClusterMessage.MOVE.with(self.id(), self.address());
+        if (listed.addresses().size() == 1) {
+            pass(new MemberChange(ClusterMessage.MOVE, self.id(), self.address()), request);
+        } else {
+            // The others know the present leader. If that is this server, a request that comes back shows that they reach it.
+            Stream.concat(listed.voters().keySet().stream(), listed.listeners().keySet().stream()).filter(other -> !other.equals(self.id()))
+                    .forEach(other -> member.query(other, request));
+        }
     }
 
     /** Starts the member again, and repairs it if it is damaged. Waits until the others could connect. */
     void restart() throws IOException, InterruptedException {
         if (!isAlone()) {
-            Port.await(self.address());
+            Port.await(move::nextAddress);
         }
         try {
-            if (condemnation != null) {
-                throw condemnation;
-            } else if (!isRemoved) {
+            if (!isRemoved) {
+                repair.requireUncondemned();
                 participate();
             }
         } catch (DamagedFileException e) {
-            repair(e);
+            repair.repair(e);
         } catch (IOException e) {
             throw failure(e);
         }
     }
 
-    private void repair(DamagedFileException damage) throws IOException {
-        if (!canRepair()) {
-            throw new IOException(damage.withAdvice(), damage);
-        }
-        try (MemberClient others = new MemberClient(settings(clusterId))) {
-            switch (repair.attempt(others, clusterId, damage.getMessage(), System.currentTimeMillis())) {
-                case NO_LEADER -> throw new IOException(awaitingRepair(damage), damage);
-                case REMOVED -> removed();
-                case REPLACED -> {
-                    condemnation = null;
-                    hasJoined = false;
-                    isLeaving.set(false);
-                    inBackground(this::join);
-                }
-            }
-        }
-    }
-
     private void participate() throws IOException {
-        new FileConversion(file, new RandomUuids(), System.currentTimeMillis()).open();
+        move.open(new FileConversion(file, new RandomUuids(), System.currentTimeMillis()));
         owner.start(settings(clusterId));
     }
 
@@ -249,41 +241,42 @@ final class ClusterMembership implements AutoCloseable {
         String address = self.address();
         Credentials credentials = address.startsWith("unix:") ? null
                 : address.startsWith("ssl:") && means.secret() == null ? means.credentials().apply(file.keys()) : means.secret();
-                return new MemberSettings(LogKind.DATABASE, cluster, self.id(), address, means.runDirectory(), FilePaths.directory(file.path()), file,
-                        hasJoined, isAlone() ? Map.of(self.id(), address) : Map.of(), file.electionTimerMs(), credentials);
+        return new MemberSettings(LogKind.DATABASE, cluster, self.id(), address, means.runDirectory(), FilePaths.directory(file.path()), file, hasJoined,
+                isAlone() ? Map.of(self.id(), address) : Map.of(), file.electionTimerMs(), credentials, means.network());
     }
 
     private void join() throws InterruptedException {
-        List<String> addresses = remotes();
-        Port.await(self.address());
-        // A query for the cluster may carry any id as that of the cluster.
-        try (MemberClient strangers = new MemberClient(settings(file.header().serverId()))) {
-            clusterId = join.find(strangers, addresses, clusterId);
-        }
-        file.setClusterId(clusterId);
+        Port.await(self::address);
+        // A server that has a snapshot starts at once, because the cluster may need its vote already.
         if (file.form() == MemberSummary.Form.JOINING) {
-            try (MemberClient others = new MemberClient(settings(clusterId))) {
-                repair.renewIfListed(others, clusterId, System.currentTimeMillis());
-            } catch (IOException e) {
-                LOG.warn("{}: cannot take a new server id: {}", self.database(), e.getMessage());
+            // A query for the cluster may carry any id as that of the cluster.
+            try (MemberClient strangers = new MemberClient(settings(file.header().serverId()))) {
+                clusterId = join.find(strangers, remotes(), clusterId);
             }
+            file.setClusterId(clusterId);
+            join.checkId(repair);
         }
         supervisor.restartSoon();
         supervisor.awaitMember();
         try (MemberClient cluster = new MemberClient(settings(clusterId))) {
-            join.request(cluster, addresses, this::hasJoined);
+            join.request(cluster, this::knownAddresses, this::hasJoined);
         }
+    }
+
+    /** The servers that the file names may be gone before the join is over. */
+    private List<String> knownAddresses() {
+        return Stream.concat(remotes().stream(), members.values().stream()).distinct().filter(address -> !address.equals(self.address())).toList();
     }
 
     /** The log names the members. If this server is not among them, that need not be committed yet: {@link ClusterContacts} finds out when it is. */
     void changed(SortedMap<String, String> named) {
-        if (named.containsKey(self.id())) {
-            members = named;
-            means.background().execute(this::saveMembers);
+        members = named;
+        if (!hasJoined) {
+            means.background().execute(this::saveJoined);
         }
     }
 
-    private void saveMembers() {
+    private void saveJoined() {
         SortedMap<String, String> named = members;
         if (isRemoved || isClosed || !named.containsKey(self.id())) {
             return;
@@ -291,17 +284,17 @@ final class ClusterMembership implements AutoCloseable {
         SortedMap<UuidAtom, String> servers = new TreeMap<>();
         named.forEach((id, address) -> servers.put(UuidAtom.parse(id), address));
         try {
-            file.saveMembers(clusterId, servers);
+            file.saveJoined(servers);
             hasJoined = true;
         } catch (OvsdbException e) {
             LOG.warn("{}: cannot save who the members are: {}", self.database(), e.getMessage());
-            timer.schedule(() -> means.background().execute(this::saveMembers), ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS);
+            timer.schedule(() -> means.background().execute(this::saveJoined), ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS);
         }
     }
 
     /** The removal of this server is committed, or an operator forces it. */
     synchronized void removed() {
-        if (hasJoined && !isRemoved) {
+        if (!isRemoved && !isClosed) {
             isLeaving.set(true);
             isRemoved = true;
             means.background().execute(() -> {
@@ -327,7 +320,7 @@ final class ClusterMembership implements AutoCloseable {
             while (!isRemoved && !isClosed) {
                 // If the lead comes back, the others may be leaving too. Their removals would never finish under leaders that all hand over at once.
                 ledRounds = owner.leads() ? ledRounds + 1 : 0;
-                if (ledRounds <= LEAD_ROUNDS && owner.leads() || changes.isBusy()) {
+                if (ledRounds <= LEAD_ROUNDS && owner.leads() || changes.isBusy(_ -> true)) {
                     Thread.sleep(RETRY_MS);
                     continue;
                 }
@@ -370,16 +363,26 @@ final class ClusterMembership implements AutoCloseable {
 
     /** Another server requests a change of members. The reader is at the array of the message, whose whole text is given too. */
     CompletableFuture<byte[]> asked(ClusterMessage message, JsonReader reader, byte[] text) {
-        List<String> words = new ArrayList<>();
-        reader.beginArray();
-        while (reader.nextElement()) {
-            words.add(reader.readString());
-        }
+        List<String> words = ClusterMessage.words(reader);
         if (message == ClusterMessage.JOIN && !words.get(2).equals(self.database())) {
             String refusal = "it has a database \"" + self.database() + "\" and not \"" + words.get(2) + "\"";
             return CompletableFuture.completedFuture(refusal.getBytes(StandardCharsets.UTF_8));
+        } else if (message == ClusterMessage.MOVE) {
+            Optional.ofNullable(supervisor.member()).ifPresent(member -> member.tryAddress(words.getFirst(), words.get(1)));
         }
         return pass(new MemberChange(message, UuidAtom.parse(words.getFirst()).toString(), words.get(1)), text);
+    }
+
+    /** Another server asks for its {@link Standing}. */
+    CompletableFuture<byte[]> standing(List<String> question) {
+        return CompletableFuture.supplyAsync(() -> {
+            try {
+                Member member = supervisor.member();
+                return member == null ? Standing.NONE : Standing.of(question, member, changes);
+            } catch (IOException deposed) {
+                return Standing.NONE;
+            }
+        }, task -> Thread.ofPlatform().daemon().name("raft-standing").start(task)).thenApply(Standing::encode);
     }
 
     private CompletableFuture<byte[]> pass(MemberChange change, byte[] text) {
@@ -395,6 +398,31 @@ final class ClusterMembership implements AutoCloseable {
     public void close() {
         isClosed = true;
         stopAttempt();
+    }
+
+    private final class RepairOwner implements MemberRepair.Owner {
+        @Override
+        public boolean isLeaving() {
+            return isLeaving.get();
+        }
+
+        @Override
+        public void handOver() {
+            owner.handOver();
+        }
+
+        @Override
+        public void removed() {
+            ClusterMembership.this.removed();
+        }
+
+        @Override
+        public void replaced() {
+            hasJoined = false;
+            isLeaving.set(false);
+            owner.replaced();
+            inBackground(ClusterMembership.this::join);
+        }
     }
 
     private final class Leadership implements MemberChanges.Leader {
@@ -418,7 +446,7 @@ final class ClusterMembership implements AutoCloseable {
 
         @Override
         public Set<String> confirm(Predicate<Set<String>> isEnough) throws IOException {
-            return member().confirm(Entry.barrier().encode(), isEnough, CONFIRM_LIMIT_MS);
+            return member().confirm(Entry.barrier().encode(), isEnough, MemberChanges.CONFIRM_LIMIT_MS);
         }
 
         @Override

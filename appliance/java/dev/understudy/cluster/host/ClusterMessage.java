@@ -3,10 +3,12 @@ package dev.understudy.cluster.host;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 
-/** What members of a cluster say to each other beside the log: an object with one member, whose name is one of these words. */
+/** What members of a cluster say to each other beside the log: an object whose first member has one of these words as its name. */
 enum ClusterMessage {
     /** Transactions that the leader is to decide on; answered by {@link #YES} if it will. */
     TRANSACTIONS("transactions"),
@@ -31,11 +33,15 @@ enum ClusterMessage {
     /** A member is to be removed; answered as {@link #JOIN}. */
     REMOVE("remove"),
     /** A member is to have the database without a vote; answered as {@link #JOIN}. */
-    LISTEN("listen");
+    LISTEN("listen"),
+    /** A member listens at another address; answered as {@link #JOIN}. Earlier releases answer {@link #NO}. */
+    MOVE("move"),
+    /** A server asks for its {@link Standing}. Earlier releases answer {@link #NO}. */
+    STANDING("standing");
 
     static final byte[] YES = {'y'};
     static final byte[] NO = {'n'};
-    /** The answer to {@link #inquiry} if the server is a member. Earlier releases answer as to any greeting. */
+    /** The answer to {@link #inquiry} if the server is a member. The first releases answer as to any greeting. */
     static final byte[] LISTED = {'l'};
 
     private final String word;
@@ -74,9 +80,32 @@ enum ClusterMessage {
         return new JsonWriter().beginObject().name(GREETING.word).beginArray().value(server).value(newestMembers).endArray().endObject().toByteArray();
     }
 
-    /** A greeting that asks whether a server is a member. */
+    /** A greeting that asks a release without {@link #STANDING} whether a server is a member. */
     static byte[] inquiry(String server) {
         return new JsonWriter().beginObject().name(GREETING.word).beginArray().value(server).value(0).value(true).endArray().endObject().toByteArray();
+    }
+
+    /** Reads an array of words. */
+    static List<String> words(JsonReader reader) {
+        List<String> words = new ArrayList<>();
+        reader.beginArray();
+        while (reader.nextElement()) {
+            words.add(reader.readString());
+        }
+        return words;
+    }
+
+    /** The number in a later member of a message. Earlier releases neither send nor read such a member. */
+    static long extra(byte[] message, String name, long otherwise) {
+        JsonReader reader = new JsonReader(message);
+        reader.beginObject();
+        while (reader.nextMember()) {
+            if (reader.name().equals(name)) {
+                return reader.readLong();
+            }
+            reader.skipValue();
+        }
+        return otherwise;
     }
 
     /** Why the leader refuses a change of members, if its answer says so; else null. */

@@ -1,7 +1,9 @@
 package dev.understudy.cluster.host;
 
 import dev.understudy.net.rpc.Credentials;
+import dev.understudy.net.rpc.Network;
 import dev.understudy.serve.transact.Execution;
+import dev.understudy.store.disk.Disk;
 import dev.understudy.store.disk.FileLocks;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
@@ -23,4 +25,5 @@ import java.util.function.Function;
  */
 public record ClusterResources(FileLocks locks, Path runDirectory, Function<String, Execution.Means> execution,
         Function<Path, Credentials> credentials, Credentials secret, boolean repairsItself, boolean namesClients, Executor background,
-        Runnable onCompacted, Consumer<String> onLeft) {}
+        Runnable onCompacted, Consumer<String> onLeft,
+        Network network, Disk disk) {}

@@ -65,7 +65,7 @@ final class ClusterStateMachine {
     /** Goes on with a database, which stands for the log up to an entry, and so for the beginning of the entry's term. */
     void begin(LoggedDatabase next, long entryTerm, long index) {
         log = next;
-        progress.setTerm(Math.max(progress.term(), entryTerm));
+        progress.setTerm(entryTerm);
         progress.setCommitted(next.position());
         compaction.begin(entryTerm, index, next.position(), next.ephemeral());
     }
@@ -205,12 +205,12 @@ final class ClusterStateMachine {
 
     /** What was proposed in earlier terms and is not committed by now will never be. */
     void termBegan(long newTerm, long index) {
+        outgoing.termBegan();
         progress.setTerm(newTerm);
         if (progress.leads()) {
             leadsNoMore();
         }
         takeBack();
-        outgoing.termBegan();
         passed(newTerm, index);
     }
 

@@ -224,12 +224,21 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         if (peer == null) {
             throw new AdministrationException("unknown server");
         } else if (!peer.votes()) {
-            throw new AdministrationException("server does not vote");
+            LOG.debug("{}: {} is a listener already", database, server);
         } else if (peer.id().equals(host.supervisor().leader())) {
             throw new AdministrationException("server is the leader: have another one lead first (cluster/transfer-leadership)");
         } else if (!host.membership().change(new MemberChange(ClusterMessage.LISTEN, peer.id(), peer.address()))) {
             throw new AdministrationException("the leader does not answer");
         }
+    }
+
+    @Override
+    public void changeAddress(String database, String address) {
+        ClusterHost host = find(database);
+        if (!host.membership().hasJoined() || host.membership().isLeaving() || host.supervisor().failure() != null) {
+            throw new AdministrationException("cannot change the address of a server whose status is: " + host.state().condition());
+        }
+        host.membership().move(address);
     }
 
     @Override
@@ -260,7 +269,8 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         ClusterHost host = find(database);
         Member member = host.supervisor().member();
         if (member == null || !host.leads()) {
-            throw new AdministrationException("not leader");
+            awaitLeader(host, server == null ? null : find(host, server));
+            return;
         }
         MemberStatus.Peer next = server == null ? host.nearest() : find(host, server);
         if (next == null) {
@@ -273,6 +283,17 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
             if (server != null || member.leads()) {
                 throw new AdministrationException(e.getMessage());
             }
+        }
+    }
+
+    /** A script may run the same transfer on all members at once. Each succeeds if the leader's does. */
+    private static void awaitLeader(ClusterHost host, MemberStatus.Peer wanted) {
+        long deadlineMs = host.nowMs() + ClusterHost.TRANSFER_LIMIT_MS;
+        while (wanted == null || !wanted.id().equals(host.supervisor().leader())) {
+            if (wanted == null || host.nowMs() > deadlineMs) {
+                throw new AdministrationException("not leader");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ELECTION_RETRY_MS));
         }
     }
 

@@ -16,6 +16,10 @@ record ForwardedBatch(String from, String origin, long term, JsonReader transact
      * a name.
      */
     static final String ORIGIN_MARK = "=";
+    /** The second member of a message whose sender understands {@link #REPEAT}. */
+    static final String REPEATS = "repeats";
+    /** In place of an answer: the transaction had no effect, and its member is to send it again with the locks that the client holds now. */
+    static final byte[] REPEAT = {'0'};
 
     /** Returns null when a member of the object is missing. Members that a later release has added are skipped. */
     static ForwardedBatch read(JsonReader message) {

@@ -24,24 +24,35 @@ import java.util.concurrent.TimeUnit;
  * writer.
  */
 final class IncomingTransactions {
+    /** A member whose locks another cluster decides never reports them here. Its asserts fail after so many repeats, which take a few seconds. */
+    private static final int UNREPORTED_LIMIT_REPEATS = 300;
+
     private final ClusterWriter writer;
     private final CommitProgress progress;
     private final MemberSupervisor supervisor;
-    private final ClusterLocks locks;
+    private final Locks locks;
     private final Map<String, Origin> origins = new HashMap<>();
+
+    /** See {@link ClusterLocks#judge}. */
+    interface Locks {
+        ClusterLocks.Verdict judge(String origin, long number, String lock);
+    }
 
     /** One start of one member. */
     private static final class Origin {
         private final String member;
+        private final boolean repeats;
         private final Map<Long, PendingTransaction> open = new HashMap<>();
         private long last;
+        private int unreported;
 
-        Origin(String member) {
+        Origin(String member, boolean repeats) {
             this.member = member;
+            this.repeats = repeats;
         }
     }
 
-    IncomingTransactions(ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor, ClusterLocks locks) {
+    IncomingTransactions(ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor, Locks locks) {
         this.writer = writer;
         this.progress = progress;
         this.supervisor = supervisor;
@@ -54,6 +65,9 @@ final class IncomingTransactions {
         private final String name;
         private final long serial;
         private final PendingTransaction.Identity identity;
+        /** Whether the transaction has blocked, so that the client may hold other locks by now. */
+        private volatile boolean hasWaited;
+        private volatile boolean mustRepeat;
 
         private Client(Origin origin, String name, long serial, PendingTransaction.Identity identity) {
             this.origin = origin;
@@ -70,7 +84,16 @@ final class IncomingTransactions {
         @Override
         public boolean holdsLock(String lock) {
             Long number = identity.locks().get(lock);
-            return number != null && locks.isHeldBy(name, number, lock);
+            ClusterLocks.Verdict verdict = number == null ? ClusterLocks.Verdict.LOST : locks.judge(name, number, lock);
+            boolean isUnreported = verdict == ClusterLocks.Verdict.UNREPORTED;
+            origin.unreported = isUnreported ? Math.min(origin.unreported + 1, UNREPORTED_LIMIT_REPEATS) : 0;
+            mustRepeat = origin.repeats && (hasWaited || isUnreported && origin.unreported < UNREPORTED_LIMIT_REPEATS);
+            return verdict == ClusterLocks.Verdict.HOLDS && !mustRepeat;
+        }
+
+        @Override
+        public void othersMayPass() {
+            hasWaited = true;
         }
 
         @Override
@@ -91,7 +114,7 @@ final class IncomingTransactions {
         /** The answer to what changed something is in the log. */
         @Override
         public void answer(PendingTransaction transaction, byte[] text, int from, int to) {
-            byte[] message = Arrays.copyOfRange(text, from, to);
+            byte[] message = mustRepeat ? ForwardedBatch.REPEAT : Arrays.copyOfRange(text, from, to);
             boolean isInLog = transaction.fate() == PendingTransaction.Fate.CHANGED;
             writer.run(() -> {
                 origin.open.remove(serial);
@@ -101,8 +124,15 @@ final class IncomingTransactions {
             });
         }
 
+        /** A conversion cancels the transactions that wait. Those that this class has canceled are not open any more. */
         @Override
-        public void canceled(PendingTransaction transaction) {}
+        public void canceled(PendingTransaction transaction) {
+            writer.run(() -> {
+                if (origin.open.containsKey(serial)) {
+                    transaction.giveUp();
+                }
+            });
+        }
 
         @Override
         public void outcomeUnknown(PendingTransaction transaction) {}
@@ -117,7 +147,7 @@ final class IncomingTransactions {
     /** Tells a member what became of a transaction, until it has heard that or another term has begun, in which it asks again. */
     private void send(Origin origin, long serial, byte[] message, long term) {
         Member member = supervisor.member();
-        if (member == null || term == 0 || term != progress.leading()) {
+        if (member == null || term == 0 || term != progress.leading() || member.hasRemoved(origin.member, 0)) {
             return;
         }
         JsonWriter text = new JsonWriter(message.length + 64).beginObject().name(ClusterMessage.ANSWERS.word()).beginArray();
@@ -136,7 +166,12 @@ final class IncomingTransactions {
             return false;
         }
         Optional.ofNullable(supervisor.member()).ifPresent(member -> member.hurry(batch.from()));
-        takeAll(origins.computeIfAbsent(batch.origin(), key -> new Origin(batch.from())), batch.origin(), batch.transactions());
+        if (!origins.containsKey(batch.origin())) {
+            // The member has restarted, and its earlier clients are gone.
+            origins.values().stream().filter(earlier -> earlier.member.equals(batch.from())).forEach(this::cancelAll);
+            origins.put(batch.origin(), new Origin(batch.from(), ClusterMessage.extra(message.text(), ForwardedBatch.REPEATS, 0) != 0));
+        }
+        takeAll(origins.get(batch.origin()), batch.origin(), batch.transactions());
         return true;
     }
 
@@ -201,8 +236,13 @@ final class IncomingTransactions {
 
     /** This server does not lead any more: the others will pass on anew what it has not answered. */
     void forget() {
-        List<PendingTransaction> open = origins.values().stream().flatMap(origin -> origin.open.values().stream()).toList();
+        origins.values().forEach(this::cancelAll);
         origins.clear();
+    }
+
+    private void cancelAll(Origin origin) {
+        List<PendingTransaction> open = List.copyOf(origin.open.values());
+        origin.open.clear();
         open.forEach(transaction -> writer.served().model().cancel(transaction, null));
     }
 }

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /**
  * A change of members that a server has requested, and the rules for it. A pure function of the members and of who can commit.
  *
- * @param message {@link ClusterMessage#JOIN}, {@link ClusterMessage#REMOVE} or {@link ClusterMessage#LISTEN}
+ * @param message {@link ClusterMessage#JOIN}, {@link ClusterMessage#REMOVE}, {@link ClusterMessage#LISTEN} or {@link ClusterMessage#MOVE}
  */
 record MemberChange(ClusterMessage message, String server, String address) {
     /** The members afterwards. A server that joins at the address of a listener takes its place as a listener. */
@@ -17,7 +17,12 @@ record MemberChange(ClusterMessage message, String server, String address) {
         if (message == ClusterMessage.REMOVE) {
             return present.without(server);
         } else if (message == ClusterMessage.LISTEN) {
-            return present.address(server) == null ? present : present.with(server, address, false);
+            return present.address(server) == null ? present : present.with(server, present.address(server), false);
+        } else if (message == ClusterMessage.MOVE) {
+            MemberSet moved = present.with(server, address, present.voters().containsKey(server));
+            return moved.differsOnlyInAddresses(present) ? moved : present;
+        } else if (present.address(server) != null) {
+            return present;
         }
         MemberSet voting = present.with(server, address, true);
         return voting.listeners().size() == present.listeners().size() ? voting : present.with(server, address, false);
@@ -35,13 +40,15 @@ record MemberChange(ClusterMessage message, String server, String address) {
             // Ratis puts the change into the log only once the new server has caught up.
             able.add(server);
         }
-        return present.isMajority(confirmed) && applyTo(present).isMajority(able);
+        return present.isMajority(confirmed) && applyTo(present).isMajority(able) && (message != ClusterMessage.MOVE || confirmed.contains(server));
     }
 
     /** Why the change is refused; null when it is safe. */
     String refusal(MemberSet present, Set<String> confirmed) {
         if (canCommit(present, confirmed)) {
             return null;
+        } else if (message == ClusterMessage.MOVE) {
+            return "the leader cannot reach " + address + ", or has no majority";
         }
         MemberSet next = applyTo(present);
         if (next.voters().isEmpty()) {

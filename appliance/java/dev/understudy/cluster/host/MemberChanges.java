@@ -17,6 +17,8 @@ import org.slf4j.event.Level;
 
 /** Carries out changes of members while this server leads, one at a time, by the rules of {@link MemberChange}. Thread-safe. */
 final class MemberChanges {
+    /** How long the members have to show that they can commit. Less than a member waits for the leader's answer. */
+    static final int CONFIRM_LIMIT_MS = 2_500;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     /** What the leader can do. A method throws an {@link IOException} when this server does not lead any more. */
@@ -73,9 +75,9 @@ final class MemberChanges {
         return answer;
     }
 
-    /** Whether a change has been accepted and is not finished. */
-    boolean isBusy() {
-        return !open.isEmpty();
+    /** Whether a change of some kind has been accepted and is not finished. */
+    boolean isBusy(Predicate<MemberChange> kind) {
+        return open.stream().anyMatch(kind);
     }
 
     private void carryOutInTurn(MemberChange change) throws IOException {

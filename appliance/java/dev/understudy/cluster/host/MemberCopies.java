@@ -17,12 +17,13 @@ record MemberCopies(Supplier<ClusterHost> hosts) implements Copies {
         Member member = host == null ? null : host.supervisor().member();
         MemberStatus status = member == null ? null : host.status();
         return status == null ? Map.of() : status.members().stream().filter(peer -> !peer.id().equals(host.self().id())).collect(Collectors.toMap(
-                peer -> Member.shortName(peer.id()) + " at " + peer.address(), peer -> question -> member.ask(peer.id(),
+                peer -> Member.shortName(peer.id()) + " at " + peer.address(), peer -> question -> member.query(peer.id(),
                         new JsonWriter().beginObject().name(ClusterMessage.VERIFY.word()).raw(question).endObject().toByteArray())));
     }
 
     @Override
     public void discard(String reason) {
-        Optional.ofNullable(hosts.get()).ifPresent(host -> host.discard(reason));
+        // The verdict on a copy that has been withdrawn must not hit its replacement.
+        Optional.ofNullable(hosts.get()).filter(host -> host.served().model().isAvailable()).ifPresent(host -> host.membership().repair().outvoted(reason));
     }
 }

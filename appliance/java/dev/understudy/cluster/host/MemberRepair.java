@@ -2,98 +2,202 @@ package dev.understudy.cluster.host;
 
 import dev.understudy.cluster.file.ClusterFile;
 import dev.understudy.cluster.file.ClusterHeader;
+import dev.understudy.cluster.file.LogMark;
 import dev.understudy.cluster.raft.DirectoryExport;
-import dev.understudy.cluster.raft.MemberClient;
+import dev.understudy.cluster.raft.Member;
+import dev.understudy.cluster.raft.MemberSupervisor;
+import dev.understudy.cluster.raft.Obstacles;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.serve.transact.RandomUuids;
+import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.Quarantine;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a member whose files are damaged by a new member at the same address. The old identity may have promised what the files no longer hold, so it never
- * votes again. The files are left alone until the other members have shown that they have a leader without this one: until then they may be the best copy.
+ * Decides whether this server leaves its cluster, or gives up its file and joins as a new member. The old identity may have promised what the file no longer
+ * holds, so it never votes again. Both steps need a confirmed {@link Standing}: until then the file may be the best copy. Thread-safe.
  */
 final class MemberRepair {
-    /** With fewer members, the others cannot be a majority. */
-    private static final int MEMBERS_MIN = 3;
 
-    private final ClusterFile file;
-    private final UuidSource uuids;
+    private static final int REVIEW_PAUSE_MS = 300;
+    private static final String SUBJECT = "standing";
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
 
-    /** What came of an attempt. */
-    enum Outcome {
+    /** Carries out the decisions. */
+    interface Owner {
+        boolean isLeaving();
+
+        void handOver();
+
+        void removed();
+
         /** The file names a new server, which has to join. */
-        REPLACED,
-        /** The cluster has removed this server meanwhile. */
-        REMOVED,
-        /** No other member leads. */
-        NO_LEADER
+        void replaced();
     }
 
-    MemberRepair(ClusterFile file, UuidSource uuids) {
-        this.file = file;
-        this.uuids = uuids;
+    private final Owner owner;
+    private final ClusterIdentity self;
+    private final ClusterFile file;
+    private final MemberSupervisor supervisor;
+    private final StandingInquiry inquiry;
+    private final boolean isAllowed;
+    private final Obstacles obstacles = new Obstacles();
+    private final AtomicBoolean isReviewing = new AtomicBoolean();
+    /** Why the member must not run on its file, although that can be read; or null. */
+    private volatile Condemnation condemnation;
+
+    /** @param isLogIntact whether the member may resume if the cluster turns out to need its vote */
+    private record Condemnation(DamagedFileException damage, boolean isLogIntact) {}
+
+    /** @param isAllowed false for {@code --no-self-repair} */
+    MemberRepair(Owner owner, ClusterIdentity self, MemberSupervisor supervisor, StandingInquiry inquiry, boolean isAllowed) {
+        this.owner = owner;
+        this.self = self;
+        this.file = self.file();
+        this.supervisor = supervisor;
+        this.inquiry = inquiry;
+        this.isAllowed = isAllowed;
     }
 
-    /** Whether the other members could make a majority. */
+    /** What a person has to decide; or null. */
+    String obstacle() {
+        return obstacles.all();
+    }
+
+    /** The server at an address does not list this one, or has another history. Does not block. */
+    void doubtedBy(String address) {
+        inquiry.suggest(address);
+        reviewSoon(null);
+    }
+
+    /** The contents differ from those of the majority. Does not block. */
+    void outvoted(String reason) {
+        reviewSoon(reason);
+    }
+
+    private void reviewSoon(String wrongContents) {
+        Member member = supervisor.member();
+        if (member == null || !isReviewing.compareAndSet(false, true)) {
+            return;
+        }
+        Thread.ofPlatform().daemon().name("raft-review").start(() -> {
+            try {
+                review(member, wrongContents);
+                Thread.sleep(REVIEW_PAUSE_MS);
+            } catch (IOException | InterruptedException e) {
+                LOG.debug("{}: cannot check this server's membership: {}", self.database(), e.toString());
+            } finally {
+                isReviewing.set(false);
+            }
+        });
+    }
+
+    private void review(Member member, String wrongContents) throws IOException {
+        if (wrongContents != null) {
+            owner.handOver();
+        }
+        String id = self.id();
+        boolean hasJoined = hasJoined();
+        boolean isSoleVoter = member.isSoleVoter();
+        LogMark committed = member.mark(member.committedIndex());
+        Standing standing = committed == null ? Standing.NONE : inquiry.ask(committed);
+        if (!id.equals(self.id())) {
+            return;
+        }
+        boolean isContradicted = standing.history() == Standing.History.CONTRADICTED || isSoleVoter && member.isSoleVoter();
+        if (standing.listing() == Standing.Listing.LISTED && (isContradicted || wrongContents != null)) {
+            DamagedFileException damage = new DamagedFileException(file.path(), isContradicted ? "its log contradicts that of the majority" : wrongContents);
+            condemnation = new Condemnation(damage, !isContradicted);
+            supervisor.failed(damage.getMessage(), true);
+        } else if (standing.listing() == Standing.Listing.UNLISTED && hasJoined) {
+            // One old file makes a majority of one, so a sole voter must show that its log continues this one, unless the removal is known here too.
+            boolean isCredible = standing.history() == Standing.History.CONTAINED || standing.voters() > 1 || owner.isLeaving()
+                    || member.members().address(id) == null;
+            if (isCredible && !isContradicted) {
+                owner.removed();
+            } else {
+                obstacles.failed(SUBJECT, self.database() + ": " + doubt(standing));
+            }
+        }
+    }
+
+    private String doubt(Standing standing) {
+        return "the leader at " + standing.addresses().getFirst() + " does not list this server, but may be running on an old file. If it is, stop it; "
+                + "if this server was removed, run: cluster/leave --force " + self.database();
+    }
+
+    private boolean hasJoined() {
+        return file.header().origin() instanceof ClusterHeader.Member;
+    }
+
+    /** Throws if a review has stopped the member. */
+    void requireUncondemned() throws DamagedFileException {
+        Condemnation present = condemnation;
+        if (present != null) {
+            throw present.damage;
+        }
+    }
+
+    /** Whether the other members could make a majority. Blocks if this server knows only one of them, which may know more. */
     boolean isPossible() {
-        return file.header().origin() instanceof ClusterHeader.Joining || others().size() + 1 >= MEMBERS_MIN;
+        return isAllowed && (!hasJoined() || file.identity().otherAddresses().size() > 1 || inquiry.ask(null).listing() != Standing.Listing.UNCONFIRMED);
     }
 
-    private List<String> others() {
-        ClusterHeader header = file.header();
-        return header.origin() instanceof ClusterHeader.Member member
-                ? member.servers().values().stream().filter(address -> !address.equals(header.localAddress())).toList()
-                : ((ClusterHeader.Joining) header.origin()).remoteAddresses();
+    String awaiting(DamagedFileException damage) {
+        return damage.getMessage() + "; this server repairs itself as soon as the other members have a leader (it asks "
+                + String.join(", ", file.identity().otherAddresses()) + "; if no member is there any more, use \"ovsdb-tool join-cluster\")";
     }
 
-    /** Blocks while it asks the other members. */
-    Outcome attempt(MemberClient members, UuidAtom cluster, String damage, long dateMs) throws IOException {
-        String leader = others().stream().filter(address -> leads(members, address)).findFirst().orElse(null);
-        if (leader == null) {
-            return Outcome.NO_LEADER;
+    /** Replaces a stopped member, or throws why it cannot yet. Blocks. */
+    void repair(DamagedFileException damage) throws IOException {
+        if (!isAllowed) {
+            throw new IOException(damage.withAdvice(), damage);
         }
-        UuidAtom old = file.header().serverId();
-        if (file.header().origin() instanceof ClusterHeader.Member
-                && Arrays.equals(members.ask(leader, ClusterMessage.greeting(old.toString(), 0)), ClusterMessage.NO)) {
-            return Outcome.REMOVED;
+        Standing standing = inquiry.ask(null);
+        if (standing.listing() == Standing.Listing.UNCONFIRMED) {
+            condemnation = condemnation == null || condemnation.isLogIntact ? null : condemnation;
+            throw new IOException(isPossible() ? awaiting(damage) : damage.withAdvice(), damage);
+        } else if (standing.listing() == Standing.Listing.UNLISTED && hasJoined()) {
+            if (standing.voters() == 1) {
+                throw new IOException(damage.getMessage() + "; " + doubt(standing), damage);
+            }
+            owner.removed();
+        } else {
+            renew(standing, damage.getMessage());
+            condemnation = null;
+            owner.replaced();
         }
-        UuidAtom next = UuidAtom.of(uuids.nextHigh(), uuids.nextLow());
-        Path kept = file.rejoin(cluster, next, others(), dateMs);
-        Quarantine.report(file.header().name(), damage, kept, "joining the cluster as server " + next + " in place of " + old);
-        return Outcome.REPLACED;
     }
 
     /**
-     * Gives a server that is about to join a new id, if it has no data and the cluster counts it as a member: its file was made with the id of a lost one.
-     * Blocks while it asks the other members.
+     * Gives a server that is about to join a new id, if it has no data and its id has been used. Blocks.
+     *
+     * @return false if no leader has confirmed whether the id is in use
      */
-    void renewIfListed(MemberClient members, UuidAtom cluster, long dateMs) throws IOException {
-        UuidAtom old = file.header().serverId();
-        if (!DirectoryExport.hasSnapshot(file.path(), file.header()) && others().stream().anyMatch(address -> lists(members, address, old))) {
-            UuidAtom next = UuidAtom.of(uuids.nextHigh(), uuids.nextLow());
-            Path kept = file.rejoin(cluster, next, others(), dateMs);
-            Quarantine.report(file.header().name(), file.path() + ": names a member, but has none of its data", kept,
-                    "joining the cluster as server " + next + " in place of " + old);
+    boolean ensureUnusedId() throws IOException {
+        if (DirectoryExport.hasSnapshot(file.path(), file.header())) {
+            return true;
         }
+        Standing standing = inquiry.ask(null);
+        if (standing.listing() == Standing.Listing.UNCONFIRMED) {
+            return false;
+        } else if (standing.listing() == Standing.Listing.LISTED || file.wasUsed()) {
+            renew(standing, file.path() + ": names a member, but has none of its data");
+        }
+        return true;
     }
 
-    private static boolean lists(MemberClient members, String address, UuidAtom server) {
-        try {
-            return Arrays.equals(members.ask(address, ClusterMessage.inquiry(server.toString())), ClusterMessage.LISTED);
-        } catch (IOException unreachable) {
-            return false;
-        }
-    }
-
-    private static boolean leads(MemberClient members, String address) {
-        try {
-            return !Arrays.equals(members.ask(address, ClusterMessage.POSITION.alone()), ClusterMessage.NO);
-        } catch (IOException unreachable) {
-            return false;
-        }
+    private void renew(Standing standing, String damage) throws IOException {
+        String old = self.id();
+        UuidSource uuids = new RandomUuids();
+        List<String> others = standing.addresses().stream().filter(address -> !address.equals(self.address())).toList();
+        Path kept = file.rejoin(file.header().clusterId(), UuidAtom.of(uuids.nextHigh(), uuids.nextLow()), others, System.currentTimeMillis());
+        Quarantine.report(self.database(), damage, kept, "joining the cluster as server " + self.id() + " in place of " + old);
     }
 }

@@ -11,7 +11,9 @@ import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.PendingTransaction;
+import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.UnansweredTransactions;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +32,8 @@ final class OutgoingTransactions implements Execution.Elsewhere {
     private final CommitProgress progress;
     private final MemberSupervisor supervisor;
     private final UnansweredTransactions pending = new UnansweredTransactions();
-    private long lastSerial;
+    /** An answer names only this number, so none is used in two runs or two terms. It starts at random, in the lower half of the positive numbers. */
+    private long lastSerial = new RandomUuids().nextHigh() >>> 2;
     /** Up to which number the leader of this term has them. */
     private long sent;
     /** Up to which number some leader may have them, whether it has said so or not. */
@@ -109,11 +112,13 @@ final class OutgoingTransactions implements Execution.Elsewhere {
         return all;
     }
 
-    /** Whatever leaders of earlier terms were told, and is not answered, was in vain. */
+    /** Whatever leaders of earlier terms were told, and is not answered, was in vain. Call before anything can be sent in the new term. */
     void termBegan() {
-        sent = 0;
+        takeAll().forEach(this::add);
         // What is on its way is for a leader of the past, which may never answer.
-        sendAgain(++attempt);
+        long next = ++attempt;
+        isBusy = true;
+        writer.run(() -> sendAgain(next));
     }
 
     /** The log has an answer, perhaps for one of these. */
@@ -142,7 +147,10 @@ final class OutgoingTransactions implements Execution.Elsewhere {
             answers.nextElement();
             progress.whenAt(index, () -> {
                 PendingTransaction transaction = pending.take(serial);
-                if (transaction != null) {
+                if (transaction != null && Arrays.equals(message, ForwardedBatch.REPEAT)) {
+                    add(transaction);
+                    writer.later(this::send);
+                } else if (transaction != null) {
                     transaction.client().answer(transaction, message, 0, message.length);
                 }
             });
@@ -174,7 +182,8 @@ final class OutgoingTransactions implements Execution.Elsewhere {
         long sentNow = last;
         told = Math.max(told, last);
         FailureTest.CRASH_BEFORE_SENDING_EXECUTE_COMMAND_REQUEST.strike();
-        member.ask(leader, message.endArray().endObject().endObject().toByteArray()).whenComplete((answer, failure) -> writer.run(() -> {
+        message.endArray().endObject().name(ForwardedBatch.REPEATS).value(1).endObject();
+        member.ask(leader, message.toByteArray()).whenComplete((answer, failure) -> writer.run(() -> {
             boolean isTaken = failure == null && answer.length > 0 && answer[0] == ClusterMessage.YES[0];
             if (isTaken && term == progress.term()) {
                 sent = Math.max(sent, sentNow);

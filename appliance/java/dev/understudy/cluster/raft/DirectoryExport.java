@@ -8,6 +8,7 @@ import dev.understudy.cluster.file.Vote;
 import dev.understudy.net.rpc.Address;
 import dev.understudy.net.rpc.QuietGrpc;
 import dev.understudy.store.disk.DamagedFileException;
+import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.store.record.Pace;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -98,7 +99,7 @@ public final class DirectoryExport {
         }
         EntryCodec codec = new EntryCodec(new Address(settings.address()));
         LogEntryProto members = members(term, index);
-        MemberLogFile log = MemberLogFile.create(target, term, index, members.toByteArray(), codec.servers(members), identity, Pace.full());
+        MemberLogFile log = MemberLogFile.create(new LocalDisk(), target, term, index, members.toByteArray(), codec.servers(members), identity, Pace.full());
         try {
             for (LogSegment segment : LogSegment.in(directory.resolve("current"))) {
                 for (LogEntryProto entry : entries(segment)) {

@@ -1,8 +1,7 @@
 package dev.understudy.cluster.raft;
 
-import dev.understudy.net.rpc.Address;
 import dev.understudy.net.rpc.Call;
-import dev.understudy.net.rpc.Port;
+import dev.understudy.net.rpc.Network;
 import dev.understudy.net.rpc.Responder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,9 +10,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.GroupInfoReplyProto;
-import org.apache.ratis.proto.RaftProtos.GroupInfoRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupListReplyProto;
-import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.ClientId;
@@ -23,22 +20,21 @@ import org.apache.ratis.util.ProtoUtils;
 
 /** Stands in for a voter that has no log yet. It tells the other voters so, and refuses everything else: it must not vote or confirm entries. */
 public final class EmptyMember implements AutoCloseable {
-    private final Port port;
+    private final Network.Listener port;
     private final Set<ByteString> askers = ConcurrentHashMap.newKeySet();
 
     public EmptyMember(MemberSettings settings) {
         RaftGroupProto group = ProtoUtils.toRaftGroupProtoBuilder(RaftGroup.valueOf(settings.group())).build();
-        port = new Port(new Address(settings.address()), settings.runDirectory(), settings.credentials(), new Responder() {
+        port = settings.listener(new Responder() {
             @Override
             public CompletableFuture<byte[]> answer(Call call, byte[] request) throws IOException {
+                RaftRpcRequestProto header = MessageGate.requireAddressed(settings, call, Envelope.of(request), request);
                 return MemberResponder.now(switch (call) {
                     case CLUSTER -> {
-                        RaftRpcRequestProto header = GroupListRequestProto.parseFrom(request).getRpcRequest();
                         askers.add(header.getRequestorId());
                         yield GroupListReplyProto.newBuilder().setRpcReply(MemberResponder.success(header)).build();
                     }
-                    case INFO -> GroupInfoReplyProto.newBuilder().setGroup(group)
-                            .setRpcReply(MemberResponder.success(GroupInfoRequestProto.parseFrom(request).getRpcRequest())).build();
+                    case INFO -> GroupInfoReplyProto.newBuilder().setGroup(group).setRpcReply(MemberResponder.success(header)).build();
                     default -> throw new IOException("this voter has no log, and has not joined yet");
                 });
             }

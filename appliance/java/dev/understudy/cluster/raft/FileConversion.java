@@ -1,7 +1,6 @@
 package dev.understudy.cluster.raft;
 
 import dev.understudy.cluster.file.ClusterFile;
-import dev.understudy.cluster.file.ClusterHeader;
 import dev.understudy.cluster.file.ClusterLog;
 import dev.understudy.cluster.file.ClusterReader;
 import dev.understudy.cluster.file.ClusterRecord;
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class FileConversion {
     /** No cluster commits as many entries in a millisecond, so an index made of the date exceeds all that earlier clusters have reached. */
     private static final long INDEXES_PER_MS = 1_000;
-    private static final String ENDING = ".converted.tmp";
+    static final String ENDING = ".converted.tmp";
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final ClusterFile file;
@@ -77,6 +76,9 @@ public final class FileConversion {
             } else if (form != MemberSummary.Form.JOINING) {
                 convertLog(form == MemberSummary.Form.NEW);
             }
+        } catch (DamagedFileException e) {
+            file.recallIdentity();
+            throw e;
         } catch (OvsdbException e) {
             throw new IOException(e.getMessage(), e);
         } finally {
@@ -119,17 +121,8 @@ public final class FileConversion {
     private void convertDirectory() throws IOException {
         DirectoryExport export = new DirectoryExport(file.path(), file.identity(), file.form() == MemberSummary.Form.DIRECTORY);
         export.mend();
-        install(export.write(file.prepare(ENDING)), file.identity(), export.vote());
+        file.convert(export.write(file.prepare(ENDING)), file.identity(), export.vote(), false);
         LOG.info("{}: converted to format version 2: it holds all of this server's state now", file.path());
-    }
-
-    private void install(MemberLogFile next, MemberIdentity identity, Vote vote) throws IOException {
-        try {
-            file.convert(next, identity, vote);
-        } catch (IOException e) {
-            next.close();
-            throw e;
-        }
     }
 
     /**
@@ -148,13 +141,15 @@ public final class FileConversion {
             // Term 0 makes sure that the first leader's entry counts as the beginning of a term.
             TermIndex last = isNew ? TermIndex.valueOf(0, Math.max(base.index(), dateMs * INDEXES_PER_MS)) : TermIndex.valueOf(base.term(), base.index());
             SortedMap<UuidAtom, String> servers = log.last(base.index(), ClusterLog.Line::servers);
-            MemberLogFile next = MemberLogFile.create(path, last.getTerm(), last.getIndex(),
+            MemberLogFile next = MemberLogFile.create(file.disk(), path, last.getTerm(), last.getIndex(),
                     EntryCodec.members(last.getTerm(), last.getIndex(), servers).toByteArray(), servers, identity, Pace.full());
             if (!isNew) {
                 copyUncommitted(records, log, next, new EntryCodec(new Address(identity.header().localAddress())));
+                file.convert(next, identity, log.vote(), true);
                 LOG.info("{}: taking over from Open vSwitch's server, at index {} in term {}", file.path(), next.lastIndex(), log.vote().term());
+            } else {
+                file.convert(next, identity, Vote.NONE, true);
             }
-            install(next, identity, isNew ? Vote.NONE : log.vote());
         }
     }
 
@@ -170,7 +165,7 @@ public final class FileConversion {
         }
         ClusterLog.Line base = lines.get((int) Math.min(log.commitIndex() - lines.getFirst().index(), lines.size() - 1));
         // A member on which Open vSwitch never ran counts Understudy's entries in another way than this one will. They must not be compared.
-        if (base.term() <= log.ownTerm() && ((ClusterHeader.Member) identity.header().origin()).servers().size() > 1) {
+        if (base.term() <= log.ownTerm() && !identity.isAlone()) {
             throw new DamagedFileException(file.path(), "was continued by Open vSwitch's server, which stopped before any of its entries was committed");
         }
         return base;

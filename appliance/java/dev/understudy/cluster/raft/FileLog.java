@@ -39,6 +39,9 @@ final class FileLog implements LogStore, Votes {
     public void append(List<LogEntryProto> entries) throws IOException {
         file.change(log -> {
             for (LogEntryProto entry : entries) {
+                if (entry.hasConfigurationEntry()) {
+                    file.noteServers(codec.servers(entry));
+                }
                 codec.append(log, entry);
             }
             if (log.hasReplacedData() && log != compacted) {
@@ -124,7 +127,7 @@ final class FileLog implements LogStore, Votes {
     @Override
     public synchronized void save(RaftStorageMetadata next) throws IOException {
         Vote vote = vote(next);
-        if (vote.term() > file.vote().term() || vote.term() == file.vote().term() && vote.server() != null && !vote.equals(file.vote())) {
+        if (vote.term() > file.vote().term() || vote.term() == file.vote().term() && vote.server() != null && file.vote().server() == null) {
             file.saveVote(vote);
             savedAtMs = System.currentTimeMillis();
         }

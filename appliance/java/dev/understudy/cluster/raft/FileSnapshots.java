@@ -177,7 +177,7 @@ final class FileSnapshots implements Snapshots {
     }
 
     private MemberLogFile create(Path path, TermIndex last, LogEntryProto members, Pace pace) throws IOException {
-        return MemberLogFile.create(path, last.getTerm(), last.getIndex(), members.toByteArray(), codec.servers(members), file.identity(), pace);
+        return MemberLogFile.create(file.disk(), path, last.getTerm(), last.getIndex(), members.toByteArray(), codec.servers(members), file.identity(), pace);
     }
 
     /** The members as of an entry; or later ones, if the last snapshot came with those and the log names none up to that entry. */
@@ -250,9 +250,13 @@ final class FileSnapshots implements Snapshots {
         latest.replace(() -> {
             MemberLogFile old = file.log();
             EmbeddedSnapshot next = received.snapshot();
-            file.replace(old, received, old != null && old.has(next.term(), next.index()));
+            boolean isContinued = old != null && old.has(next.term(), next.index());
+            file.replace(old, received, isContinued);
             received = null;
             replaced = old;
+            if (!isContinued) {
+                file.change(_ -> file.noteServers(codec.servers(LogEntryProto.parseFrom(next.members()))));
+            }
             return null;
         }, this::find);
     }

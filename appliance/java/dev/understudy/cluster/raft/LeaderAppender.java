@@ -41,6 +41,8 @@ final class LeaderAppender extends LogAppenderBase {
     private static final long GATHER_NS = TimeUnit.MILLISECONDS.toNanos(2);
     /** So long a write waits at most when the member is needed meanwhile. */
     private static final long GATHER_LIMIT_NS = TimeUnit.MILLISECONDS.toNanos(16);
+    /** How often the appender checks whether it may send entries that {@link RatisLeader#sendableEnd} withholds. */
+    private static final long WITHHELD_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int RETRY_MS = 100;
     /** Each attempt reads and sends the whole snapshot. */
     private static final int SNAPSHOT_RETRY_MS = 1_000;
@@ -197,7 +199,7 @@ final class LeaderAppender extends LogAppenderBase {
             catchUps.setBehind(this, true);
             awaitCompaction();
             installOrWait();
-        } else if (answers && hasAppendEntries()) {
+        } else if (answers && getFollower().getNextIndex() < leader.sendableEnd(getFollowerId())) {
             append(entries());
         } else if (lingerNs > 0) {
             LockSupport.parkNanos(lingerNs);
@@ -205,7 +207,7 @@ final class LeaderAppender extends LogAppenderBase {
             append(List.of());
         } else {
             catchUps.setBehind(this, false);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs()));
+            LockSupport.parkNanos(hasAppendEntries() ? WITHHELD_LOOK_NS : TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs()));
         }
     }
 
@@ -223,7 +225,7 @@ final class LeaderAppender extends LogAppenderBase {
     private List<LogEntryProto> entries() throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
         long bytes = 0;
-        long end = log.getNextIndex();
+        long end = leader.sendableEnd(getFollowerId());
         for (long index = getFollower().getNextIndex(); index < end; index++) {
             LogEntryProto entry = log.entry(index);
             if (entry == null) {
@@ -247,10 +249,18 @@ final class LeaderAppender extends LogAppenderBase {
         }
         told = log.getLastCommittedIndex();
         AppendEntriesReplyProto reply = call(() -> send(entries, previous));
+        if (reply.getFollowerCommit() >= log.getNextIndex()) {
+            throw new RefusedCallException("it has committed entry " + reply.getFollowerCommit() + ", which the leader's log lacks");
+        }
         boolean wasMismatched = isMismatched;
         isMismatched = reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY;
+        // Ratis throws if a member that has compacted is sent the first entries of a cluster again.
+        long firstNeeded = reply.getFollowerCommit() + 1;
+        getFollower().updateNextIndex(firstNeeded);
         if (isMismatched) {
-            getFollower().setNextIndex(getNextIndexForInconsistency(entries.isEmpty() ? RaftLog.INVALID_LOG_INDEX : next, reply.getNextIndex()));
+            forgetLostEntries(reply);
+            getFollower().setNextIndex(Math.max(firstNeeded,
+                    getNextIndexForInconsistency(entries.isEmpty() ? RaftLog.INVALID_LOG_INDEX : next, reply.getNextIndex())));
             if (wasMismatched && !entries.isEmpty() && getFollower().getNextIndex() >= next) {
                 obstacles.failed(id, describe("the log", "its log does not continue at entry " + next));
             }
@@ -260,6 +270,16 @@ final class LeaderAppender extends LogAppenderBase {
             matches(Math.min(next - 1, reply.getFollowerCommit()));
         } else {
             appended(entries.getLast());
+        }
+    }
+
+    /** Ratis never sends an entry again that a member has confirmed, but the member's whole disk may have been reverted since. */
+    private void forgetLostEntries(AppendEntriesReplyProto mismatch) {
+        long confirmed = getFollower().getMatchIndex();
+        if (mismatch.getNextIndex() <= confirmed && mismatch.getFollowerCommit() < confirmed) {
+            RAFT_LOG.warn("server {} has lost entries that it had confirmed, up to {}; sending them again", Member.shortName(id), confirmed);
+            // The only way to lower the match index.
+            getFollower().setSnapshotIndex(RaftLog.INVALID_LOG_INDEX);
         }
     }
 

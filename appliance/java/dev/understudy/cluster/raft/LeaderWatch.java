@@ -59,7 +59,7 @@ final class LeaderWatch {
 
     private boolean isGone(RaftPeerId leader) throws IOException, InterruptedException {
         for (int probe = 0; probe < PROBES; probe++) {
-            if (member.transport().caller(leader).isRefused()) {
+            if (member.transport().isRefused(leader)) {
                 return true;
             }
             Thread.sleep(PROBE_PAUSE_MS);

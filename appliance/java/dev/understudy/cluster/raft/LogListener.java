@@ -49,6 +49,9 @@ public interface LogListener {
     /** Another member, or a server that wants to be one, says something; returns the answer, which may come later. */
     CompletableFuture<byte[]> asked(byte[] message);
 
+    /** The log of the server at an address contradicts this member's. Only the logs of databases can show that. */
+    default void contradictedBy(String address) {}
+
     /** Ratis has stopped this member because it has no vote, which need not be committed yet. It is to be restarted; nothing has failed. */
     void needsRestart();
 

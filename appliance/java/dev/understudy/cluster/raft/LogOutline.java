@@ -55,6 +55,11 @@ final class LogOutline {
         return configurations.values();
     }
 
+    /** Null when no entry names the members. */
+    LogEntryProto lastConfiguration() {
+        return configurations.isEmpty() ? null : configurations.lastEntry().getValue();
+    }
+
     /** Forgets the entries from an index on. */
     void cut(long index) {
         terms.tailMap(index).clear();

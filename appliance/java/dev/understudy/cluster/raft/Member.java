@@ -1,5 +1,7 @@
 package dev.understudy.cluster.raft;
 
+import dev.understudy.cluster.file.LogMark;
+import dev.understudy.cluster.file.MemberLogFile;
 import dev.understudy.net.rpc.Address;
 import dev.understudy.net.rpc.QuietGrpc;
 import dev.understudy.store.disk.DamagedFileException;
@@ -24,6 +26,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -82,6 +85,7 @@ public final class Member implements AutoCloseable {
     private final Obstacles obstacles = new Obstacles();
     private final RatisInternals internals;
     private final Proposer proposer;
+    private final Ballots ballots;
     private final RatisLeader asLeader;
     private final MemberMessages messages;
     private volatile long electionTimerMs;
@@ -104,6 +108,7 @@ public final class Member implements AutoCloseable {
         this.group = settings.group();
         this.self = RaftPeerId.valueOf(settings.self());
         this.listener = listener;
+        this.ballots = new Ballots(self);
         this.electionTimerMs = settings.electionTimerMs();
         QuietGrpc.settle();
         Map<RatisAccess, AccessibleObject> accesses = RatisAccess.resolveAll(Member.class.getClassLoader());
@@ -117,7 +122,7 @@ public final class Member implements AutoCloseable {
         this.delivery = new LogDelivery(settings.kind(), log, listener, told, first -> asLeader().leadsFrom(first));
         this.snapshots = storage.snapshots();
         RatisStateMachine machine = new RatisStateMachine(settings, listener, delivery, snapshots, elections);
-        this.transport = new RatisTransport(settings, this, new MemberResponder(this, listener));
+        this.transport = new RatisTransport(settings, this, new MessageGate(this, listener, new MemberResponder(this, listener)));
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(RaftGroup.valueOf(group, MemberSet.peers(settings.founders())))
@@ -135,7 +140,7 @@ public final class Member implements AutoCloseable {
         this.proposer = new Proposer(starting, log);
         this.asLeader = new RatisLeader(starting, internals, log, delivery);
         try {
-            log.onProposed(asLeader::proposed);
+            log.onProposed(entry -> proposed(entry, starting));
             log.onMembers(entry -> machine.notifyConfigurationChanged(entry.getTerm(), entry.getIndex(), entry.getConfigurationEntry()));
             internals.install(log);
             server.start();
@@ -146,6 +151,15 @@ public final class Member implements AutoCloseable {
             throw new IOException(rootMessage(e), e);
         } finally {
             storage.started();
+        }
+    }
+
+    private void proposed(LogEntryProto entry, RaftServer.Division leader) {
+        if (ballots.hasWon(entry.getTerm(), leader.getRaftConf())) {
+            asLeader.proposed(entry);
+        } else {
+            disconnect();
+            listener.failed("it acts as the leader of term " + entry.getTerm() + " without having won its election");
         }
     }
 
@@ -197,6 +211,10 @@ public final class Member implements AutoCloseable {
 
     Proposer proposer() {
         return proposer;
+    }
+
+    Ballots ballots() {
+        return ballots;
     }
 
     RatisInternals internals() {
@@ -294,7 +312,7 @@ public final class Member implements AutoCloseable {
         Set<String> healthy = ConcurrentHashMap.newKeySet();
         try (MemberClient others = new MemberClient(settings)) {
             members.without(settings.self()).voters().forEach((id, address) -> transport.threads().execute(() -> {
-                if (others.isHealthy(address)) {
+                if (others.isHealthy(id, address)) {
                     healthy.add(id);
                 }
             }));
@@ -344,6 +362,32 @@ public final class Member implements AutoCloseable {
         return division().getRaftConf().getLogEntryIndex();
     }
 
+    /** Whether the members are between the two entries of a change. */
+    public boolean isChanging() throws IOException {
+        return !division().getRaftConf().getPreviousPeers().isEmpty();
+    }
+
+    /** Whether this member is the only voter, so that no other server can lead. */
+    public boolean isSoleVoter() throws IOException {
+        Collection<RaftPeer> voters = division().getRaftConf().getCurrentPeers();
+        return voters.size() == 1 && voters.iterator().next().getId().equals(self) && !isChanging() && settings.wasMember();
+    }
+
+    public long committedIndex() {
+        return log.getLastCommittedIndex();
+    }
+
+    /** The stored entry nearest to an index; null for a voter, and before the first snapshot. */
+    public LogMark mark(long index) {
+        MemberLogFile stored = settings.file() == null ? null : settings.file().log();
+        return stored == null ? null : stored.mark(index);
+    }
+
+    /** False for a voter that is rejoining: it keeps its name, so old lists count on what it has lost. A cluster's member takes a new id instead. */
+    boolean hasAllPromises() {
+        return settings.file() != null || settings.wasMember() || division.getInfo().getLifeCycleState().isRunning();
+    }
+
     /** Whether a server that was a member is none any more, by a set of members that is agreed on and not older than the newest that it knows of. */
     public boolean hasRemoved(String server, long newestKnown) {
         try {
@@ -357,20 +401,19 @@ public final class Member implements AutoCloseable {
         }
     }
 
-    /** Says something to another member; the answer may come on any thread. */
+    /** Sends a message that the other member drops once a later term has begun. The answer may come on any thread. */
     public CompletableFuture<byte[]> ask(String member, byte[] message) {
-        try {
-            RaftConfiguration members = division().getRaftConf();
-            RaftPeer peer = members.getPeer(RaftPeerId.valueOf(member), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
-            return peer == null ? CompletableFuture.failedFuture(new IOException(member + " is not a member")) : messages.ask(peer.getAddress(), message);
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return messages.ask(member, term(), message);
     }
 
-    /** The same for whoever is at an address, which may be no member yet. */
-    public CompletableFuture<byte[]> askAt(String address, byte[] message) {
-        return messages.ask(new Address(address).target(), message);
+    /** The same for a message that changes nothing, and so is valid in any term. */
+    public CompletableFuture<byte[]> query(String member, byte[] message) {
+        return messages.ask(member, Envelope.ANY_TERM, message);
+    }
+
+    /** Calls another member at an address that the list does not have yet, for as long as that works. */
+    public void tryAddress(String member, String address) {
+        transport.moved(member, new Address(address).target());
     }
 
     /** Clients of another member wait for what is committed next, so it is to hear of that at once. */
@@ -439,11 +482,19 @@ public final class Member implements AutoCloseable {
         return obstacles.of(member);
     }
 
-    /** Changes who is a member. Only the leader can, and it must remain a voter. Waits until new members have the database and the change is committed. */
+    /** Changes the members or their addresses, one change at a time. Only the leader can, and it must remain a voter. Waits for the commit. */
     public void change(MemberSet next) throws IOException {
         if (!next.voters().containsKey(settings.self())) {
             // Ratis would close the member with the division's lock held, and before the others know that the change is committed.
             throw new IOException("a leader does not remove itself");
+        }
+        long listed = newestMembers();
+        if (next.differsOnlyInAddresses(members())) {
+            long index = asLeader.relist(next, listed);
+            while (committedIndex() < index && leads() && division.getInfo().isAlive()) {
+                LockSupport.parkNanos(POLL_NS);
+            }
+            return;
         }
         SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(MemberSet.peers(next.voters()))
                 .setListenersInNewConf(MemberSet.peers(next.listeners())).build();

@@ -3,14 +3,11 @@ package dev.understudy.cluster.raft;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.rpc.Address;
 import dev.understudy.net.rpc.Call;
-import dev.understudy.net.rpc.Caller;
 import dev.understudy.net.rpc.QuietGrpc;
 import dev.understudy.store.disk.DiskWatch;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.GroupInfoReplyProto;
 import org.apache.ratis.proto.RaftProtos.GroupInfoRequestProto;
@@ -34,7 +31,7 @@ public final class MemberClient implements AutoCloseable {
     private final MemberSettings settings;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
-    private final Map<String, Caller> callers = new ConcurrentHashMap<>();
+    private final MemberCalls connections;
 
     /**
      * The answer to a command.
@@ -49,17 +46,20 @@ public final class MemberClient implements AutoCloseable {
      *
      * @param hasLog whether it has ever stored an entry
      * @param leader null when it knows of none
+     * @param term that of a member that leads
      */
-    public record Info(boolean hasLog, String leader, MemberSet members) {}
+    public record Info(boolean hasLog, String leader, long term, MemberSet members) {}
 
     /** @param settings of the server that asks */
     public MemberClient(MemberSettings settings) {
         QuietGrpc.settle();
         this.settings = settings;
+        this.connections = new MemberCalls(settings, false);
     }
 
-    private byte[] call(String address, Call call, MessageLite request) throws IOException {
-        return callers.computeIfAbsent(address, settings::caller).call(call, request.toByteArray());
+    /** @param id empty for any server at the address */
+    private byte[] call(String id, String address, Call call, MessageLite request) throws IOException {
+        return connections.call(new Address(address).target(), call, new Envelope.Subject(id, Envelope.ANY_TERM, null), request, () -> { });
     }
 
     private RaftRpcRequestProto.Builder header(String target) {
@@ -68,20 +68,25 @@ public final class MemberClient implements AutoCloseable {
 
     /** The id of the cluster at an address; null when the server there is in none. */
     public UuidAtom cluster(String address) throws IOException {
-        return cluster(address, header(address));
+        try {
+            return cluster("", address, header(address));
+        } finally {
+            // If it is the wrong cluster, the address may lead to the right one next time.
+            connections.peer(new Address(address).target()).closeIdle();
+        }
     }
 
-    private UuidAtom cluster(String address, RaftRpcRequestProto.Builder header) throws IOException {
-        GroupListReplyProto reply = GroupListReplyProto.parseFrom(call(address, Call.CLUSTER, GroupListRequestProto.newBuilder().setRpcRequest(header)
+    private UuidAtom cluster(String id, String address, RaftRpcRequestProto.Builder header) throws IOException {
+        GroupListReplyProto reply = GroupListReplyProto.parseFrom(call(id, address, Call.CLUSTER, GroupListRequestProto.newBuilder().setRpcRequest(header)
                 .build()));
-        UUID id = reply.getGroupIdCount() == 0 ? null : ProtoUtils.toRaftGroupId(reply.getGroupId(0)).getUuid();
-        return id == null ? null : UuidAtom.of(id.getMostSignificantBits(), id.getLeastSignificantBits());
+        UUID found = reply.getGroupIdCount() == 0 ? null : ProtoUtils.toRaftGroupId(reply.getGroupId(0)).getUuid();
+        return found == null ? null : UuidAtom.of(found.getMostSignificantBits(), found.getLeastSignificantBits());
     }
 
     /** Whether a member of this cluster answers at an address, and passes a probe of its disk. */
-    boolean isHealthy(String address) {
+    boolean isHealthy(String id, String address) {
         try {
-            return settings.cluster().equals(cluster(address, header(address).setTimeoutMs(DiskWatch.SLOW_MS)));
+            return settings.cluster().equals(cluster(id, address, header(address).setTimeoutMs(DiskWatch.SLOW_MS)));
         } catch (IOException e) {
             LOG.debug("{} cannot take over: {}", address, e.getMessage());
             return false;
@@ -90,12 +95,12 @@ public final class MemberClient implements AutoCloseable {
 
     /** Sends a message to the member of a database's cluster, and returns its answer. */
     public byte[] ask(String address, byte[] message) throws IOException {
-        return MemberMessages.answer(call(address, Call.MESSAGE, MemberMessages.request(header(address), message)));
+        return MemberMessages.answer(call("", address, Call.MESSAGE, MemberMessages.request(header(address), message)));
     }
 
     /** Has a voter put a command into the log, if it leads. */
     public Answer command(String id, String address, byte[] command) throws IOException {
-        RaftClientReplyProto reply = RaftClientReplyProto.parseFrom(call(address, Call.MESSAGE,
+        RaftClientReplyProto reply = RaftClientReplyProto.parseFrom(call(id, address, Call.MESSAGE,
                 MemberMessages.request(header(id), command).toBuilder().setWrite(WriteRequestTypeProto.getDefaultInstance()).build()));
         if (reply.getRpcReply().getSuccess()) {
             return new Answer(reply.getMessage().getContent().toByteArray(), id);
@@ -106,28 +111,35 @@ public final class MemberClient implements AutoCloseable {
 
     /** Whether another voter has ever stored an entry. Only for a voter that has no log: an {@link EmptyMember} takes the question as proof of that. */
     public boolean hasLog(String id, String address) throws IOException {
-        return cluster(address, header(address).setRequestorId(EmptyMember.requestor(settings.self()))) != null && info(id, address).hasLog();
+        return cluster(id, address, header(address).setRequestorId(EmptyMember.requestor(settings.self()))) != null && info(id, address).hasLog();
     }
 
     /** Asks a voter about itself. */
     public Info info(String id, String address) throws IOException {
-        GroupInfoReplyProto reply = GroupInfoReplyProto.parseFrom(call(address, Call.INFO, GroupInfoRequestProto.newBuilder().setRpcRequest(header(id))
+        GroupInfoReplyProto reply = GroupInfoReplyProto.parseFrom(call(id, address, Call.INFO, GroupInfoRequestProto.newBuilder().setRpcRequest(header(id))
                 .build()));
         LogInfoProto log = reply.getLogInfo();
         String leader = reply.getRole().hasLeaderInfo() ? id : reply.getRole().getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
         return new Info(log.hasLastEntry() || log.hasLastSnapshot() || log.hasCommitted(), leader.isEmpty() ? null : leader,
+                reply.getRole().getLeaderInfo().getTerm(),
                 MemberSet.of(ProtoUtils.toRaftPeers(reply.getConf().getPeersList()), List.of(), new Address(settings.address())));
     }
 
-    /** Has the leader of the voters change who votes. Returns whether that is committed. */
-    public boolean change(String id, String address, MemberSet next) throws IOException {
-        SetConfigurationRequestProto request = SetConfigurationRequestProto.newBuilder().setRpcRequest(header(id))
+    /** Has the leader of the voters change who votes, unless its term or its members have changed since it reported them. Returns whether that is committed. */
+    public boolean change(String address, Info leader, MemberSet next) throws IOException {
+        SetConfigurationRequestProto request = SetConfigurationRequestProto.newBuilder().setRpcRequest(header(leader.leader))
+                .setMode(SetConfigurationRequestProto.Mode.COMPARE_AND_SET)
+                .addAllCurrentPeers(ProtoUtils.toRaftPeerProtos(MemberSet.peers(leader.members.voters())))
                 .addAllPeers(ProtoUtils.toRaftPeerProtos(MemberSet.peers(next.voters()))).build();
-        return RaftClientReplyProto.parseFrom(call(address, Call.CONFIGURATION, request)).getRpcReply().getSuccess();
+        // Each request is a run of its own, so that a late request to remove this voter cannot follow the one that adds it.
+        try (MemberCalls run = new MemberCalls(settings, true)) {
+            return RaftClientReplyProto.parseFrom(run.call(new Address(address).target(), Call.CONFIGURATION,
+                    new Envelope.Subject(leader.leader, leader.term, null), request, () -> { })).getRpcReply().getSuccess();
+        }
     }
 
     @Override
     public void close() {
-        callers.values().forEach(Caller::close);
+        connections.close();
     }
 }

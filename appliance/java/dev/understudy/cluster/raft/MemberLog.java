@@ -159,6 +159,12 @@ final class MemberLog extends RaftLogBase {
         return outline.configurations().stream().filter(entry -> entry.getIndex() > snapshot).findFirst();
     }
 
+    /** The newest list of members, if it is not committed yet; else null. */
+    synchronized RaftConfigurationProto pendingMembers() {
+        LogEntryProto newest = outline.lastConfiguration();
+        return newest == null || newest.getIndex() <= getLastCommittedIndex() ? null : newest.getConfigurationEntry();
+    }
+
     /** Whether an entry names other members than Ratis has in its file. */
     synchronized boolean changesMembers(LogEntryProto entry) {
         return entry.hasConfigurationEntry() && !entry.getConfigurationEntry().equals(saved);

@@ -1,6 +1,5 @@
 package dev.understudy.cluster.raft;
 
-import dev.understudy.net.rpc.Call;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -35,7 +34,7 @@ final class MemberMessages {
     private final Map<String, Backlog> backlogs = new ConcurrentHashMap<>();
     private volatile BacklogThreshold threshold = BacklogThreshold.DEFAULT;
 
-    private record Question(byte[] message, CompletableFuture<byte[]> answer) {}
+    private record Question(long term, byte[] message, CompletableFuture<byte[]> answer) {}
 
     MemberMessages(RaftGroupId group, RatisTransport transport) {
         this.group = group;
@@ -52,9 +51,9 @@ final class MemberMessages {
         threshold = next;
     }
 
-    /** Says something to whoever is at an address, as the log writes it; fails when that does not answer in time, or when too much waits for it. */
-    CompletableFuture<byte[]> ask(String target, byte[] message) {
-        Question question = new Question(message, new CompletableFuture<>());
+    /** Sends a message that is valid up to a term. Fails when the server does not answer in time, or when too much waits for it. */
+    CompletableFuture<byte[]> ask(String target, long term, byte[] message) {
+        Question question = new Question(term, message, new CompletableFuture<>());
         List<Question> dropped = backlogs.computeIfAbsent(target, Backlog::new).add(question);
         dropped.forEach(one -> one.answer.completeExceptionally(new IOException("too much waits for " + target)));
         return question.answer;
@@ -73,9 +72,8 @@ final class MemberMessages {
         return reply.getMessage().getContent().toByteArray();
     }
 
-    private byte[] call(String target, byte[] message) throws IOException {
-        byte[] request = request(header(client, group, target).setCallId(calls.incrementAndGet()), message).toByteArray();
-        return answer(transport.caller(target).call(Call.MESSAGE, request));
+    private byte[] call(String target, Question question) throws IOException {
+        return answer(transport.message(target, question.term, request(header(client, group, target).setCallId(calls.incrementAndGet()), question.message)));
     }
 
     /** What waits to be sent to one member. */
@@ -125,7 +123,7 @@ final class MemberMessages {
         private void send(Question first) {
             for (Question question = first; question != null; question = next()) {
                 try {
-                    question.answer.complete(call(target, question.message));
+                    question.answer.complete(call(target, question));
                 } catch (IOException | RuntimeException e) {
                     // Each of the others would wait as long again.
                     takeAll().forEach(other -> other.answer.completeExceptionally(e));

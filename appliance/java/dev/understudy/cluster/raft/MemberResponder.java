@@ -5,8 +5,6 @@ import dev.understudy.net.rpc.Responder;
 import dev.understudy.store.disk.DiskWatch;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +31,6 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
@@ -42,7 +39,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.ProtoUtils;
 
-/** What a member answers the others. Nothing is promised that is not on the disk. */
+/** Answers the requests that the {@link MessageGate} admits. Nothing is promised that is not on the disk. */
 final class MemberResponder implements Responder {
     private final Member member;
     private final LogListener listener;
@@ -59,7 +56,6 @@ final class MemberResponder implements Responder {
 
     @Override
     public CompletableFuture<byte[]> answer(Call call, byte[] request) throws IOException {
-        FailureTest.hears(call);
         RaftServer.Division division = member.division();
         RaftServerProtocol ratis = (RaftServerProtocol) division;
         return switch (call) {
@@ -79,15 +75,7 @@ final class MemberResponder implements Responder {
         return CompletableFuture.completedFuture(answer.toByteArray());
     }
 
-    /** A server that has taken the address of a lost member must not be counted for that one. */
-    private void requireSelf(RaftRpcRequestProto header) throws IOException {
-        if (!header.getReplyId().equals(member.division().getId().toByteString())) {
-            throw new IOException("this is server " + member.settings().self() + ", and not " + header.getReplyId().toStringUtf8());
-        }
-    }
-
     private CompletableFuture<AppendEntriesReplyProto> append(RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
-        requireSelf(request.getServerRequest());
         RaftServerAsynchronousProtocol ratis = (RaftServerAsynchronousProtocol) division;
         if (request.getEntriesCount() == 0) {
             return ratis.appendEntriesAsync(request);
@@ -118,7 +106,6 @@ final class MemberResponder implements Responder {
     }
 
     private synchronized InstallSnapshotReplyProto install(RaftServerProtocol ratis, InstallSnapshotRequestProto request) throws IOException {
-        requireSelf(request.getServerRequest());
         Optional<InstallSnapshotReplyProto> unneeded = late.answerUnlessNeeded(request);
         if (unneeded.isPresent()) {
             return unneeded.get();
@@ -147,25 +134,11 @@ final class MemberResponder implements Responder {
     }
 
     private RequestVoteReplyProto vote(RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
-        RaftRpcRequestProto header = request.getServerRequest();
-        requireSelf(header);
         if (member.settings().file() != null && member.snapshots().latest() == null) {
             throw new IOException("this server has not got the database yet, so it does not vote");
-        } else if (isLastOtherVoter(division, RaftPeerId.valueOf(header.getRequestorId()))) {
-            return RequestVoteReplyProto.newBuilder().setServerReply(success(header)).setTerm(request.getCandidateTerm()).build();
         }
-        return ((RaftServerProtocol) division).requestVote(request);
-    }
-
-    /**
-     * Whether this member is giving up its vote in a cluster of two, and the candidate is the one that stays. Ratis lets such a member neither stand nor,
-     * after a restart, vote, so the change could never finish. The vote is safe without a look at the logs: the candidate is in every majority of both sets
-     * of members.
-     */
-    private static boolean isLastOtherVoter(RaftServer.Division division, RaftPeerId candidate) {
-        RaftConfiguration members = division.getRaftConf();
-        return ids(members.getCurrentPeers()).equals(Set.of(candidate))
-                && ids(members.getPreviousPeers()).equals(new HashSet<>(List.of(candidate, division.getId())));
+        Optional<RequestVoteReplyProto> reply = new OutsiderVote(member, division, request).decide();
+        return reply.isPresent() ? reply.get() : ((RaftServerProtocol) division).requestVote(request);
     }
 
     private static Set<RaftPeerId> ids(Collection<RaftPeer> peers) {
@@ -196,9 +169,8 @@ final class MemberResponder implements Responder {
 
     private CompletableFuture<byte[]> message(RaftServer.Division division, RaftClientRequestProto request) throws IOException {
         RaftRpcRequestProto header = request.getRpcRequest();
-        if (!header.getRaftGroupId().getId().equals(division.getMemberId().getGroupId().toByteString())
-                || !division.getInfo().getLifeCycleState().isRunning()) {
-            throw new IOException("this server is no member of that cluster");
+        if (!division.getInfo().getLifeCycleState().isRunning()) {
+            throw new IOException("this server has not joined its cluster yet, or is leaving it");
         } else if (request.hasWrite() && !division.getInfo().isLeader()) {
             NotLeaderExceptionProto.Builder hint = NotLeaderExceptionProto.newBuilder();
             Optional.ofNullable(division.getRaftConf().getPeer(division.getInfo().getLeaderId()))

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 
 /**
@@ -36,6 +37,20 @@ public record MemberSet(SortedMap<String, String> voters, SortedMap<String, Stri
         }
         (votes ? nextVoters : nextListeners).put(id, address);
         return new MemberSet(nextVoters, nextListeners);
+    }
+
+    /** Whether a member is listed with an address, in any spelling. */
+    public boolean isAt(String id, String address) {
+        return address(id) != null && isSameAddress(address(id), address);
+    }
+
+    public boolean differsOnlyInAddresses(MemberSet other) {
+        return !equals(other) && voters.keySet().equals(other.voters.keySet()) && listeners.keySet().equals(other.listeners.keySet());
+    }
+
+    /** The addresses of the voters, then those of the listeners. */
+    public List<String> addresses() {
+        return Stream.concat(voters.values().stream(), listeners.values().stream()).toList();
     }
 
     private static boolean isSameAddress(String one, String other) {

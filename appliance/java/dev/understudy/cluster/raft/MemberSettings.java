@@ -3,8 +3,9 @@ package dev.understudy.cluster.raft;
 import dev.understudy.cluster.file.ClusterFile;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.rpc.Address;
-import dev.understudy.net.rpc.Caller;
 import dev.understudy.net.rpc.Credentials;
+import dev.understudy.net.rpc.Network;
+import dev.understudy.net.rpc.Responder;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
@@ -26,12 +27,12 @@ import org.apache.ratis.protocol.RaftGroupId;
  * @param credentials what it shows the others over TLS; null for no TLS
  */
 public record MemberSettings(LogKind kind, UuidAtom cluster, String self, String address, Path runDirectory, Path directory, ClusterFile file,
-        boolean wasMember, Map<String, String> founders, long electionTimerMs, Credentials credentials) {
+        boolean wasMember, Map<String, String> founders, long electionTimerMs, Credentials credentials, Network network) {
     /** For a member of a database's cluster that has a directory of its own, as in format version 1. One that founds the cluster begins at index 1. */
     public MemberSettings(UuidAtom cluster, UuidAtom self, String address, Path runDirectory, Path directory, boolean wasMember, boolean founds,
             long electionTimerMs, Credentials credentials) {
         this(LogKind.DATABASE, cluster, self.toString(), address, runDirectory, directory, null, wasMember,
-                founds ? Map.of(self.toString(), address) : Map.of(), electionTimerMs, credentials);
+                founds ? Map.of(self.toString(), address) : Map.of(), electionTimerMs, credentials, Network.SOCKETS);
     }
 
     /** Whether it is the only member until others join. */
@@ -48,8 +49,7 @@ public record MemberSettings(LogKind kind, UuidAtom cluster, String self, String
         return directory.resolve(cluster.toString());
     }
 
-    /** With which this member calls whoever is at an address. */
-    Caller caller(String otherAddress) {
-        return new Caller(new Address(otherAddress), runDirectory, credentials);
+    Network.Listener listener(Responder responder) {
+        return network.listener(new Address(address), runDirectory, credentials, responder);
     }
 }

@@ -1,5 +1,6 @@
 package dev.understudy.cluster.raft;
 
+import dev.understudy.store.disk.DiskWatch;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -33,7 +34,13 @@ final class MemberWatchdog {
         String found = find(server, division, delivery);
         confirmations = Objects.equals(found, trouble) ? confirmations + 1 : 1;
         trouble = found;
-        return confirmations >= CONFIRMATIONS ? found : null;
+        if (found == null || confirmations < CONFIRMATIONS || DiskWatch.waitedMs(null) > 0) {
+            return null;
+        }
+        // A change of role holds the lock until the new role's thread runs, which takes long on a busy host or a slow disk.
+        synchronized (division) {
+            return find(server, division, delivery);
+        }
     }
 
     /**
@@ -49,6 +56,9 @@ final class MemberWatchdog {
         role.getLeaderInfo().getFollowerInfoList().stream().filter(follower -> follower.getLastRpcElapsedTimeMs() < limitMs)
                 .forEach(follower -> heard.add(follower.getId().getId().toStringUtf8()));
         MemberSet members = member.members();
+        if (!division.getInfo().getLifeCycleState().isRunning() && members.voters().containsKey(member.settings().self()) && member.hasAllPromises()) {
+            member.internals().startVoting();
+        }
         boolean isAlone = role.hasLeaderInfo() && role.getRoleElapsedTimeMs() > limitMs && !members.isMajority(heard);
         boolean isLeaderless = role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs() > limitMs
                 && members.voters().containsKey(member.settings().self());

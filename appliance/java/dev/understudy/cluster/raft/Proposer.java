@@ -29,7 +29,7 @@ final class Proposer {
     }
 
     /**
-     * Appends all pieces of an entry, or none. Roles and terms change with the division's lock held, so no step-down comes between the check and the pieces.
+     * Appends all pieces of an entry, or none. A leader steps down only with the division's lock held. {@link Ballots} covers a change of term without it.
      *
      * @return the index of the last piece, or {@link Member#NOT_TAKEN}
      */

@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.AwaitForSignal;
@@ -22,7 +23,7 @@ import org.apache.ratis.util.TimeDuration;
 enum RatisAccess {
     /** Installs {@link MemberLog}; without it a write takes 1.9 times as long. No lock: set before the member starts. */
     LOG("ServerState", "log", MemoizedSupplier.class),
-    /** Tells Ratis the members that {@link MemberLog} holds; needed by {@link #LOG}. No lock: called while the member starts. */
+    /** Tells Ratis the members that {@link MemberLog} holds; needed by {@link #LOG}. The division's lock, once the member has started. */
     SET_MEMBERS("ServerState", "setRaftConf", new Class<?>[] {LogEntryProto.class}),
     /** Leads to the holder of {@link #LOG}, {@link #GET_UPDATER} and {@link #SET_LEADER}. No lock. */
     GET_STATE("RaftServerImpl", "getState", new Class<?>[0]),
@@ -53,6 +54,15 @@ enum RatisAccess {
 
     /** No speed: Ratis ends the join of a voter, but never that of a listener, which then refuses messages and holds up later joins. No lock. */
     CATCH_UP("FollowerInfoImpl", "catchUp", new Class<?>[0]),
+
+    /** No speed: lets an {@link OutsiderVote} enter the candidate's term. The division's lock. */
+    ENTER_TERM("RaftServerImpl", "changeToFollowerAndPersistMetadata", new Class<?>[] {long.class, boolean.class, Object.class}),
+
+    /** No speed: keeps Ratis from voting again in that term. The division's lock. */
+    GRANT_VOTE("ServerState", "grantVote", new Class<?>[] {RaftPeerId.class}),
+
+    /** No speed: a new voter never stands for election before a leader has ended its join, though it may have the longest log. The division's lock. */
+    START_AS_PEER("RaftServerImpl", "startAsPeer", new Class<?>[] {RaftPeerRole.class}),
 
     /** No speed: {@code cluster/change-election-timer} needs it, since Ratis reads its timeouts only once. No lock. */
     TIMEOUT_MIN("DivisionPropertiesImpl", "rpcTimeoutMin", TimeDuration.class),

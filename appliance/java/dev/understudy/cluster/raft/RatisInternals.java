@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -18,9 +20,10 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.ForwardingExecutorService;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
 
-/** Uses the private parts of one member of Ratis that {@link RatisAccess} lists. That changes when things happen and on which thread, never what is decided. */
+/** Uses the private parts of one member of Ratis that {@link RatisAccess} lists. */
 final class RatisInternals {
     private final Map<RatisAccess, AccessibleObject> accesses;
     private final RaftServer.Division division;
@@ -117,6 +120,26 @@ final class RatisInternals {
                 call(RatisAccess.STAND, division, false);
             }
         }
+    }
+
+    /** Enters a later term with a vote for a candidate. The caller holds the division's lock, and saves the vote. */
+    void vote(long term, RaftPeerId candidate) {
+        call(RatisAccess.ENTER_TERM, division, term, true, "a vote");
+        call(RatisAccess.GRANT_VOTE, state, candidate);
+    }
+
+    /** Starts the election timer of a member that Ratis still takes for joining. */
+    void startVoting() {
+        synchronized (division) {
+            if (division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
+                call(RatisAccess.START_AS_PEER, division, RaftPeerRole.FOLLOWER);
+            }
+        }
+    }
+
+    /** Puts a list of members into force that has just been appended. The caller holds the division's lock. */
+    void setMembers(LogEntryProto entry) {
+        call(RatisAccess.SET_MEMBERS, state, entry);
     }
 
     private boolean isFollower(long term) {

@@ -1,5 +1,6 @@
 package dev.understudy.cluster.raft;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -9,10 +10,15 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.ProtoUtils;
 
 /** What a leader has Ratis do for each entry, on the thread that needs it. Thread-safe. */
 final class RatisLeader {
@@ -59,6 +65,48 @@ final class RatisLeader {
     Set<String> holders(long index) {
         return appenders.stream().filter(appender -> appender.isRunning() && appender.getFollower().getMatchIndex() >= index)
                 .map(appender -> appender.getFollowerId().toString()).collect(Collectors.toSet());
+    }
+
+    /**
+     * The index after the last entry that a member may be sent. While the members change, a server without a vote in the new list gets only what a majority of
+     * that list has. Else it could end up with the longest log: it would refuse its vote to the servers that still count on it, and could not stand itself.
+     */
+    long sendableEnd(RaftPeerId member) {
+        long end = log.getNextIndex();
+        RaftConfigurationProto pending = log.pendingMembers();
+        if (pending == null || pending.getPeersList().stream().anyMatch(voter -> voter.getId().equals(member.toByteString()))) {
+            return end;
+        }
+        long[] stored = pending.getPeersList().stream().mapToLong(voter -> storedBy(RaftPeerId.valueOf(voter.getId()))).sorted().toArray();
+        return Math.max(stored[(stored.length - 1) / 2], log.getLastCommittedIndex()) + 1;
+    }
+
+    private long storedBy(RaftPeerId member) {
+        return member.equals(division.getId()) ? log.getFlushIndex()
+                : appenders.stream().filter(appender -> appender.isRunning() && appender.getFollowerId().equals(member))
+                        .mapToLong(appender -> appender.getFollower().getMatchIndex()).max().orElse(RaftLog.INVALID_LOG_INDEX);
+    }
+
+    /**
+     * Appends a list that differs from the present one only in addresses, which Ratis would take for no change. No other change may be under way.
+     *
+     * @return its index
+     */
+    long relist(MemberSet next, long present) throws IOException {
+        synchronized (division) {
+            RaftConfiguration members = division.getRaftConf();
+            if (!division.getInfo().isLeaderReady() || members.getLogEntryIndex() != present || present > log.getLastCommittedIndex()
+                    || !members.getPreviousPeers().isEmpty()) {
+                throw new IOException("the leader or the members are changing");
+            }
+            LogEntryProto entry = LogEntryProto.newBuilder().setTerm(division.getInfo().getCurrentTerm()).setIndex(log.getNextIndex())
+                    .setConfigurationEntry(RaftConfigurationProto.newBuilder().addAllPeers(ProtoUtils.toRaftPeerProtos(MemberSet.peers(next.voters())))
+                            .addAllListeners(ProtoUtils.toRaftPeerProtos(MemberSet.peers(next.listeners())))).build();
+            log.appendEntry(entry);
+            internals.setMembers(entry);
+            wakeAppenders();
+            return entry.getIndex();
+        }
     }
 
     /** The first entry of a term is committed; returns whether this member leads from there on. Ratis itself would see only one that changes the members. */

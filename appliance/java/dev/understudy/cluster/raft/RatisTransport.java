@@ -1,9 +1,9 @@
 package dev.understudy.cluster.raft;
 
+import dev.understudy.cluster.file.LogMark;
 import dev.understudy.net.rpc.Address;
 import dev.understudy.net.rpc.Call;
-import dev.understudy.net.rpc.Caller;
-import dev.understudy.net.rpc.Port;
+import dev.understudy.net.rpc.Network;
 import dev.understudy.net.rpc.Responder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,6 +20,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -35,6 +36,7 @@ import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.JavaUtils;
 
@@ -45,12 +47,14 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
 
     private final MemberSettings settings;
     private final Member member;
-    private final Port port;
+    private final Network.Listener port;
+    private final MemberCalls calls;
+    /** The address of each server in the last list that named it. */
+    private final Map<RaftPeerId, String> listed = new ConcurrentHashMap<>();
+    /** Where each server is called: its listed address, or the one that it has announced since that changed. */
     private final Map<RaftPeerId, String> targets = new ConcurrentHashMap<>();
-    private final Map<String, Caller> callers = new ConcurrentHashMap<>();
     private final Map<RaftPeerId, Long> hurriedUntilNs = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("raft-call").factory());
-    private volatile boolean isClosed;
 
     /** Ratis makes one of these from its name, and asks it for the transport. */
     public static final class Type implements RpcType {
@@ -68,7 +72,8 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
     RatisTransport(MemberSettings settings, Member member, Responder responder) {
         this.settings = settings;
         this.member = member;
-        this.port = new Port(new Address(settings.address()), settings.runDirectory(), settings.credentials(), responder);
+        this.port = settings.listener(responder);
+        this.calls = new MemberCalls(settings, true);
     }
 
     /** In which {@link Type} finds this. */
@@ -110,25 +115,34 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
         Map<String, String> configured = settings.kind() == LogKind.REGISTERS ? settings.founders() : Map.of();
         for (RaftPeer peer : peers) {
             String address = configured.get(peer.getId().toString());
-            targets.put(peer.getId(), address == null ? peer.getAddress() : new Address(address).target());
+            String target = address == null ? peer.getAddress() : new Address(address).target();
+            if (!target.equals(listed.put(peer.getId(), target))) {
+                targets.put(peer.getId(), target);
+            }
         }
     }
 
-    /** Whoever is at an address, as the log writes it. */
-    Caller caller(String target) {
-        Caller caller = callers.computeIfAbsent(target, key -> settings.caller(new Address(settings.address()).sibling(key)));
-        if (isClosed) {
-            caller.close();
-        }
-        return caller;
+    /** A server that no list here names, such as a new leader, is called where it says that it listens. */
+    void heard(String server, String target) {
+        targets.putIfAbsent(RaftPeerId.valueOf(server), target);
     }
 
-    Caller caller(RaftPeerId member) throws IOException {
-        String target = targets.get(member);
+    /** A member has announced a move. */
+    void moved(String server, String target) {
+        targets.put(RaftPeerId.valueOf(server), target);
+    }
+
+    private String target(RaftPeerId server) throws IOException {
+        String target = targets.get(server);
         if (target == null) {
-            throw new IOException(member + " is not a member");
+            throw new IOException(server + " is not a member");
         }
-        return caller(target);
+        return target;
+    }
+
+    /** Whether a server's host reports that nothing listens at its address. */
+    boolean isRefused(RaftPeerId server) throws IOException {
+        return calls.peer(target(server)).isRefused();
     }
 
     /** For whoever has to wait for another member. */
@@ -146,9 +160,26 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
         return untilNs != null && System.nanoTime() - untilNs < 0;
     }
 
-    private byte[] call(Call call, RaftRpcRequestProto header, byte[] request) throws IOException {
+    private byte[] send(Call call, Envelope.Subject subject, MessageLite request, Runnable meanwhile) throws IOException {
+        RaftPeerId to = RaftPeerId.valueOf(subject.recipient());
+        String target = target(to);
+        try {
+            return calls.call(target, call, subject, request, meanwhile);
+        } catch (IOException e) {
+            // The server may have gone back to its listed address. If not, it announces the other one again.
+            targets.replace(to, target, listed.getOrDefault(to, target));
+            throw e;
+        }
+    }
+
+    /** Sends a message beside the log. */
+    byte[] message(String server, long term, RaftClientRequestProto request) throws IOException {
+        return send(Call.MESSAGE, new Envelope.Subject(server, term, null), request, () -> { });
+    }
+
+    private byte[] call(Call call, RaftRpcRequestProto header, long term, LogMark mark, MessageLite request) throws IOException {
         FailureTest.speaks(call);
-        return caller(RaftPeerId.valueOf(header.getReplyId())).call(call, request);
+        return send(call, new Envelope.Subject(header.getReplyId().toStringUtf8(), term, mark), request, () -> { });
     }
 
     @Override
@@ -162,25 +193,40 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
             FailureTest.CRASH_BEFORE_SENDING_APPEND_REQUEST.strike();
         }
         FailureTest.speaks(Call.APPEND);
-        return AppendEntriesReplyProto.parseFrom(caller(to).call(Call.APPEND, request.toByteArray(), meanwhile));
+        Envelope.Subject subject = new Envelope.Subject(to.toString(), request.getLeaderTerm(),
+                request.hasPreviousLog() ? member.mark(request.getPreviousLog().getIndex()) : null);
+        return AppendEntriesReplyProto.parseFrom(send(Call.APPEND, subject, request, meanwhile));
     }
 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
-        return InstallSnapshotReplyProto.parseFrom(call(Call.SNAPSHOT, request.getServerRequest(), request.toByteArray()));
+        return InstallSnapshotReplyProto.parseFrom(call(Call.SNAPSHOT, request.getServerRequest(), request.getLeaderTerm(),
+                member.mark(request.getSnapshotChunk().getTermIndex().getIndex()), request));
     }
 
     /** On another thread: Ratis interrupts this one when it has a majority, which would close a connection that the new leader needs at once. */
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        LogMark last = member.mark(Long.MAX_VALUE);
         CompletableFuture<byte[]> answer = CompletableFuture.supplyAsync(() -> JavaUtils.callAsUnchecked(
-                () -> call(Call.VOTE, request.getServerRequest(), request.toByteArray()), CompletionException::new), threads);
-        return RequestVoteReplyProto.parseFrom(IOUtils.getFromFuture(answer, () -> Call.VOTE));
+                () -> call(Call.VOTE, request.getServerRequest(), request.getCandidateTerm(), last, request), CompletionException::new), threads);
+        RequestVoteReplyProto reply = RequestVoteReplyProto.parseFrom(IOUtils.getFromFuture(answer, () -> Call.VOTE));
+        if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
+            member.ballots().granted(request.getCandidateTerm(), RaftPeerId.valueOf(request.getServerRequest().getReplyId()));
+        }
+        // Ratis would stop this member on the word of any leader, even one that runs alone on an old file.
+        return reply.toBuilder().clearShouldShutdown().build();
     }
 
     @Override
-    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request) throws IOException {
-        return StartLeaderElectionReplyProto.parseFrom(call(Call.ELECTION, request.getServerRequest(), request.toByteArray()));
+    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request) {
+        try {
+            return StartLeaderElectionReplyProto.parseFrom(
+                    call(Call.ELECTION, request.getServerRequest(), request.getLeaderLastEntry().getTerm(), null, request));
+        } catch (IOException unreachable) {
+            // After a quick failure Ratis would keep the transfer pending, and refuse every change of members. A refusal lets it time out.
+            return StartLeaderElectionReplyProto.getDefaultInstance();
+        }
     }
 
     @Override
@@ -190,8 +236,7 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
 
     @Override
     public void close() {
-        isClosed = true;
         port.close();
-        callers.values().forEach(Caller::close);
+        calls.close();
     }
 }

@@ -27,7 +27,7 @@ public record Address(String text) {
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
 
-    private int port() {
+    int port() {
         String port = text.substring(text.lastIndexOf(':') + 1);
         return port.isEmpty() ? PORT_DEFAULT : Integer.parseInt(port);
     }

@@ -1,7 +1,6 @@
 package dev.understudy.net.rpc;
 
 import dev.understudy.net.tls.TlsErrors;
-import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -19,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Calls the member at one address, over as many connections as calls are under way. Any thread may call, and waits. */
-public final class Caller implements Closeable {
+public final class Caller implements Network.Peer {
     /** After what time a member of the first version is greeted again, since it may have been upgraded. */
     private static final int UPGRADE_LOOK_SECONDS = 5;
     /** Of which the log has said that; they are called several times a second. */
@@ -52,6 +51,7 @@ public final class Caller implements Closeable {
     }
 
     /** @param meanwhile run before the answer is waited for, perhaps more than once */
+    @Override
     public byte[] call(Call call, byte[] request, Runnable meanwhile) throws IOException {
         Link.Frame answer = overIdleLink(call, request, meanwhile);
         if (answer == null) {
@@ -165,6 +165,7 @@ public final class Caller implements Closeable {
     }
 
     /** Whether the member's host says that nobody listens at the address. Of a host that is silent nothing is known. */
+    @Override
     public boolean isRefused() {
         try (Link link = Link.toward(address)) {
             link.connect(address, runDirectory);
@@ -174,7 +175,8 @@ public final class Caller implements Closeable {
         }
     }
 
-    private void closeIdle() {
+    @Override
+    public void closeIdle() {
         for (Link link = idle.poll(); link != null; link = idle.poll()) {
             link.close();
         }

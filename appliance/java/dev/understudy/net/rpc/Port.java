@@ -2,12 +2,12 @@ package dev.understudy.net.rpc;
 
 import dev.understudy.net.socket.SocketFile;
 import dev.understudy.net.socket.UnixAddress;
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Queue;
 import java.util.Set;
@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Where a member listens for the others, as soon as it can: when a host boots, the address may not be there yet, or its name not be known. Each connection has
  * a thread.
  */
-public final class Port implements Closeable {
+public final class Port implements Network.Listener {
     private static final int RETRY_MS = 1_000;
     /** How many may be connected without having shown who they are. One more takes the place of the oldest, so that strangers keep no member out. */
     static final int GREETING_LIMIT_CONNECTIONS = 64;
@@ -67,9 +68,20 @@ public final class Port implements Closeable {
         probe(new Address(address));
     }
 
-    /** Returns when a member can listen at an address. */
-    public static void await(String address) throws InterruptedException {
-        persist(address, () -> probe(new Address(address)));
+    /** The same for a member that will stop listening at its present address, which may be another name of the same socket. */
+    public static void requirePossible(String address, String present, Path runDirectory) throws IOException {
+        Address next = new Address(address);
+        Address last = new Address(present);
+        if (next.isUnix() && (Files.exists(next.file(runDirectory)) || !Files.isWritable(next.file(runDirectory).toAbsolutePath().getParent()))) {
+            throw new IOException("the file exists already, or its directory is missing or not writable");
+        }
+        boolean keepsPort = !next.isUnix() && !last.isUnix() && next.port() == last.port();
+        probe(keepsPort ? new Address(address.substring(0, address.lastIndexOf(':')) + ":0") : next);
+    }
+
+    /** Returns when a member can listen at its address, which may change meanwhile. */
+    public static void await(Supplier<String> address) throws InterruptedException {
+        persist(address.get(), () -> probe(new Address(address.get())));
     }
 
     /** The files of UNIX sockets are where the server is, so there is nothing to wait for. */
@@ -103,6 +115,7 @@ public final class Port implements Closeable {
     }
 
     /** Returns after the first attempt to listen, whether that worked or not. */
+    @Override
     public void open() {
         boolean isBound = failure(this::bind) == null;
         acceptor = Thread.ofPlatform().daemon().name("raft-listen").start(() -> {

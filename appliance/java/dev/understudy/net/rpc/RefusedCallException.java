@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class RefusedCallException extends IOException {
     private static final long serialVersionUID = 1;
 
-    RefusedCallException(String reason) {
+    public RefusedCallException(String reason) {
         super(reason);
     }
 }

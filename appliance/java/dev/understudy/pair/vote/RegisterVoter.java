@@ -38,6 +38,8 @@ final class RegisterVoter implements AutoCloseable {
     private final MemberSupervisor supervisor;
     private volatile RegisterLog log;
     private volatile boolean isJoining;
+    /** Why the log cannot be used; or null. */
+    private volatile DamagedFileException damage;
 
     /**
      * Opens the directory. Begins to vote if this voter has done so before, and else to join.
@@ -85,6 +87,7 @@ final class RegisterVoter implements AutoCloseable {
 
     /** Returns false when the voter has to join, because it has no log or a damaged one. */
     private boolean resume() throws IOException {
+        damage = null;
         try {
             VoteDirectory.restoreAccess(settings.directory());
             if (isMember(settings)) {
@@ -97,8 +100,8 @@ final class RegisterVoter implements AutoCloseable {
             if (!settings.repairsItself()) {
                 throw e;
             }
-            Quarantine.report("the vote", e.getMessage(), Quarantine.keep(settings.logDirectory(), System.currentTimeMillis()),
-                    "joining the other voters again");
+            LOG.warn("{}; this voter repairs itself as soon as the others have removed it", e.getMessage());
+            damage = e;
         }
         return false;
     }
@@ -115,11 +118,6 @@ final class RegisterVoter implements AutoCloseable {
 
     private void join() throws IOException, InterruptedException {
         isJoining = true;
-        // Else the log that an unfinished attempt leaves would count after the next start.
-        if (Files.deleteIfExists(settings.directory().resolve(VoteDirectory.MEMBER_FILE))) {
-            new LocalDisk().syncDirectory(settings.directory());
-        }
-        FileUtils.deleteFully(settings.logDirectory());
         MemberSettings empty = settings.member(credentials, false, false);
         try (MemberClient others = new MemberClient(empty)) {
             VoterJoining joining = new VoterJoining(settings, others);
@@ -129,6 +127,7 @@ final class RegisterVoter implements AutoCloseable {
                     Thread.sleep(JOIN_EVERY_MS);
                 }
             }
+            discardLog();
             if (way == VoterJoining.Way.FOUND) {
                 remember();
                 start(false, true);
@@ -144,6 +143,20 @@ final class RegisterVoter implements AutoCloseable {
             }
         }
         isJoining = false;
+    }
+
+    /** Call only once the other voters count on nothing in it. */
+    private void discardLog() throws IOException {
+        if (damage != null) {
+            Quarantine.report("the vote", damage.getMessage(), Quarantine.keep(settings.logDirectory(), System.currentTimeMillis()),
+                    "joining the other voters again");
+            damage = null;
+        }
+        // Else the log that an unfinished attempt leaves would count after the next start.
+        if (Files.deleteIfExists(settings.directory().resolve(VoteDirectory.MEMBER_FILE))) {
+            new LocalDisk().syncDirectory(settings.directory());
+        }
+        FileUtils.deleteFully(settings.logDirectory());
     }
 
     /** Says that what is in the directory from now on counts. */

@@ -4,6 +4,7 @@ import dev.understudy.cluster.raft.LogKind;
 import dev.understudy.cluster.raft.MemberSettings;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.rpc.Credentials;
+import dev.understudy.net.rpc.Network;
 import dev.understudy.net.rpc.SecretKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -74,6 +75,6 @@ public record VoteSettings(Electorate electorate, Path directory, byte[] secret,
     MemberSettings member(Credentials credentials, boolean wasMember, boolean founds) {
         return new MemberSettings(LogKind.REGISTERS, UuidAtom.of(REGISTERS.getMostSignificantBits(), REGISTERS.getLeastSignificantBits()), electorate.self(),
                 Objects.requireNonNullElse(address(), addresses().firstEntry().getValue()), directory, directory, null, wasMember,
-                founds ? addresses() : Map.of(), ELECTION_TIMER_MS, credentials);
+                founds ? addresses() : Map.of(), ELECTION_TIMER_MS, credentials, Network.SOCKETS);
     }
 }

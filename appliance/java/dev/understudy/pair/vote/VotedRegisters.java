@@ -272,7 +272,7 @@ public final class VotedRegisters implements AutoCloseable {
         } else if (obstacle != null) {
             return new VoterTrouble(obstacle, "check the network and the disks of both voters");
         } else if (isJoining) {
-            return new VoterTrouble("the voter here has an empty directory, and has not joined the others yet", "start all voters");
+            return new VoterTrouble("the voter here has an empty or damaged directory, and has not joined the others yet", "start all voters");
         } else if (!isStored) {
             return new VoterTrouble(settings.directory() + " was removed or emptied, and the voter here keeps nothing on its disk",
                     "restart this process while all other voters run");

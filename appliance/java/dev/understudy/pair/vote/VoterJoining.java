@@ -83,7 +83,7 @@ final class VoterJoining {
                     // With the configured addresses, which a voter that joins learns from the log.
                     SortedMap<String, String> members = new TreeMap<>(info.members().voters());
                     members.replaceAll(voters::getOrDefault);
-                    return others.change(other, voters.get(other), change.apply(new MemberSet(members, new TreeMap<>())));
+                    return others.change(voters.get(other), info, change.apply(new MemberSet(members, new TreeMap<>())));
                 }
             } catch (IOException e) {
                 LOG.debug("{} does not change the voters: {}", other, e.getMessage());

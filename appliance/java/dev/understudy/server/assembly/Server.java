@@ -9,6 +9,7 @@ import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.group.GroupView;
+import dev.understudy.net.rpc.Network;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.wire.IoLoops;
 import dev.understudy.net.wire.WireLimits;
@@ -40,7 +41,9 @@ import dev.understudy.serve.transact.Writer;
 import dev.understudy.server.session.Remotes;
 import dev.understudy.server.session.Sessions;
 import dev.understudy.server.session.TlsConfiguration;
+import dev.understudy.store.disk.Disk;
 import dev.understudy.store.disk.FileLocks;
+import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.store.record.RecordFile;
 import java.nio.file.Path;
 import java.util.List;
@@ -88,6 +91,11 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private boolean columnDiffs;
 
     public Server(ServerOptions options) {
+        this(options, Network.SOCKETS, new LocalDisk());
+    }
+
+    /** With the network and the disk that the members of clusters use. */
+    public Server(ServerOptions options, Network memberNetwork, Disk memberDisk) {
         this.options = options;
         this.columnDiffs = options.columnDiff();
         RandomUuids uuids = new RandomUuids(options.tape());
@@ -117,7 +125,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
                 threads.timer(), this::nowMs);
         this.relays = new Relays(network, means, this);
         this.clusters = new Clusters(new ClusterResources(fileLocks, options.runDirectory(), means, tls::forMembers, options.clusterSecret(),
-                options.repairsItself(), options.archive() != null, threads.administration(), memoryTrim::compacted, this::removeDatabase), this, locks,
+                options.repairsItself(), options.archive() != null, threads.administration(), memoryTrim::compacted, this::removeDatabase,
+                memberNetwork, memberDisk), this, locks,
                 threads.timer());
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
                 () -> participations.pairing().server(), backups::settings, backups::obstacle, relays, remotes, tls.tls(),

@@ -46,6 +46,10 @@ public final class ClusterCommands {
             self.clustering().addListener(arguments.getFirst(), arguments.get(1));
             return CommandReply.empty();
         }));
+        commands.add(new Command("cluster/change-address", "DB ADDRESS", 2, 2, (options, arguments) -> {
+            self.clustering().changeAddress(arguments.getFirst(), arguments.get(1));
+            return CommandReply.empty();
+        }));
         commands.add(new Command("cluster/transfer-leadership", "DB [SERVER]", 1, 2, (options, arguments) -> {
             self.clustering().transferLeadership(arguments.getFirst(), arguments.size() == 1 ? null : arguments.get(1));
             return CommandReply.empty();

@@ -2,6 +2,7 @@ package dev.understudy.cli.tool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.ServerKind;
@@ -94,6 +95,6 @@ class ToolProgramTest {
         assertEquals(peers("-o").output(), ours("-o").output().replace("--sid=ARG\n", ""));
         Result theirs = peers("list-commands");
         assertEquals(new Result(theirs.status(), theirs.output() + "  recover-cluster         db\n  db-raft-header          db\n"
-                + "  rejoin-cluster          db header local remote...\n"), ours("list-commands"));
+                + "  rejoin-cluster          db header local remote...\n  change-cluster-address  db server address...\n"), ours("list-commands"));
     }
 }

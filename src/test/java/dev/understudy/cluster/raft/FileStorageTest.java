@@ -11,6 +11,7 @@ import dev.understudy.cluster.file.ClusterHeader;
 import dev.understudy.cluster.file.MemberHint;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.net.rpc.Network;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.FileLocks;
@@ -87,10 +88,10 @@ class FileStorageTest {
     }
 
     private void open() throws IOException {
-        file = ClusterFile.open(path, new FileLocks());
+        file = ClusterFile.open(path, new FileLocks(), new LocalDisk());
         new FileConversion(file, new RandomUuids(), 1).open();
         MemberSettings settings = new MemberSettings(LogKind.DATABASE, file.header().clusterId(), file.header().serverId().toString(), "unix:one", directory,
-                directory, file, true, Map.of(), 1_000, null);
+                directory, file, true, Map.of(), 1_000, null, Network.SOCKETS);
         storage = new FileStorage(settings, listener);
         storage.started();
         log = new MemberLog(RaftGroupMemberId.valueOf(RaftPeerId.valueOf(settings.self()), settings.group()), RatisSettings.properties(settings, directory),

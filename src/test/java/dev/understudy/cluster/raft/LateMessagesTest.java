@@ -9,8 +9,10 @@ import dev.understudy.cluster.file.ClusterCreator;
 import dev.understudy.cluster.file.ClusterFile;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.net.rpc.Address;
 import dev.understudy.net.rpc.Call;
 import dev.understudy.net.rpc.Caller;
+import dev.understudy.net.rpc.Network;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.store.disk.FileLocks;
 import dev.understudy.store.disk.LocalDisk;
@@ -83,10 +85,10 @@ class LateMessagesTest {
         Path path = directory.resolve("d.db");
         new ClusterCreator(new FileLocks(), new LocalDisk(), new RandomUuids())
                 .create(path, SchemaReader.read(SCHEMA.getBytes(StandardCharsets.UTF_8)), EphemeralColumns.NONE, null, ADDRESS, 0);
-        file = ClusterFile.open(path, new FileLocks());
+        file = ClusterFile.open(path, new FileLocks(), new LocalDisk());
         boolean isVoter = kind == LogKind.REGISTERS;
         settings = new MemberSettings(kind, file.header().clusterId(), file.header().serverId().toString(), ADDRESS, directory,
-                isVoter ? directory.resolve("votes") : directory, isVoter ? null : file, false, Map.of(), ELECTION_TIMER_MS, null);
+                isVoter ? directory.resolve("votes") : directory, isVoter ? null : file, false, Map.of(), ELECTION_TIMER_MS, null, Network.SOCKETS);
         start();
         assertEquals(InstallSnapshotResult.SUCCESS, send(snapshot(START)).getResult());
         assertMembersOf(START);
@@ -135,7 +137,7 @@ class LateMessagesTest {
     }
 
     private InstallSnapshotReplyProto send(InstallSnapshotRequestProto.Builder part) throws IOException {
-        try (Caller caller = settings.caller(ADDRESS)) {
+        try (Caller caller = new Caller(new Address(ADDRESS), directory, null)) {
             return InstallSnapshotReplyProto.parseFrom(caller.call(Call.SNAPSHOT, part.build().toByteArray()));
         }
     }
@@ -144,7 +146,7 @@ class LateMessagesTest {
     private void append(long term, long index) throws IOException {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.newBuilder().setServerRequest(header()).setLeaderTerm(term)
                 .setPreviousLog(TermIndex.valueOf(TERM, index - 1).toProto()).addEntries(members(term, index)).setLeaderCommit(START).build();
-        try (Caller caller = settings.caller(ADDRESS)) {
+        try (Caller caller = new Caller(new Address(ADDRESS), directory, null)) {
             AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(caller.call(Call.APPEND, request.toByteArray()));
             assertEquals(AppendEntriesReplyProto.AppendResult.SUCCESS, reply.getResult());
             assertEquals(index, reply.getMatchIndex());

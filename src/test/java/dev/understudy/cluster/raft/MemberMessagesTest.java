@@ -28,15 +28,16 @@ class MemberMessagesTest {
             MemberSettings settings = new MemberSettings(UuidAtom.ZERO, UuidAtom.of(1, 1), "tcp:" + target, Path.of("."), Path.of("."), false, false, 1_000,
                     null);
             try (RatisTransport transport = new RatisTransport(settings, null, null)) {
+                transport.heard(target, target);
                 MemberMessages messages = new MemberMessages(RaftGroupId.randomId(), transport);
                 messages.setThreshold(new BacklogThreshold(BacklogThreshold.MIN_MESSAGES, 0));
                 List<CompletableFuture<byte[]>> answers = new ArrayList<>();
                 while (answers.size() < BacklogThreshold.MIN_MESSAGES) {
-                    answers.add(messages.ask(target, new byte[1]));
+                    answers.add(messages.ask(target, 1, new byte[1]));
                 }
-                messages.ask(target, new byte[1]);
+                messages.ask(target, 1, new byte[1]);
                 assertEquals("too much waits for " + target, failureOf(answers.getLast()).getMessage());
-                assertInstanceOf(SocketTimeoutException.class, failureOf(messages.ask(target, new byte[1])), "was given up for what came before it");
+                assertInstanceOf(SocketTimeoutException.class, failureOf(messages.ask(target, 1, new byte[1])), "was given up for what came before it");
                 assertInstanceOf(SocketTimeoutException.class, failureOf(answers.getFirst()));
             }
         }

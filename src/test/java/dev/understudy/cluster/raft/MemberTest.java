@@ -1,7 +1,9 @@
 package dev.understudy.cluster.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.value.UuidAtom;
@@ -32,6 +34,7 @@ class MemberTest {
     private static class LoadingListener extends QuietListener {
         final CompletableFuture<Long> term = new CompletableFuture<>();
         final CompletableFuture<Long> restoredBytes = new CompletableFuture<>();
+        final CompletableFuture<String> failure = new CompletableFuture<>();
         final AtomicInteger toldMembers = new AtomicInteger();
         private final boolean founds;
 
@@ -66,7 +69,9 @@ class MemberTest {
         }
 
         @Override
-        public void failed(String reason) {}
+        public void failed(String reason) {
+            failure.complete(reason);
+        }
     }
 
     /** Fails at the first entry, once the member waits for that to be applied. */
@@ -130,6 +135,36 @@ class MemberTest {
             });
             adding.get(LIMIT_SECONDS, TimeUnit.SECONDS);
             assertEquals(DATABASE_BYTES + 1, second.restoredBytes.get(LIMIT_SECONDS, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void aLeaderStopsBeforeItStoresAnEntryOfATermThatItHasNotWon() throws Exception {
+        LoadingListener first = new LoadingListener(true);
+        try (Member founder = start(1, first); Member joiner = start(2, new LoadingListener(false))) {
+            long term = first.term.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            add(founder, joiner);
+            long index = founder.log().getNextIndex();
+            founder.log().appendEntry(EntryCodec.whole(term + 1, index, Entry.barrier().encode()));
+            assertTrue(first.failure.getNow("").contains("without having won"));
+            assertFalse(founder.log().sync(index));
+        }
+    }
+
+    @Test
+    void transfersToADeadMemberDoNotStayPending() throws Exception {
+        LoadingListener first = new LoadingListener(true);
+        try (Member founder = start(1, first); Member other = start(2, new LoadingListener(false)); Member dead = start(3, new LoadingListener(false))) {
+            first.term.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            add(founder, other);
+            add(founder, dead);
+            Waiting.until("all have the log", () -> founder.asLeader().holders(founder.committedIndex()).size() == 2);
+            dead.disconnect();
+            // The fault needs the call to fail before Ratis looks at it.
+            for (int attempt = 0; attempt < 100; attempt++) {
+                assertThrows(IOException.class, () -> founder.transfer(dead.settings().self(), 1));
+            }
+            founder.change(founder.members().without(dead.settings().self()));
         }
     }
 

@@ -7,8 +7,10 @@ import dev.understudy.cluster.file.ClusterCreator;
 import dev.understudy.cluster.file.ClusterFile;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.net.rpc.Address;
 import dev.understudy.net.rpc.Call;
 import dev.understudy.net.rpc.Caller;
+import dev.understudy.net.rpc.Network;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.store.disk.FileLocks;
 import dev.understudy.store.disk.LocalDisk;
@@ -74,11 +76,11 @@ class SnapshotMembersTest {
             } else {
                 creator.join(path, "D", address, List.of(leader.settings.address()), leader.settings.cluster(), serverId);
             }
-            file = ClusterFile.open(path, new FileLocks());
+            file = ClusterFile.open(path, new FileLocks(), new LocalDisk());
             id = file.header().serverId().toString();
             boolean isVoter = kind == LogKind.REGISTERS;
             settings = new MemberSettings(kind, file.header().clusterId(), id, address, directory, isVoter ? directory.resolve(name + ".votes") : directory,
-                    isVoter ? null : file, false, leader == null ? Map.of(id, address) : Map.of(), ELECTION_TIMER_MS, null);
+                    isVoter ? null : file, false, leader == null ? Map.of(id, address) : Map.of(), ELECTION_TIMER_MS, null, Network.SOCKETS);
             start();
             servers.add(this);
         }
@@ -169,7 +171,7 @@ class SnapshotMembersTest {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.newBuilder().setLeaderTerm(server.member.term()).setPreviousLog(previous.toProto())
                 .addEntries(entry).setServerRequest(RaftRpcRequestProto.newBuilder().setRequestorId(ByteString.copyFromUtf8(leader.id))
                         .setReplyId(ByteString.copyFromUtf8(server.id)).setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(server.settings.group()))).build();
-        try (Caller caller = server.settings.caller(server.settings.address())) {
+        try (Caller caller = new Caller(new Address(server.settings.address()), server.settings.runDirectory(), null)) {
             assertEquals(entry.getIndex(), AppendEntriesReplyProto.parseFrom(caller.call(Call.APPEND, request.toByteArray())).getMatchIndex());
         }
     }

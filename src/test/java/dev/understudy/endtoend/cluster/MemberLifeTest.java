@@ -11,8 +11,10 @@ import dev.understudy.cluster.raft.LogKind;
 import dev.understudy.cluster.raft.LogListener;
 import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberSettings;
+import dev.understudy.net.rpc.Network;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.store.disk.FileLocks;
+import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.support.Program;
 import dev.understudy.support.pair.Ledger;
 import dev.understudy.support.pair.Waiting;
@@ -146,14 +148,14 @@ class MemberLifeTest {
 
     /** Adds an entry of a kind that does not exist yet to the log of the only member, which is stopped. */
     private static void addUnknownEntry(Path file) throws IOException {
-        try (ClusterFile named = ClusterFile.open(file, new FileLocks())) {
+        try (ClusterFile named = ClusterFile.open(file, new FileLocks(), new LocalDisk())) {
             new FileConversion(named, new RandomUuids(), 0).open();
             ClusterHeader header = named.header();
             LogListener deaf = (LogListener) Proxy.newProxyInstance(LogListener.class.getClassLoader(), new Class<?>[] {LogListener.class},
                     (proxy, method, arguments) -> method.getReturnType() == boolean.class ? false : null);
             String self = header.serverId().toString();
             MemberSettings settings = new MemberSettings(LogKind.DATABASE, header.clusterId(), self, header.localAddress(), file.getParent(), file.getParent(),
-                    named, true, Map.of(self, header.localAddress()), named.electionTimerMs(), null);
+                    named, true, Map.of(self, header.localAddress()), named.electionTimerMs(), null, Network.SOCKETS);
             try (Member member = new Member(settings, deaf, Long.MAX_VALUE)) {
                 byte[] entry = "{\"term\":1,\"tomorrow\":true}\n".getBytes(StandardCharsets.UTF_8);
                 Waiting.until(Cluster.LIMIT, () -> member.propose(member.term(), entry) != Member.NOT_TAKEN, () -> "not taken");

@@ -190,9 +190,12 @@ class VotedRegistersTest {
             try (Stream<Path> files = Files.list(current)) {
                 Files.writeString(files.filter(file -> file.getFileName().toString().startsWith("log_")).findFirst().orElseThrow(), "damaged");
             }
+            trio.close("c");
             trio.open("b");
-            assertEquals(1, Quarantine.list(directory.resolve("b"), "").size());
+            assertEquals(List.of(), Quarantine.list(directory.resolve("b"), ""), "the others have no majority");
+            trio.open("c");
             Waiting.until("b takes part", () -> trio.get("b").status().state() != VoteStatus.State.JOINING);
+            assertEquals(1, Quarantine.list(directory.resolve("b"), "").size());
             trio.close("c");
             assertEquals(after(one), trio.propose("b", "nb", after(one)));
         }

@@ -1,0 +1,122 @@
+package dev.understudy.cluster.host;
+
+import dev.understudy.cluster.raft.AddressChange;
+import dev.understudy.cluster.raft.FileConversion;
+import dev.understudy.cluster.raft.Member;
+import dev.understudy.cluster.raft.MemberSupervisor;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.net.rpc.Port;
+import dev.understudy.serve.configuration.AdministrationException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Moves a running member to another address. A member's own file says where it listens, and it announces that to all others. So a move needs no majority,
+ * and a mistake can be taken back. The leader records the address once it reaches the member there. Thread-safe.
+ */
+final class MemberMove {
+
+    private static final int CONFIRM_LIMIT_MS = 15_000;
+    private static final int RESTART_LIMIT_SECONDS = 300;
+    private static final int LOOK_MS = 50;
+
+    private final ClusterIdentity self;
+    private final MemberSupervisor supervisor;
+    private final Path runDirectory;
+    private final AtomicReference<Request> pending = new AtomicReference<>();
+    private volatile boolean isAwaited;
+
+    private record Request(String address, CompletableFuture<Void> written) {}
+
+    MemberMove(ClusterIdentity self, MemberSupervisor supervisor, Path runDirectory) {
+        this.self = self;
+        this.supervisor = supervisor;
+        this.runDirectory = runDirectory;
+    }
+
+    /** Where the member listens after its next start. */
+    String nextAddress() {
+        Request request = pending.get();
+        return request == null ? self.address() : request.address;
+    }
+
+    /** Returns when the cluster has committed the address; else throws an {@link AdministrationException}. */
+    synchronized void move(String address, Runnable handOver) {
+        if (!address.equals(self.address())) {
+            check(address);
+            handOver.run();
+            restartAt(address);
+        }
+        isAwaited = true;
+        for (int waitedMs = 0; waitedMs < CONFIRM_LIMIT_MS && !isCommitted(); waitedMs += LOOK_MS) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MS));
+        }
+        isAwaited = false;
+        if (!isCommitted()) {
+            throw new AdministrationException("this server listens at " + address + " now, but the cluster has not reached it there; check the network and "
+                    + "that all members run this release, or change the address back (to move several at once, use \"ovsdb-tool change-cluster-address\")");
+        }
+    }
+
+    /** Whether a command waits for the cluster. After a move back, the leader may list an address that this member's own list never had. */
+    boolean isAwaited() {
+        return isAwaited;
+    }
+
+    private void check(String address) {
+        try {
+            AddressChange.check(self.file().identity(), Map.of(self.file().header().serverId(), address));
+            Port.requirePossible(address, self.address(), runDirectory);
+        } catch (OvsdbException e) {
+            throw new AdministrationException(e.getMessage(), e);
+        } catch (IOException e) {
+            throw new AdministrationException("cannot listen at " + address + ": " + e.getMessage(), e);
+        }
+    }
+
+    private void restartAt(String address) {
+        Request request = new Request(address, new CompletableFuture<>());
+        pending.set(request);
+        supervisor.restartSoon();
+        try {
+            request.written.orTimeout(RESTART_LIMIT_SECONDS, TimeUnit.SECONDS).join();
+        } catch (CompletionException e) {
+            throw new AdministrationException("cannot save the new address: " + Objects.requireNonNullElse(e.getCause().getMessage(), "timed out"), e);
+        } finally {
+            pending.set(null);
+        }
+    }
+
+    /** Opens the file of the stopped member, and writes a requested address into it. */
+    void open(FileConversion opening) throws IOException {
+        Request request = pending.getAndSet(null);
+        try {
+            opening.open();
+            if (request != null) {
+                new AddressChange(self.file(), Map.of(self.file().header().serverId(), request.address)).write();
+                request.written.complete(null);
+            }
+        } catch (IOException | RuntimeException e) {
+            Optional.ofNullable(request).ifPresent(failed -> failed.written.completeExceptionally(e));
+            throw e;
+        }
+    }
+
+    private boolean isCommitted() {
+        Member member = supervisor.member();
+        try {
+            return member != null && member.leader() != null && member.members().isAt(self.id(), self.address())
+                    && member.newestMembers() <= member.committedIndex();
+        } catch (IOException restarting) {
+            return false;
+        }
+    }
+}

@@ -30,6 +30,8 @@ help:
 	@echo "make lab    build, then run a Pacemaker cluster of three nodes on this machine, as root, to look at and to break"
 	@echo "make bench-pacemaker  build, then measure such clusters through incidents, ours beside OVN's agent, as root (ROWS=, SERVERS=, ROUNDS=, SEED=)"
 	@echo "make simulate SEED=1 SEEDS=1000    play so many failovers with random faults; without SEEDS one, told in full"
+	@echo "make simulate-cluster SEED=1 SECONDS=60    run whole clusters in one JVM through random faults, late messages and old files"
+	@echo "make simulate-reverts  revert fixes one at a time, and check that the cluster simulator notices"
 	@echo "make chaos SEED=1 SECONDS=60    a preset of the nemesis: overlapping faults on a pair with a witness"
 	@echo "make chaos-cluster ROUNDS=1    a preset of the nemesis: process, network, disk and power faults in turn on a cluster"
 	@echo "make drill SEED=1 ROUNDS=10    a preset of the nemesis: operator procedures, with each way to start servers (ACTS=, DEPLOYMENT=, OTHER=)"
@@ -212,4 +214,10 @@ simulate: tools
 	$(MVN) -B -q test-compile
 	@exec "$$(appliance/bin/find-java)" -cp target/classes:target/test-classes dev.understudy.pair.simulator.Simulation $(SEED) $(SEEDS)
 
-.PHONY: help run test test-long lint test-all soak test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate man clean tools
+simulate-cluster: build
+	@exec src/test/bin/simulate-cluster $(SEED) $(SECONDS)
+
+simulate-reverts: build
+	@exec src/test/bin/simulate-reverts
+
+.PHONY: help run test test-long lint test-all soak test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools

@@ -44,7 +44,7 @@ public final class JsonRpcClient implements AutoCloseable {
     private JsonRpcClient(Closeable connection, InputStream in, OutputStream out) {
         this.connection = connection;
         this.out = out;
-        Thread.ofPlatform().daemon().name("client-reader").start(() -> read(in));
+        (Thread.currentThread().isVirtual() ? Thread.ofVirtual() : Thread.ofPlatform().daemon()).name("client-reader").start(() -> read(in));
     }
 
     public static JsonRpcClient connect(Endpoint endpoint) throws IOException {

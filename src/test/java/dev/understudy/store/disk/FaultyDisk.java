@@ -28,6 +28,9 @@ public final class FaultyDisk implements Disk {
          * @return how many of the bytes are written before the step fails, or -1 to let it be
          */
         int before(int bytes) throws IOException;
+
+        /** Called after a file or a directory has been synced. */
+        default void synced(FileIdentity file, long lengthBytes) throws IOException {}
     }
 
     public FaultyDisk(Fault fault) {
@@ -73,7 +76,7 @@ public final class FaultyDisk implements Disk {
     @Override
     public FileChannel open(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes) throws IOException {
         step();
-        return new Channel(disk.open(path, options, attributes));
+        return new Channel(disk.open(path, options, attributes), FileIdentity.of(path));
     }
 
     @Override
@@ -98,12 +101,15 @@ public final class FaultyDisk implements Disk {
     public void syncDirectory(Path directory) throws IOException {
         step();
         disk.syncDirectory(directory);
+        fault.synced(FileIdentity.of(directory), 0);
     }
 
     private final class Channel extends FileChannel {
         private final FileChannel channel;
+        private final FileIdentity file;
 
-        Channel(FileChannel channel) {
+        Channel(FileChannel channel, FileIdentity file) {
+            this.file = file;
             this.channel = channel;
         }
 
@@ -127,7 +133,9 @@ public final class FaultyDisk implements Disk {
         @Override
         public void force(boolean metaData) throws IOException {
             step();
+            long lengthBytes = channel.size();
             channel.force(metaData);
+            fault.synced(file, lengthBytes);
         }
 
         @Override

@@ -1,0 +1,281 @@
+package dev.understudy.cluster.simulator;
+
+import dev.understudy.cluster.host.ClusterState;
+import dev.understudy.cluster.host.Clusters;
+import dev.understudy.serve.role.MemberCondition;
+import dev.understudy.support.pair.Waiting;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The life of one cluster under a random schedule. Faults accumulate until a step or the end of the round heals them. Each round draws its own weights for the
+ * kinds of step, so that some rounds repeat a few kinds often enough to combine them.
+ */
+final class Round {
+
+    static final int STEPS = 80;
+
+    private static final int PAUSE_LIMIT_MS = 160;
+    private static final int IDLE_MS = 1_200;
+    private static final List<String> MESSAGES = List.of("", "APPEND.*entries", "APPEND.*members", "SNAPSHOT", "VOTE", "ELECTION", "MESSAGE", "\"transactions",
+            "\"answers", "\"convert", "\"locks", "\"(join|remove|listen|move|standing)");
+
+    private enum Step {
+        WRITE(8), WAIT(5), OPEN_GATE(2), LOCK(2), CONVERT(2), IDLE(1), COMPACT(3), TRANSFER(2), JOIN(5), KICK(2), LEAVE(1), LISTEN(1), MOVE(1), OUTVOTE(1),
+        START(6), RESTART(3), KILL(2), CRASH_AT_WRITE(2), CRASH_AT_LIST(2), OLD_FILE(2), REVERT_DISK(1),
+        MESSAGE_FAULT(5), DUPLICATE_RARE(2), RELEASE(4), PARTITION(1), CUT_LINK(1), MISROUTE(1), HEAL_NETWORK(2), BARE_MAJORITY(2), ABSENCE(1);
+
+        private final int weight;
+
+        Step(int weight) {
+            this.weight = weight;
+        }
+    }
+
+    private final SimulatedCluster cluster;
+    private final SimulatedNetwork network;
+    private final OldFiles oldFiles;
+    private final List<CompletableFuture<?>> conversions = new ArrayList<>();
+    private int gate;
+    private int version;
+    private boolean hasMoved;
+
+    Round(SimulatedCluster cluster) {
+        this.cluster = cluster;
+        this.network = cluster.network;
+        this.oldFiles = new OldFiles(cluster);
+    }
+
+    private static <T> T pick(List<T> all, Random random) {
+        return all.get(random.nextInt(all.size()));
+    }
+
+    void play(Random schedule) throws IOException {
+        List<Step> steps = Stream.of(Step.values())
+                .flatMap(step -> Collections.nCopies(step.weight * pick(List.of(step.weight > 5 ? 1 : 0, 1, 3), schedule), step).stream()).toList();
+        oldFiles.copy(cluster.nodes.getFirst(), cluster.databases.getFirst());
+        network.inject(SimulatedNetwork.Fault.DUPLICATE, "SNAPSHOT", schedule.nextInt(STEPS));
+        cluster.grow(pick(List.of(1, 1, 2, 3, 3, 3, 4, 5), schedule));
+        Clients last = cluster.clients(cluster.databases.getLast());
+        // Faults often end a trial of locks before it can conclude anything.
+        cluster.nodes.stream().map(node -> last.assertLock(node, cluster.nodes.getFirst())).toList().forEach(trial -> trial
+                .completeOnTimeout(Clients.Outcome.UNKNOWN, 2 * Clients.NOTICE_LIMIT.toSeconds(), TimeUnit.SECONDS).join());
+        for (int number = 0; number < STEPS; number++) {
+            // How many numbers a step draws depends on the cluster's state, which must not shift the later steps.
+            Random random = new Random(schedule.nextLong());
+            Step step = pick(steps, random);
+            String database = pick(cluster.databases, random);
+            Node node = step == Step.JOIN ? pick(cluster.nodes, random) : pickNode(random, step != Step.START);
+            Node other = pick(cluster.nodes, random);
+            cluster.trace.add("-- step " + number + ": " + step + " " + database + " " + node + " " + other);
+            take(step, database, node, other, random);
+            oldFiles.copy(node, database);
+            Waiting.pause(random.nextInt(PAUSE_LIMIT_MS));
+            cluster.check();
+        }
+        finish();
+    }
+
+    private Node pickNode(Random random, boolean isUp) {
+        List<Node> fitting = cluster.nodes.stream().filter(node -> node.isUp() == isUp).toList();
+        return pick(fitting.isEmpty() ? cluster.nodes : fitting, random);
+    }
+
+    private void take(Step step, String database, Node node, Node other, Random random) throws IOException {
+        Clients clients = cluster.clients(database);
+        String address = other.address(database);
+        switch (step) {
+            case WRITE -> cluster.nodes.forEach(clients::write);
+            case WAIT -> cluster.nodes.forEach(each -> clients.write(each, Clients.waitFor("gate" + gate, random.nextInt(3) > 0),
+                    random.nextBoolean() ? "{'op':'abort'}" : "{'op':'comment','comment':''}"));
+            case OPEN_GATE -> clients.openGate(node, "gate" + gate++);
+            case LOCK -> assertLock(clients, node, pickNode(random, true));
+            case CONVERT -> convert(clients);
+            case IDLE -> Waiting.pause(IDLE_MS);
+            case COMPACT -> Stream.of(node, other).forEach(each -> cluster.command(each, server -> server.compact(database)));
+            case TRANSFER -> cluster.nodes.forEach(each -> cluster.command(each, server -> server.clustering().transferLeadership(database, address)));
+            case JOIN -> cluster.join(node);
+            case KICK -> dismiss(node, other);
+            case LEAVE -> dismiss(node, node);
+            case LISTEN -> cluster.command(node, server -> server.clustering().addListener(database, address));
+            case MOVE -> move(node, database);
+            case OUTVOTE -> outvote(node, database);
+            case START, RESTART -> {
+                node.kill(random.nextBoolean() ? 1 : random.nextDouble());
+                node.start();
+            }
+            case KILL -> node.kill(random.nextDouble());
+            case CRASH_AT_WRITE -> node.withDisk(disk -> disk.crashAfter(random.nextInt(1 << random.nextInt(6))));
+            case CRASH_AT_LIST -> crashAtList(random);
+            case OLD_FILE -> oldFiles.putBack(node, database, random);
+            case REVERT_DISK -> {
+                heal();
+                oldFiles.revertDisk(node, database, random);
+                heal();
+            }
+            case MESSAGE_FAULT -> network.inject(pick(List.of(SimulatedNetwork.Fault.values()), random), pick(MESSAGES, random), 1 << random.nextInt(5));
+            case DUPLICATE_RARE -> network.inject(SimulatedNetwork.Fault.DUPLICATE, "SNAPSHOT|ELECTION|members|\"(convert|answers)", STEPS);
+            case RELEASE -> {
+                for (int left = random.nextInt(network.heldCount() / 2 + 1); left > 0; left--) {
+                    network.release(random.nextInt(network.heldCount()));
+                }
+            }
+            case PARTITION -> network.isolate(node.name + other.name);
+            case CUT_LINK -> network.inject(SimulatedNetwork.Fault.DROP, "^" + node + ">.-" + other, Integer.MAX_VALUE);
+            case MISROUTE -> network.misroute(address, node.address(database));
+            case HEAL_NETWORK -> network.heal();
+            case ABSENCE -> changeMembersWithout(node, database, random);
+            case BARE_MAJORITY -> electByBareMajority(database, random);
+        }
+    }
+
+    /** Servers agree on locks only while they have the same first database. */
+    private void assertLock(Clients clients, Node holder, Node thief) {
+        if (cluster.databases.size() == 1 || cluster.dismissed.isEmpty() && cluster.harmed.isEmpty()) {
+            clients.assertLock(holder, thief);
+        }
+    }
+
+    private void convert(Clients clients) {
+        if (conversions.stream().allMatch(CompletableFuture::isDone)) {
+            version++;
+            cluster.nodes.forEach(node -> conversions.add(clients.convert(node, version)));
+        }
+    }
+
+    private void dismiss(Node asked, Node leaving) throws IOException {
+        for (String database : cluster.databases) {
+            StoredMember stored = leaving.stored(database);
+            if (stored != null) {
+                cluster.dismissed.add(stored.id());
+                cluster.command(asked, server -> server.clustering().remove(database, stored.id()));
+            }
+        }
+    }
+
+    /** Only once, because two members that move without a leader may never find each other. */
+    private void move(Node node, String database) throws IOException {
+        String address = node.address(database) + "2";
+        if (!hasMoved) {
+            hasMoved = true;
+            cluster.command(node, server -> server.clustering().changeAddress(database, address));
+        }
+    }
+
+    /** Reports what the comparison of contents would. */
+    private void outvote(Node node, String database) {
+        ClusterState state = node.state(database);
+        if (state != null && state.condition() == MemberCondition.MEMBER) {
+            cluster.harmed.add(state.serverId().toString());
+            cluster.command(node, server -> ((Clusters) server.clustering()).copies(database).discard("its contents differ"));
+        }
+    }
+
+    /** Crashes the sender or the recipient in the middle of the next change of members. */
+    private void crashAtList(Random random) {
+        boolean hitsSender = random.nextBoolean();
+        int writes = random.nextInt(3);
+        AtomicBoolean isArmed = new AtomicBoolean(true);
+        network.observe(line -> {
+            if (line.matches(".*members \\w+ to \\w+( listeners \\w+)? => SUCCESS.*") && isArmed.getAndSet(false)) {
+                cluster.nodes.get(line.charAt(hitsSender ? 0 : line.indexOf('-') + 1) - 'a').withDisk(disk -> disk.crashAfter(writes));
+            }
+        });
+    }
+
+    /** Keeps a node down while one server joins and another leaves, and then needs its vote. */
+    private void changeMembersWithout(Node absent, String database, Random random) throws IOException {
+        heal();
+        Node joining = pickNode(random, false);
+        absent.kill(1);
+        Node leaving = pickNode(random, true);
+        cluster.join(joining);
+        Waiting.pause(IDLE_MS);
+        dismiss(leaving, leaving);
+        Waiting.pause(IDLE_MS);
+        electByBareMajority(database, random);
+    }
+
+    /** Connects as few intact nodes as make a majority, and nothing else. Those that are down come first, because they know least. */
+    private void electByBareMajority(String database, Random random) throws IOException {
+        List<Node> candidates = new ArrayList<>(cluster.nodes);
+        Collections.shuffle(candidates, random);
+        candidates.sort(Comparator.comparing(Node::isUp));
+        List<Node> chosen = new ArrayList<>();
+        for (Node node : candidates) {
+            if (oldFiles.isIntact(node) && !cluster.isMajority(database, chosen)) {
+                chosen.add(node);
+            }
+        }
+        network.heal();
+        network.isolate(chosen.stream().map(node -> node.name).collect(Collectors.joining()));
+        cluster.await(() -> {
+            for (Node node : chosen) {
+                node.start();
+                ClusterState state = node.state(database);
+                if (state != null && state.member().role().equals("leader") && state.member().committed() == state.member().last()) {
+                    return null;
+                }
+            }
+            return cluster.isMajority(database, chosen) ? "ELECTION: " + chosen + " are a majority of " + database + ", and have no leader" : null;
+        });
+    }
+
+    private void heal() throws IOException {
+        cluster.trace.add("-- heal");
+        network.heal();
+        for (String database : cluster.databases) {
+            cluster.await(() -> {
+                revive();
+                return cluster.unsettled(database);
+            });
+        }
+    }
+
+    private void revive() throws IOException {
+        for (Node node : cluster.nodes) {
+            node.start();
+        }
+        oldFiles.undoIfHopeless();
+    }
+
+    /** Delivers all held messages to a healthy cluster, and expects an answer to every client of a member. */
+    private void finish() throws IOException {
+        heal();
+        while (network.heldCount() > 0) {
+            network.release(0);
+        }
+        for (String database : cluster.databases) {
+            for (int number = 0; number <= gate; number++) {
+                String name = "gate" + number;
+                cluster.await(() -> {
+                    revive();
+                    Node leader = cluster.leader(database);
+                    boolean isOpen = leader != null && cluster.clients(database).openGate(leader, name)
+                            .completeOnTimeout(Clients.Outcome.UNKNOWN, IDLE_MS, TimeUnit.MILLISECONDS).join() == Clients.Outcome.ACKNOWLEDGED;
+                    return isOpen ? null : "RECOVERY: " + database + " takes no write";
+                });
+            }
+            cluster.await(() -> {
+                revive();
+                return cluster.nodes.stream().filter(cluster.clients(database)::isWaitingOn).map(node -> node.state(database))
+                        .filter(state -> state != null && !cluster.dismissed.contains(state.serverId().toString()))
+                        .map(state -> "REPLIES: a client of " + state.address() + " gets no answer")
+                        .findFirst().orElse(null);
+            });
+        }
+        heal();
+        for (Node node : cluster.nodes) {
+            cluster.await(node::unfinishedClose);
+        }
+    }
+}

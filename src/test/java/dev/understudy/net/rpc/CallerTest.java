@@ -66,13 +66,15 @@ class CallerTest {
     void bothVersionsAreAnsweredOnOnePort(String way) throws IOException {
         Address address = way.equals("unix") ? new Address("unix:member.raft") : tcp;
         Credentials credentials = way.equals("tls") ? SECRET : null;
+        hasSlowCall.complete(null);
         GrpcCaller first = new GrpcCaller(address, directory, credentials);
         try (Port _ = open(address, credentials); Caller caller = new Caller(address, directory, credentials)) {
             Waiting.until("gRPC has loaded, which can outlast the limit of a call", () -> Arrays.equals(WORD, first.call(Call.MESSAGE, WORD)));
             for (int length : new int[] {0, 1, 65_536, 65_537, 3_000_000}) {
                 byte[] request = new byte[length];
                 IntStream.range(0, length).forEach(i -> request[i] = (byte) (i % 251));
-                for (Call call : List.of(Call.APPEND, Call.MESSAGE, Call.CLUSTER)) {
+                // Only a snapshot may take as long as TLS needs for megabytes on a busy machine.
+                for (Call call : length > 1_000_000 ? List.of(Call.SNAPSHOT) : List.of(Call.APPEND, Call.MESSAGE, Call.CLUSTER)) {
                     assertArrayEquals(request, caller.call(call, request));
                     assertArrayEquals(request, first.call(call, request));
                 }

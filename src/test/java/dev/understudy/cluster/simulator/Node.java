@@ -10,6 +10,7 @@ import dev.understudy.store.disk.FaultyDisk;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -30,6 +31,8 @@ import java.util.function.Consumer;
  * Only the schedule's thread starts and stops it.
  */
 final class Node {
+
+    private static final int CONNECT_LIMIT_ATTEMPTS = 3;
 
     final String name;
 
@@ -167,8 +170,23 @@ final class Node {
         }
     }
 
-    /** Any thread may call. */
+    /** Any thread may call. A conversion closes a connection that is not aware of such changes yet, so that is tried again. */
     JsonRpcClient connect() throws IOException {
+        for (int attempt = 0; attempt < CONNECT_LIMIT_ATTEMPTS; attempt++) {
+            JsonRpcClient client = open();
+            try {
+                if (client.replyUnlessClosed(client.request("set_db_change_aware", Json.of("[true]"))) != null) {
+                    return client;
+                }
+            } catch (UncheckedIOException closed) {
+                trace.add("-- " + name + " has closed a new connection");
+            }
+            client.close();
+        }
+        throw new ConnectException(name + " closes its connections");
+    }
+
+    private JsonRpcClient open() throws IOException {
         Run now = run;
         if (now == null) {
             throw new ConnectException(name + " is down");
@@ -178,7 +196,6 @@ final class Node {
         if (run != now) {
             client.close();
         }
-        client.request("set_db_change_aware", Json.of("[true]"));
         return client;
     }
 

@@ -53,14 +53,24 @@ public final class Round {
      * @param random decides when the fault comes
      */
     public static Outcome play(Pair pair, Fault fault, int number, Random random) throws IOException {
-        pair.awaitReady();
-        Contents.clear(pair.active());
+        try {
+            prepare(pair);
+        } catch (IOException refused) {
+            // On a busy machine the active server may lose its lease for a moment, or its role.
+            pair.findActive();
+            prepare(pair);
+        }
         Round round = new Round(pair, fault, number, random);
         try (Writers _ = round.writers) {
             round.writers.start();
             round.harm();
         }
         return round.settle();
+    }
+
+    private static void prepare(Pair pair) throws IOException {
+        pair.awaitReady();
+        Contents.clear(pair.active());
     }
 
     private void harm() throws IOException {

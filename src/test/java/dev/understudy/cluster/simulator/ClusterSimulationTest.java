@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.understudy.support.Program;
 import dev.understudy.support.Seed;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,8 @@ class ClusterSimulationTest {
 
     @Test
     void noScheduleViolatesACheck() {
-        Program.Outcome outcome = Program.of("src/test/bin/simulate-cluster", Long.toString(Seed.of(getClass())), STARTING_SECONDS, "6")
+        String script = Path.of("src/test/bin/simulate-cluster").toAbsolutePath().toString();
+        Program.Outcome outcome = Program.of(script, Long.toString(Seed.of(getClass())), STARTING_SECONDS, "6")
                 .limit(Duration.ofMinutes(10)).run();
         System.out.print(outcome.out());
         assertEquals(0, outcome.status(), outcome::toString);

@@ -17,8 +17,11 @@ public final class ControllerRequests {
             "HA_Chassis", "HA_Chassis_Group", "Learned_Route", "Logical_Flow", "Port_Binding", "SB_Global", "SSL");
     private static final List<String> BY_DATAPATH = List.of("Advertised_MAC_Binding", "Advertised_Route", "ECMP_Nexthop", "IP_Multicast", "MAC_Binding",
             "Multicast_Group", "Port_Binding");
+    private static final List<String> EMPTY_AT_FIRST = List.of("Controller_Event", "DNS", "IGMP_Group", "IP_Multicast", "Logical_Flow", "MAC_Binding",
+            "Multicast_Group");
 
     private final JsonNode tables;
+    private final boolean isRecent;
 
     /**
      * What a hypervisor knows of itself.
@@ -31,14 +34,37 @@ public final class ControllerRequests {
     /** @param schema the southbound schema, which also tells the version of OVN */
     public ControllerRequests(JsonNode schema) {
         tables = schema.get("tables");
+        // The two versions that are compared, 23.03 and 26.03, differ in this table.
+        isRecent = tables.has("Learned_Route");
+    }
+
+    /**
+     * The requests of a cold start with bound ports: one monitor_cond_since and two monitor_cond_change, each sent after the reply to the last. The first
+     * returns the controller's chassis, the second its ports, and the third the contents of their datapaths.
+     */
+    public List<String> coldStart(Chassis chassis) {
+        Map<String, List<String>> first = new TreeMap<>();
+        EMPTY_AT_FIRST.forEach(table -> first.put(table, List.of("false")));
+        if (isRecent) {
+            first.put("FDB", List.of("false"));
+        }
+        List.of("Chassis_Private", "Logical_DP_Group").forEach(table -> first.put(table, List.of("true")));
+        first.put("Port_Binding",
+                Stream.of("patch", "chassisredirect", "external", "l2gateway", "l3gateway").map(type -> "['type','==','" + type + "']").toList());
+
+        Map<String, List<String>> second = conditions(new Chassis(chassis.name(), chassis.uuid(), chassis.ports(), List.of()));
+        BY_DATAPATH.stream().filter(tables::has).forEach(table -> second.putIfAbsent(table, List.of("false")));
+        if (isRecent) {
+            // This version requests a port by name only until it has the port's row.
+            chassis.ports().forEach(port -> second.get("Port_Binding").add("['logical_port','==','" + port + "']"));
+        }
+        return List.of(monitor(first), change(first, second), change(second, conditions(chassis)));
     }
 
     /** The clauses of each table that has a condition, with single quotes. */
     public Map<String, List<String>> conditions(Chassis chassis) {
         Map<String, List<String>> clauses = new TreeMap<>();
         BiConsumer<String, String> add = (table, clause) -> clauses.computeIfAbsent(table, any -> new ArrayList<>()).add(clause);
-        // The two versions that are compared, 23.03 and 26.03, differ in this table.
-        boolean isRecent = tables.has("Learned_Route");
         for (JsonNode datapath : chassis.datapaths()) {
             String uuid = "['uuid','" + datapath.get("_uuid").get(1).asText() + "']";
             BY_DATAPATH.forEach(table -> add.accept(table, "['datapath','=='," + uuid + "]"));
@@ -76,7 +102,8 @@ public final class ControllerRequests {
 
     /** The requests of monitor_cond_change: those of the tables whose conditions differ. */
     String change(Map<String, List<String>> before, Map<String, List<String>> after) {
-        return object(after.keySet().stream().filter(table -> !after.get(table).equals(before.get(table))), table -> where(after.get(table)));
+        return object(after.keySet().stream().filter(table -> !after.get(table).equals(before.getOrDefault(table, List.of("true")))),
+                table -> where(after.get(table)));
     }
 
     /** The requests of Neutron's metadata agent, which watches every port. */

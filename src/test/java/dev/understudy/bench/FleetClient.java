@@ -24,6 +24,9 @@ final class FleetClient {
     private FleetLink link;
     private MessageHeads heads;
     private String lastId = NO_ID;
+    /** The requests of {@link ControllerRequests#coldStart}, until all are answered. A client that loses its connection before then repeats them all. */
+    private List<String> coldStart = List.of();
+    private int coldStartStep;
     private boolean isCurrent;
     private int unanswered;
     private int serial;
@@ -54,6 +57,10 @@ final class FleetClient {
         lastId = id;
     }
 
+    void startCold(List<String> steps) {
+        coldStart = steps;
+    }
+
     void record() {
         streams = new ArrayList<>();
     }
@@ -78,7 +85,9 @@ final class FleetClient {
         }
         call("get_schema", "['_Server']");
         call("monitor_cond", "['_Server',['monid','_Server'],{'Database':[{'columns':['name','model','connected','leader','schema','cid','index']}]}]");
-        call("monitor_cond_since", "['OVN_Southbound'," + MONITOR + "," + requests() + ",'" + lastId + "']");
+        coldStartStep = 0;
+        String first = coldStart.isEmpty() ? requests() : coldStart.getFirst();
+        call("monitor_cond_since", "['OVN_Southbound'," + MONITOR + "," + first + ",'" + (coldStart.isEmpty() ? lastId : NO_ID) + "']");
     }
 
     void disconnect() {
@@ -143,10 +152,22 @@ final class FleetClient {
         }
         Matcher reply = MONITOR_REPLY.matcher(head);
         if (!isCurrent && reply.find()) {
-            isCurrent = true;
             lastId = reply.group(2);
-            fleet.becameCurrent(this, reply.group(1).equals("true"));
             call("set_db_change_aware", "[true]");
+            advance(reply.group(1).equals("true"));
+        } else if (!isCurrent && coldStartStep > 0 && unanswered == 0) {
+            advance(false);
+        }
+    }
+
+    /** Call it on the reply to a monitor request. The rows of a condition change arrive before its reply. */
+    private void advance(boolean hasResumed) throws IOException {
+        if (++coldStartStep < coldStart.size()) {
+            changeConditions(coldStart.get(coldStartStep));
+        } else {
+            coldStart = List.of();
+            isCurrent = true;
+            fleet.becameCurrent(this, hasResumed);
         }
     }
 }

@@ -60,14 +60,18 @@ final class FleetSite {
     }
 
     private Map<String, List<String>> conditions(int hypervisor) {
-        return requests.conditions(new ControllerRequests.Chassis(FleetCloud.chassisName(hypervisor), FleetCloud.chassis(hypervisor).toString(),
-                ports.get(hypervisor), tenants.get(hypervisor).stream().map(FleetCloud::datapathNames).flatMap(List::stream).map(datapaths::get).toList()));
+        return requests.conditions(chassis(hypervisor));
+    }
+
+    private ControllerRequests.Chassis chassis(int hypervisor) {
+        return new ControllerRequests.Chassis(FleetCloud.chassisName(hypervisor), FleetCloud.chassis(hypervisor).toString(),
+                ports.get(hypervisor), tenants.get(hypervisor).stream().map(FleetCloud::datapathNames).flatMap(List::stream).map(datapaths::get).toList());
     }
 
     /**
      * Adds the ovn-controller of each hypervisor up to a number. The first few are checked, and so download everything.
      *
-     * @param id the transaction from which the others resume
+     * @param id the transaction from which the others resume; {@link FleetClient#NO_ID} for a cold start
      * @param monitorAllEvery each so-manyth has {@code ovn-monitor-all}; 0 for none
      */
     void addControllers(int upTo, String id, int monitorAllEvery) {
@@ -83,6 +87,9 @@ final class FleetSite {
                 }
                 return text[0];
             });
+            if (!seesAll && (i < CHECKED || id.equals(FleetClient.NO_ID))) {
+                client.startCold(requests.coldStart(chassis(hypervisor)));
+            }
             controllers.add(client);
             add(client, id, i < CHECKED);
         }

@@ -99,6 +99,9 @@ record FleetWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model
             fleet.settle();
             result.accept(Row.ECHO, echo.longestSeconds());
         }
+        if (tally.refusal != null) {
+            throw new IOException("the server answered " + tally.refusal);
+        }
         result.accept(Row.DOWNLOAD, (server.cpuMicros() - cpuMicros) / 1e6 / (tally.bytes / 1e9));
         result.accept(Row.SIZE, tally.bytes / 1e6 / downloads);
         result.accept(Row.LAST, tally.untilCurrent.micros(1) / 1e6);

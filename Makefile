@@ -18,6 +18,7 @@ help:
 	@echo "make lint   check the Java sources with the compiler's warnings and Error Prone"
 	@echo "make test-all  test, lint and test-long, as CI runs them"
 	@echo "make soak MINUTES=60  run the random tests with fresh seeds"
+	@echo "make overload SEED=1 MINUTES=20  run badly behaved clients against a standalone server, a pair, a cluster and a relay with small heaps"
 	@echo "make test-packages  as root: build the packages, then install and use them as the manual says, on machines of their own with a real systemd"
 	@echo "make test-newest  the tests that compare with Open vSwitch, and some with OVN, beside the newest version that Debian has"
 	@echo "make test-pacemaker  as root: the tests with real Pacemaker clusters, which take a quarter of an hour"
@@ -80,6 +81,11 @@ soak: build
 	@src/test/bin/install-packages pacemaker
 	$(MAKE) $(LONG_TESTS_NEED)
 	@exec $(WITH_SIGNALS) src/test/bin/soak $(if $(filter file,$(origin MINUTES)),60,$(MINUTES))
+
+# Each of the four deployments gets a quarter of the time.
+overload: build
+	$(WITH_SIGNALS) $(MVN) -B test -DforkCount=1 -Dserver.jvm.options= -Dtest=BadClientsTest -Dseed=$(SEED) \
+		-Dunderstudy.overload.seconds=$$((15 * $(if $(filter file,$(origin MINUTES)),20,$(MINUTES))))
 
 test-packages: tools
 	@src/test/bin/install-packages packages
@@ -220,4 +226,4 @@ simulate-cluster: build
 simulate-reverts: build
 	@exec src/test/bin/simulate-reverts
 
-.PHONY: help run test test-long lint test-all soak test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools
+.PHONY: help run test test-long lint test-all soak overload test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools

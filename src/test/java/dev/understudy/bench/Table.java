@@ -10,6 +10,9 @@ import java.util.stream.IntStream;
 
 /** All values of a run, and their table in Markdown. */
 final class Table {
+    /** The value of a time or a size that could not be measured because the server exited or stalled. */
+    static final double FAILED = Double.POSITIVE_INFINITY;
+
     private final Map<Figure, Map<String, List<Double>>> values = new LinkedHashMap<>();
 
     /** Adds a row to the table, so that it shows even if nothing comes of it. */
@@ -32,8 +35,9 @@ final class Table {
             double goal = figure.goalGiven(peer);
             text.append("| ").append(figure.work()).append(" | ").append(figure.what()).append(", ").append(figure.unit())
                     .append(" | ").append(cell(figure, byServer.get(ServerKind.PEER))).append(" | ").append(cell(figure, byServer.get(ServerKind.OURS)))
-                    .append(" | ").append(number(ours / peer)).append(spread(figure, byServer.get(ServerKind.OURS), byServer.get(ServerKind.PEER)))
-                    .append(" | ").append(Double.isNaN(goal) ? "" : number(goal))
+                    .append(" | ").append(Double.isFinite(peer) && Double.isFinite(ours / peer) ? number(ours / peer) : "")
+                    .append(spread(figure, byServer.get(ServerKind.OURS), byServer.get(ServerKind.PEER)))
+                    .append(" | ").append(Double.isFinite(goal) ? number(goal) : "")
                     .append(" | ").append(verdict(figure, ours, goal)).append(" |\n");
         });
         return text.toString();
@@ -50,7 +54,7 @@ final class Table {
         if (Double.isNaN(ours) || Double.isNaN(goal)) {
             return "";
         }
-        return figure.reaches(ours, goal) ? "yes" : "no";
+        return ours != FAILED && figure.reaches(ours, goal) ? "yes" : "no";
     }
 
     private static double summary(Figure figure, List<Double> rounds) {
@@ -86,7 +90,7 @@ final class Table {
     /** Three significant digits. */
     private static String number(double value) {
         if (Double.isNaN(value) || Double.isInfinite(value)) {
-            return "";
+            return value == FAILED ? "failed" : "";
         }
         if (value == 0) {
             return "0";

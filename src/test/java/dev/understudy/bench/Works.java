@@ -31,6 +31,7 @@ final class Works {
                 new RestartWork("restart200", "start on 540,000 flows, 200 MB", flows(FLOWS_200_MB)),
                 new CompactionWork("compaction37", flows(FLOWS_37_MB)),
                 new CompactionWork("compaction200", flows(FLOWS_200_MB)),
+                new FloodWork(),
                 new MillionWork(),
                 new CommandWork(),
                 new HealthWork("health", 1_000, flows(FLOWS_1_MB)));

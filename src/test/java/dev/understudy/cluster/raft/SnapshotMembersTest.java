@@ -172,7 +172,9 @@ class SnapshotMembersTest {
                 .addEntries(entry).setServerRequest(RaftRpcRequestProto.newBuilder().setRequestorId(ByteString.copyFromUtf8(leader.id))
                         .setReplyId(ByteString.copyFromUtf8(server.id)).setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(server.settings.group()))).build();
         try (Caller caller = new Caller(new Address(server.settings.address()), server.settings.runDirectory(), null)) {
-            assertEquals(entry.getIndex(), AppendEntriesReplyProto.parseFrom(caller.call(Call.APPEND, request.toByteArray())).getMatchIndex());
+            // A member refuses entries until the installation of its snapshot has ended.
+            Waiting.until("the entry is accepted",
+                    () -> AppendEntriesReplyProto.parseFrom(caller.call(Call.APPEND, request.toByteArray())).getMatchIndex() == entry.getIndex());
         }
     }
 

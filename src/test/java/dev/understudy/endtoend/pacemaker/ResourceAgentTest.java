@@ -1,7 +1,6 @@
 package dev.understudy.endtoend.pacemaker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.pair.Ports;
@@ -224,11 +223,15 @@ class ResourceAgentTest {
             program("crm_attribute", "echo unset");
             program("ovs-appctl", "echo active n1 n1 n2");
             parameters.put("CRM_meta_interval", "2000");
-            assertEquals(new Outcome(8, ""), run("monitor"));
-            variables.put("UNDERSTUDY_JAVA", "/nowhere");
-            Files.setLastModifiedTime(directory.resolve("understudy-server/told"), FileTime.from(Instant.now().plus(Duration.ofHours(1))));
-            assertEquals(new Outcome(8, ""), run("monitor"));
-            assertFalse(Files.exists(directory.resolve("log")) && Files.readString(directory.resolve("log")).contains("/nowhere"));
+            // The start publishes scores in the background, which may make one ranking new again.
+            Waiting.until("a repeated monitor starts no JVM", () -> {
+                variables.remove("UNDERSTUDY_JAVA");
+                assertEquals(new Outcome(8, ""), run("monitor"));
+                variables.put("UNDERSTUDY_JAVA", "/nowhere");
+                Files.writeString(directory.resolve("log"), "");
+                assertEquals(8, run("monitor").status());
+                return !Files.readString(directory.resolve("log")).contains("/nowhere");
+            });
             program("ovs-appctl", "echo active n1 n1");
             assertEquals(8, run("monitor").status());
             assertTrue(Files.readString(directory.resolve("log")).contains("/nowhere is not a Java 25"));

@@ -71,11 +71,14 @@ public final class VotingPair extends Pair {
         swap();
     }
 
-    /** On a busy machine they may have changed roles by themselves since the last fault. */
+    /** On a busy machine they may have changed roles by themselves since the last fault, and the backup may be out of sync for a moment. */
     @Override
     public void switchOver() throws IOException {
-        findActive();
-        active().control("understudy/switchover", database().name());
+        Waiting.until(LIMIT, () -> {
+            findActive();
+            active().control("understudy/switchover", database().name());
+            return true;
+        }, () -> "every switchover is refused: " + this);
         swap();
     }
 

@@ -233,6 +233,8 @@ cluster="$cluster -XX:CompileCommand=CompileThresholdScaling,sun.security.provid
 shared_heap_percent=35
 own_heap_percent=70
 young="-XX:NewSize=21m -XX:MaxNewSize=64m"
+# The databases and the memory budget fill up to four fifths of the heap, and must fit into the old generation.
+young_share=-XX:NewRatio=4
 
 # Whether this process's own control group has a memory limit. A container may see its group as the root.
 has_memory_limit() {
@@ -258,7 +260,7 @@ limit_heap() {
     if [ "${UNDERSTUDY_OWN_CGROUP:-}" = yes ] && has_memory_limit; then percent=$own_heap_percent; fi
     server="$server -XX:MaxRAMPercentage=$percent"
     # Pauses, and the memory that garbage passes through, shall not grow with the database. Of a heap that the user has made small this would take too much.
-    case ${UNDERSTUDY_JVM_OPTIONS:-} in *-Xm* | *Size=* | *RAM*) ;; *) server="$server $young" ;; esac
+    case ${UNDERSTUDY_JVM_OPTIONS:-} in *-Xm* | *Size=* | *RAM*) server="$server $young_share" ;; *) server="$server $young" ;; esac
 }
 
 # From this size of a database file on, a full collection by Serial would stop the server for long enough to cause a failover.
@@ -274,7 +276,7 @@ choose_collector() {
     server="$server -XX:-UseSerialGC -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -Dunderstudy.g1=true"
     # G1 would mark without a rest in a heap that is kept as tight as Serial's. The free part is not resident.
     server="$server -XX:MinHeapFreeRatio=60 -XX:MaxHeapFreeRatio=70 -XX:InitiatingHeapOccupancyPercent=70"
-    young="-XX:NewSize=128m -XX:MaxNewSize=128m"
+    young="-XX:NewSize=128m -XX:MaxNewSize=128m" young_share=
 }
 
 # A witness: its heap holds next to nothing, and what it does it does in a moment. With -Xms8m the JVM does not start, as the package's archive has no room then.

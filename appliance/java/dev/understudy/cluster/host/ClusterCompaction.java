@@ -3,6 +3,7 @@ package dev.understudy.cluster.host;
 import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberSupervisor;
 import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.Footprint;
 import dev.understudy.data.monitor.History;
 import dev.understudy.serve.transact.CommitListener;
 import dev.understudy.serve.transact.Journal;
@@ -50,8 +51,9 @@ final class ClusterCompaction {
      * @param position the position after it
      * @param changes what it changed
      * @param bytes how long it is
+     * @param retainedBytes the memory of the earlier versions of its rows
      */
-    private record Passed(long term, long index, Position position, List<Changes> changes, long bytes) {
+    private record Passed(long term, long index, Position position, List<Changes> changes, long bytes, long retainedBytes) {
         /** One without any counts as one, so that those do not pile up. */
         int transactions() {
             return Math.max(1, changes.size());
@@ -68,6 +70,7 @@ final class ClusterCompaction {
     private Passed start;
     private EphemeralColumns ephemeral;
     private long keptBytes;
+    private long retainedBytes;
     private int keptTransactions;
     private List<Changes> changes = new ArrayList<>();
     private long entryBytes;
@@ -102,10 +105,11 @@ final class ClusterCompaction {
         ephemeral = columns;
         kept.clear();
         keptBytes = 0;
+        retainedBytes = 0;
         keptTransactions = 0;
         growth.forgetEntries();
         changes = new ArrayList<>();
-        start = new Passed(term, index, position, List.of(), 0);
+        start = new Passed(term, index, position, List.of(), 0, 0);
     }
 
     /** Notes what a database is told, and tells it. */
@@ -137,14 +141,17 @@ final class ClusterCompaction {
 
     /** All is done that an entry said. */
     void passed(long term, long index, Position position) {
-        kept.addLast(new Passed(term, index, position, changes, entryBytes));
+        kept.addLast(new Passed(term, index, position, changes, entryBytes, changes.stream().mapToLong(Footprint::retainedBy).sum()));
+        retainedBytes += kept.getLast().retainedBytes();
         keptBytes += entryBytes;
         keptTransactions += kept.getLast().transactions();
         changes = new ArrayList<>();
         entryBytes = 0;
-        while (keptTransactions - kept.getFirst().transactions() >= KEPT_LIMIT_TRANSACTIONS || keptBytes > KEPT_LIMIT_BYTES && kept.size() > 1) {
+        while (keptTransactions - kept.getFirst().transactions() >= KEPT_LIMIT_TRANSACTIONS
+                || (keptBytes > KEPT_LIMIT_BYTES || retainedBytes > writer.budget().partMinBytes()) && kept.size() > 1) {
             start = kept.removeFirst();
             keptBytes -= start.bytes();
+            retainedBytes -= start.retainedBytes();
             keptTransactions -= start.transactions();
             growth.addReplaceableEntry(start.transactions());
         }

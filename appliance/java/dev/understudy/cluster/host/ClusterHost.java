@@ -134,7 +134,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     }
 
     private void install(Database database, UuidAtom id) {
-        ServedDatabase next = new ServedDatabase(database.schema(), new History(id, database::atomCount));
+        ServedDatabase next = new ServedDatabase(database.schema(), new History(id, database::atomCount), execution.budget());
         ClusteredModel.Parts parts = new ClusteredModel.Parts(self, supervisor, membership, availability, contacts, outgoing, conversion, compaction);
         next.serve(new ClusteredModel(database, parts, copy.new OwnJournal(means.namesClients()), compaction.before(next), execution));
         writer.serve(next);

@@ -1,5 +1,6 @@
 package dev.understudy.cluster.host;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.Transactor;
@@ -25,6 +26,10 @@ final class ClusterWriter {
     /** @param next has its model already */
     void serve(ServedDatabase next) {
         served = next;
+    }
+
+    MemoryBudget budget() {
+        return means.budget();
     }
 
     ServedDatabase served() {

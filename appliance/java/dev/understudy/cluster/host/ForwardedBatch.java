@@ -13,7 +13,7 @@ import dev.understudy.data.json.JsonReader;
 record ForwardedBatch(String from, String origin, long term, JsonReader transactions) {
     /**
      * The origin of a transaction travels among its client's locks, behind this mark, because earlier releases accept no further member. No lock can have such
-     * a name.
+     * a name. Its number is the same for all transactions of a connection, so that they share their turns.
      */
     static final String ORIGIN_MARK = "=";
     /** The second member of a message whose sender understands {@link #REPEAT}. */

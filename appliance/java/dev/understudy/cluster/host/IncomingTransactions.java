@@ -1,15 +1,22 @@
 package dev.understudy.cluster.host;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.Use;
 import dev.understudy.cluster.raft.Entry;
 import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberSupervisor;
 import dev.understudy.data.engine.AccessControl;
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.OperationSurvey;
 import dev.understudy.data.engine.RoleBasedAccess;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.WireLimits;
 import dev.understudy.serve.transact.MessageId;
 import dev.understudy.serve.transact.PendingTransaction;
 import java.util.Arrays;
@@ -38,17 +45,34 @@ final class IncomingTransactions {
         ClusterLocks.Verdict judge(String origin, long number, String lock);
     }
 
+    /** The open transactions of one connection to another member. */
+    private record Lane(long number, Account account) {}
+
     /** One start of one member. */
     private static final class Origin {
         private final String member;
         private final boolean repeats;
         private final Map<Long, PendingTransaction> open = new HashMap<>();
+        private final Map<Long, Lane> lanes = new HashMap<>();
         private long last;
         private int unreported;
 
         Origin(String member, boolean repeats) {
             this.member = member;
             this.repeats = repeats;
+        }
+
+        /** Returns the transaction if it was open. */
+        PendingTransaction close(long serial) {
+            PendingTransaction transaction = open.remove(serial);
+            if (transaction != null) {
+                Lane lane = ((Client) transaction.client()).lane;
+                lane.account().add(Use.REQUESTS, -transaction.heldBytes());
+                if (lane.account().bytes() == 0) {
+                    lanes.remove(lane.number());
+                }
+            }
+            return transaction;
         }
     }
 
@@ -64,12 +88,14 @@ final class IncomingTransactions {
         private final Origin origin;
         private final String name;
         private final long serial;
+        private final Lane lane;
         private final PendingTransaction.Identity identity;
         /** Whether the transaction has blocked, so that the client may hold other locks by now. */
         private volatile boolean hasWaited;
         private volatile boolean mustRepeat;
 
-        private Client(Origin origin, String name, long serial, PendingTransaction.Identity identity) {
+        private Client(Origin origin, String name, long serial, PendingTransaction.Identity identity, Lane lane) {
+            this.lane = lane;
             this.origin = origin;
             this.name = name;
             this.serial = serial;
@@ -117,7 +143,7 @@ final class IncomingTransactions {
             byte[] message = mustRepeat ? ForwardedBatch.REPEAT : Arrays.copyOfRange(text, from, to);
             boolean isInLog = transaction.fate() == PendingTransaction.Fate.CHANGED;
             writer.run(() -> {
-                origin.open.remove(serial);
+                origin.close(serial);
                 if (!isInLog) {
                     send(origin, serial, message, progress.leading());
                 }
@@ -138,10 +164,15 @@ final class IncomingTransactions {
         public void outcomeUnknown(PendingTransaction transaction) {}
 
         @Override
-        public void stopReading() {}
+        public Object lane() {
+            return lane;
+        }
 
+        /** A transaction that was queued in an earlier term must not run in this one, because its member sends it again. */
         @Override
-        public void goOnReading() {}
+        public boolean isGone() {
+            return !origin.open.containsKey(serial);
+        }
     }
 
     /** Tells a member what became of a transaction, until it has heard that or another term has begun, in which it asks again. */
@@ -194,14 +225,25 @@ final class IncomingTransactions {
             all.nextElement();
             if (serial > origin.last) {
                 origin.last = serial;
-                MessageId id = new MessageId(request.text(), request.idFrom(), request.idTo());
-                Client client = new Client(origin, name, serial, identity);
-                PendingTransaction transaction = new PendingTransaction(client, writer.served(), request, id, startNs);
-                identity.locks().keySet().stream().filter(lock -> lock.startsWith(ForwardedBatch.ORIGIN_MARK))
-                        .forEach(lock -> transaction.setOrigin(lock.substring(ForwardedBatch.ORIGIN_MARK.length())));
-                origin.open.put(serial, transaction);
-                writer.served().model().transact(transaction, null);
+                submit(origin, name, identity, request, startNs);
             }
+        }
+    }
+
+    private void submit(Origin origin, String name, PendingTransaction.Identity identity, JsonRpcMessage request, long startNs) {
+        MemoryBudget budget = writer.budget();
+        Optional<String> mark = identity.locks().keySet().stream().filter(lock -> lock.startsWith(ForwardedBatch.ORIGIN_MARK)).findFirst();
+        Lane lane = origin.lanes.computeIfAbsent(mark.map(identity.locks()::get).orElse(0L), number -> new Lane(number, budget.open()));
+        MessageId id = new MessageId(request.text(), request.idFrom(), request.idTo());
+        PendingTransaction transaction = new PendingTransaction(new Client(origin, name, origin.last, identity, lane), writer.served(), request, id, startNs);
+        mark.ifPresent(lock -> transaction.setOrigin(lock.substring(ForwardedBatch.ORIGIN_MARK.length())));
+        origin.open.put(origin.last, transaction);
+        lane.account().add(Use.REQUESTS, transaction.heldBytes());
+        // This server cannot disconnect the client. Its member limits all of its transactions but those that block.
+        if (budget.spareBytes() < 0 && lane.account().bytes() > WireLimits.THROTTLED_BYTES && OperationSurvey.mayBlock(request.params())) {
+            transaction.refuse(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the leader has too little memory for more waiting transactions"));
+        } else {
+            writer.served().model().transact(transaction, null);
         }
     }
 
@@ -228,7 +270,7 @@ final class IncomingTransactions {
         which.nextElement();
         Origin origin = origins.get(which.readString());
         which.nextElement();
-        PendingTransaction transaction = origin == null ? null : origin.open.remove(which.readLong());
+        PendingTransaction transaction = origin == null ? null : origin.close(which.readLong());
         if (transaction != null) {
             writer.served().model().cancel(transaction, null);
         }
@@ -242,7 +284,7 @@ final class IncomingTransactions {
 
     private void cancelAll(Origin origin) {
         List<PendingTransaction> open = List.copyOf(origin.open.values());
-        origin.open.clear();
+        List.copyOf(origin.open.keySet()).forEach(origin::close);
         open.forEach(transaction -> writer.served().model().cancel(transaction, null));
     }
 }

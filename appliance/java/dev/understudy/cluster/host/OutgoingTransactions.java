@@ -7,8 +7,6 @@ import dev.understudy.cluster.raft.MemberSupervisor;
 import dev.understudy.data.engine.OperationSurvey;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
-import dev.understudy.data.schema.ErrorTag;
-import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.PendingTransaction;
 import dev.understudy.serve.transact.RandomUuids;
@@ -62,12 +60,8 @@ final class OutgoingTransactions implements Execution.Elsewhere {
             // It was still queued when this server lost the lead. Its own member sends it to the next leader; a second sender would have it applied twice.
             return;
         }
-        if (pending.hasRoomFor(transaction)) {
-            add(transaction);
-            send();
-        } else {
-            transaction.refuse(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "too many transactions wait for the leader of the cluster"));
-        }
+        add(transaction);
+        send();
     }
 
     private void add(PendingTransaction transaction) {
@@ -216,7 +210,7 @@ final class OutgoingTransactions implements Execution.Elsewhere {
         }
         message.beginObject();
         identity.locks().forEach((lock, number) -> message.name(lock).value(number.longValue()));
-        message.name(ForwardedBatch.ORIGIN_MARK + transaction.origin()).value(0);
+        message.name(ForwardedBatch.ORIGIN_MARK + transaction.origin()).value(System.identityHashCode(transaction.client().lane()));
         message.endObject().raw(transaction.request().text()).endArray();
     }
 }

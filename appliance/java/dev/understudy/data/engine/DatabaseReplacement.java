@@ -2,6 +2,7 @@ package dev.understudy.data.engine;
 
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.DatumVersions;
 import dev.understudy.data.value.UuidAtom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,11 +66,8 @@ public final class DatabaseReplacement {
         Datum[] columns = row.copyColumns();
         boolean alike = true;
         for (int i = 0; i < columns.length; i++) {
-            if (columns[i].equals(old.get(i))) {
-                columns[i] = old.get(i);
-            } else {
-                alike = false;
-            }
+            columns[i] = DatumVersions.share(old.get(i), columns[i]);
+            alike &= columns[i] == old.get(i);
         }
         Row now = alike ? old : new Row(row.uuid(), row.versionHigh(), row.versionLow(), columns);
         table.put(slot, now);

@@ -4,6 +4,7 @@ import dev.understudy.data.engine.Operation.Kind;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.OvsdbException;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -14,6 +15,27 @@ public final class OperationSurvey {
     /** Whether all operations only read, and do so at once. */
     public static boolean onlyReads(JsonReader reader) {
         return Operation.allAre(kind -> kind == Kind.SELECT || kind == Kind.COMMENT || kind == Kind.ASSERT, reader);
+    }
+
+    /** Whether there is a "wait" that does not time out at once. */
+    public static boolean mayBlock(JsonReader reader) {
+        Operation operation = new Operation(reader);
+        reader.beginArray();
+        reader.nextElement();
+        reader.skipValue();
+        try {
+            for (int number = 1; reader.nextElement(); number++) {
+                operation.read(number);
+                if (operation.kind() == Kind.WAIT
+                        && !(operation.find(Operation.Member.TIMEOUT, JsonToken.NUMBER) && reader.readNumber() && reader.longValue() == 0)) {
+                    return true;
+                }
+                operation.leave();
+            }
+            return false;
+        } catch (OvsdbException malformed) {
+            return false;
+        }
     }
 
     /** How many operations name each table of the schema. */

@@ -85,9 +85,14 @@ public final class Row {
         return atoms;
     }
 
+    /** The heap that this takes without its values. */
+    long ownBytes() {
+        return 32 + 24 + 16 + 4L * columns.length;
+    }
+
     /** An estimate of the heap that this takes if it shares nothing, in bytes. */
     public long footprintBytes() {
-        long bytes = 32 + 24 + 16 + 4L * columns.length;
+        long bytes = ownBytes();
         for (Datum datum : columns) {
             bytes += datum.footprintBytes();
         }

@@ -20,6 +20,11 @@ final class SelectResult {
         this.distinct = columns.contains(ColumnSchema.UUID) || rows.size() <= 1 ? null : new DistinctRows(rows, columns);
     }
 
+    /** The list of rows, their slots, and the table of distinct ones. */
+    long heldBytes() {
+        return (long) rows.size() * Integer.BYTES * (distinct == null ? 3 : 6);
+    }
+
     /** Begins the result or goes on with it, until it is complete or the text has a length; returns whether it is complete. */
     boolean write(JsonWriter results, int untilBytes) {
         if (!begun) {

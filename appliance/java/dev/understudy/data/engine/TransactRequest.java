@@ -23,6 +23,11 @@ import java.util.Set;
  * the results. A request that waits is executed again from the start by another object.
  */
 public final class TransactRequest {
+    /** What a changed row takes beside its values, until its record is written. */
+    private static final int CHANGED_ROW_BYTES = 300;
+    /** How often a text exists at once, in a growing buffer and on its way from there. */
+    private static final int TEXT_COPIES = 4;
+
     /** Ends an execution whose "wait" is not satisfied. */
     private static final class Unsatisfied extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -58,8 +63,8 @@ public final class TransactRequest {
     private int partBytes;
     /** What is written in parts and not yet completely, or null. */
     private SelectResult selection;
-    /** How much more the results of "select" may take when they are written in one piece. */
-    private int selectableBytes;
+    /** How much more memory the execution may take. */
+    private long allowedBytes;
     /** The place of the current operation in the request, from 1. */
     private int number;
     private String comment = "";
@@ -74,7 +79,7 @@ public final class TransactRequest {
         this.rows = new RowReader(reader, datums);
         this.operation = new Operation(reader);
         this.transaction = new Transaction(database);
-        this.selectableBytes = context.effort().selectedBytes();
+        this.allowedBytes = context.effort().memoryBytes();
         this.finder = new RowFinder(context.effort().scannedRows());
     }
 
@@ -115,10 +120,27 @@ public final class TransactRequest {
         return new TransactRequest(database, context, reader, results);
     }
 
-    /** Executes on until the results are written completely, which is returned, or the text has a length, which must be more than it has. */
+    /** Continues to the end of an operation, or until the text has a length, which must be more than it has. Returns whether the results are complete. */
     public boolean writePart(int bytes) {
         partBytes = bytes;
         return (number == 0 ? execute() : goOn()) != null;
+    }
+
+    /** The memory that this holds between two parts. */
+    public long heldBytes() {
+        return selection == null ? 0 : selection.heldBytes();
+    }
+
+    private void charge(long bytes) {
+        allowedBytes -= bytes;
+        if (allowedBytes < 0) {
+            throw new EffortExceeded();
+        }
+    }
+
+    /** Charges the rows that were found. The record repeats the values for each; the request's own size covers the first. */
+    private void chargeChanges(int valueBytes) {
+        charge((long) finder.count() * CHANGED_ROW_BYTES + Math.max(0L, finder.count() - 1) * valueBytes * TEXT_COPIES);
     }
 
     private TransactOutcome execute() {
@@ -153,7 +175,7 @@ public final class TransactRequest {
                 results.endArray();
                 return new TransactOutcome.Failed();
             }
-            if (selection != null || partBytes > 0 && results.length() >= partBytes) {
+            if (partBytes > 0) {
                 return null;
             }
         }
@@ -267,6 +289,7 @@ public final class TransactRequest {
         Datum[] columns = table.defaults();
         rows.readRow(table.schema(), columns, null);
         checkDefaults(table, columns);
+        charge(CHANGED_ROW_BYTES);
         transaction.insert(table, uuid, columns);
         if (context.access() != AccessControl.NONE) {
             context.access().checkInsert(table.schema(), database.row(table.schema(), uuid));
@@ -310,6 +333,9 @@ public final class TransactRequest {
         List<ColumnSchema> columns = hasColumns ? readColumns(table, Member.COLUMNS) : table.schema().allColumns();
         List<ColumnSchema> sort = hasSort ? readColumns(table, Member.SORT) : List.of();
         finder.find(table, condition);
+        if (finder.count() > context.effort().selectedRows()) {
+            throw new EffortExceeded();
+        }
         List<Row> found = finder.rows(table);
         if (!sort.isEmpty()) {
             found.sort((a, b) -> compare(a, b, sort));
@@ -323,10 +349,10 @@ public final class TransactRequest {
             return;
         }
         int from = results.length();
-        if (!selected.write(results, (int) Math.min((long) from + selectableBytes, Integer.MAX_VALUE))) {
+        if (!selected.write(results, (int) Math.min(from + allowedBytes / TEXT_COPIES, Integer.MAX_VALUE))) {
             throw new EffortExceeded();
         }
-        selectableBytes -= Math.min(results.length() - from, selectableBytes);
+        charge((long) (results.length() - from) * TEXT_COPIES);
     }
 
     private static int compare(Row a, Row b, List<ColumnSchema> columns) {
@@ -357,7 +383,9 @@ public final class TransactRequest {
         operation.seek(Member.ROW);
         Datum[] values = new Datum[table.schema().columns().size()];
         List<ColumnSchema> columns = new ArrayList<>();
+        int from = reader.position();
         rows.readRow(table.schema(), values, columns);
+        int valueBytes = reader.position() - from;
         for (ColumnSchema column : columns) {
             if (!column.isMutable()) {
                 throw operation.error(ErrorTag.CONSTRAINT_VIOLATION,
@@ -366,15 +394,27 @@ public final class TransactRequest {
         }
         finder.find(table, readCondition(table));
         checkUpdate(table, columns, false);
+        chargeChanges(valueBytes);
         for (int i = 0; i < finder.count(); i++) {
             int slot = finder.slot(i);
             Datum[] contents = table.row(slot).copyColumns();
             for (ColumnSchema column : columns) {
                 contents[column.index()] = values[column.index()];
             }
-            transaction.modify(table, slot, contents);
+            modify(table, slot, contents, columns);
         }
         writeCount(finder.count());
+    }
+
+    /** The record also lists the elements that leave a set or a map, which the request does not. */
+    private void modify(Table table, int slot, Datum[] contents, List<ColumnSchema> columns) {
+        Row before = table.row(slot);
+        transaction.modify(table, slot, contents);
+        for (ColumnSchema column : columns) {
+            if (column.type().isComposite()) {
+                charge(Math.max(0, before.get(column).footprintBytes() - contents[column.index()].footprintBytes()) * TEXT_COPIES);
+            }
+        }
     }
 
     private void checkUpdate(Table table, List<ColumnSchema> columns, boolean mutate) {
@@ -389,13 +429,17 @@ public final class TransactRequest {
         operation.require(Member.MUTATIONS, JsonToken.ARRAY);
         operation.checkMembers();
         operation.seek(Member.MUTATIONS);
+        int from = reader.position();
         List<Mutation> mutations = Mutation.readAll(reader, table.schema(), datums);
+        int valueBytes = reader.position() - from;
         finder.find(table, readCondition(table));
         if (mutations.isEmpty()) { // It counts, which everybody may.
             writeCount(finder.count());
             return;
         }
-        checkUpdate(table, mutations.stream().map(Mutation::column).toList(), true);
+        List<ColumnSchema> columns = mutations.stream().map(Mutation::column).toList();
+        checkUpdate(table, columns, true);
+        chargeChanges(valueBytes);
         for (int i = 0; i < finder.count(); i++) {
             int slot = finder.slot(i);
             Datum[] contents = table.row(slot).copyColumns();
@@ -403,7 +447,7 @@ public final class TransactRequest {
                 int column = mutation.column().index();
                 contents[column] = mutation.apply(contents[column]);
             }
-            transaction.modify(table, slot, contents);
+            modify(table, slot, contents, columns);
         }
         writeCount(finder.count());
     }
@@ -416,6 +460,7 @@ public final class TransactRequest {
         if (context.access() != AccessControl.NONE) {
             context.access().checkDelete(table.schema(), finder.rows(table));
         }
+        chargeChanges(0);
         for (int i = 0; i < finder.count(); i++) {
             transaction.delete(table, finder.slot(i));
         }
@@ -443,7 +488,7 @@ public final class TransactRequest {
         Set<List<Datum>> expected = rows.readRows(table, columns);
         finder.find(table, condition);
         Set<List<Datum>> actual = new HashSet<>();
-        for (int i = 0; i < finder.count(); i++) {
+        for (int i = 0; i < finder.count() && actual.size() <= expected.size(); i++) {
             actual.add(RowReader.valuesOf(table.row(finder.slot(i)), columns));
         }
         if (actual.equals(expected) != untilEqual) {

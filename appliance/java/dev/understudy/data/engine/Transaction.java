@@ -4,6 +4,7 @@ import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.DatumVersions;
 import dev.understudy.data.value.UuidAtom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -138,8 +139,8 @@ public final class Transaction {
         Row reference = edit.before != null ? edit.before : now;
         for (int i = 0; i < columns.length; i++) {
             Datum before = reference.get(i);
-            if (columns[i] != before && columns[i].equals(before)) {
-                columns[i] = before;
+            if (columns[i] != before) {
+                columns[i] = DatumVersions.share(before, columns[i]);
             }
         }
         table.put(slot, new Row(now.uuid(), now.versionHigh(), now.versionLow(), columns));

@@ -33,7 +33,10 @@ public final class Audience {
         Commit head = monitors.history().head();
         if (place != null && place != head) {
             Commit from = place;
-            new Broadcast(subscriptions).run(from, head, (subscriber, update) -> deliver(subscriber, from, update));
+            Broadcast broadcast = new Broadcast(subscriptions, monitors.budget().freeBytes() / 2);
+            if (!broadcast.run(from, head, (subscriber, update) -> deliver(subscriber, from, update))) {
+                members.forEach(Monitor::fallBehind);
+            }
             place = head;
         }
         return head;

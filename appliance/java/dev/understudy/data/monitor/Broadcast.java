@@ -1,5 +1,6 @@
 package dev.understudy.data.monitor;
 
+import dev.understudy.base.memory.SharedMemory;
 import dev.understudy.data.engine.RowChange;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.monitor.Subscriptions.Group;
@@ -25,13 +26,19 @@ final class Broadcast {
     private static final byte[] NEXT_TABLE = {'}', ','};
     private static final byte[] END = {'}', '}'};
     private static final int FIRST_BUFFER_BYTES = 512;
+    /** What a broadcast may take when the budget has nothing left. */
+    private static final int LIMIT_MIN_BYTES = 256 << 10;
+    /** What a text takes in each update, and a clause in each match. */
+    private static final int REFERENCE_BYTES = 12;
     // Which versions of a row a subscriber sees, as bits.
     private static final int BEFORE = 1;
     private static final int AFTER = 2;
 
     private final Subscriptions subscriptions;
     private final List<Subscriber> concerned = new ArrayList<>();
+    private final long limitBytes;
     private JsonWriter scratch;
+    private long usedBytes;
 
     /** The clauses that hold for a row before and after its change. */
     private record Match(List<Group> before, List<Group> after) {}
@@ -58,23 +65,37 @@ final class Broadcast {
         }
     }
 
-    Broadcast(Subscriptions subscriptions) {
+    Broadcast(Subscriptions subscriptions, long limitBytes) {
+        this.limitBytes = Math.max(limitBytes, LIMIT_MIN_BYTES);
         this.subscriptions = subscriptions;
     }
 
-    /** Passes each subscriber that has an update to the consumer, for the commits after {@code from} up to {@code to}. */
-    void run(Commit from, Commit to, BiConsumer<Subscriber, Update> consumer) {
+    /**
+     * Passes each subscriber that has an update to the consumer, for the commits after {@code from} up to {@code to}.
+     *
+     * @return false if the updates would exceed the limit. None is passed on then
+     */
+    boolean run(Commit from, Commit to, BiConsumer<Subscriber, Update> consumer) {
         try {
             changes(from, to).forEach(this::addTable);
+            if (isOverLimit()) {
+                return false;
+            }
+            SharedMemory memory = new SharedMemory(usedBytes);
             for (Subscriber subscriber : concerned) {
                 if (subscriber.draft.openTable != null) {
                     subscriber.draft.pieces.add(END);
-                    consumer.accept(subscriber, new Update(subscriber.draft.pieces, subscriber.view.lastId(to)));
+                    consumer.accept(subscriber, Update.shared(subscriber.draft.pieces, memory, subscriber.view.lastId(to)));
                 }
             }
+            return true;
         } finally {
             concerned.forEach(subscriber -> subscriber.draft = null);
         }
+    }
+
+    private boolean isOverLimit() {
+        return usedBytes + (scratch == null ? 0 : 2L * scratch.array().length) > limitBytes;
     }
 
     /** The changes of the watched tables, in the order in which clients get them. */
@@ -101,7 +122,12 @@ final class Broadcast {
         Map<Match, List<RowChange>> matches = new LinkedHashMap<>();
         for (RowChange row : rows) {
             Match match = new Match(subscriptions.groups(table, row.before()), subscriptions.groups(table, row.after()));
-            matches.computeIfAbsent(match, any -> new ArrayList<>()).add(row);
+            List<RowChange> matching = matches.computeIfAbsent(match, any -> new ArrayList<>());
+            usedBytes += matching.isEmpty() ? (long) (match.before().size() + match.after().size()) * REFERENCE_BYTES : 0;
+            if (isOverLimit()) {
+                return;
+            }
+            matching.add(row);
         }
         matches.forEach((match, matching) -> addRows(table, match, matching));
     }
@@ -116,6 +142,7 @@ final class Broadcast {
             byte[] text = texts.computeIfAbsent(new Text(writer, subscriber.draft.seen), wanted -> encode(wanted, rows));
             subscriber.draft.seen = 0;
             if (text.length > 0) {
+                usedBytes += REFERENCE_BYTES;
                 subscriber.draft.add(table, text);
             }
         }
@@ -140,8 +167,12 @@ final class Broadcast {
         scratch = scratch == null ? new JsonWriter(FIRST_BUFFER_BYTES) : scratch;
         scratch.truncate(0);
         for (RowChange row : rows) {
+            if (isOverLimit()) {
+                return new byte[0];
+            }
             text.writer().writeChange(scratch, (text.seen() & BEFORE) != 0 ? row.before() : null, (text.seen() & AFTER) != 0 ? row.after() : null);
         }
+        usedBytes += scratch.length();
         return scratch.toByteArray();
     }
 }

@@ -1,15 +1,12 @@
 package dev.understudy.data.monitor;
 
 import dev.understudy.data.engine.Changes;
-import dev.understudy.data.engine.Row;
+import dev.understudy.data.engine.Footprint;
 import dev.understudy.data.engine.RowChange;
 import dev.understudy.data.engine.TableChanges;
 import dev.understudy.data.monitor.Commit.Touched;
 import dev.understudy.data.schema.ColumnSchema;
-import dev.understudy.data.value.Atom;
-import dev.understudy.data.value.AtomMap;
-import dev.understudy.data.value.AtomSet;
-import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.DatumVersions;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -19,17 +16,14 @@ import java.util.List;
  * many. Immutable.
  */
 public final class ChangeDigest {
-    /** What a row change takes beside its columns: two rows, their arrays and the change itself, in bytes. */
-    private static final int ROW_CHANGE_BYTES = 160;
-    /** What the parts of a set or map take that two versions of it do not share although nothing in them changed, in bytes. */
-    private static final int CHUNK_OVERHEAD_BYTES = 768;
+    /** What a row change takes beside its rows. */
+    static final int ROW_CHANGE_BYTES = 24;
 
     /** Clients of Open vSwitch's Python library need a row before those that refer to it. */
     private static final Comparator<Touched> BY_REFERENCES = Comparator.comparingInt(one -> one.changes().table().referenceRank());
 
     private final Touched[] touched;
-    private long sizeBytes;
-    private long atomCount;
+    private final DatumVersions.Difference difference = new DatumVersions.Difference();
     private EphemeralTag tag;
 
     private ChangeDigest(Changes changes) {
@@ -53,7 +47,8 @@ public final class ChangeDigest {
         List<RowChange> rows = table.rows();
         for (int r = 0; r < rows.size(); r++) {
             RowChange row = rows.get(r);
-            sizeBytes += ROW_CHANGE_BYTES;
+            difference.add(ROW_CHANGE_BYTES, ROW_CHANGE_BYTES, 0);
+            Footprint.add(difference, row.before(), row.after());
             if (!table.table().ephemeralColumns().isEmpty()) {
                 tag = EphemeralTag.after(tag, table.table(), row);
             }
@@ -61,50 +56,14 @@ public final class ChangeDigest {
                 for (int c = 0; c < row.after().columnCount(); c++) {
                     if (row.after().differsIn(c, row.before())) {
                         columns |= Commit.bit(c);
-                        addChange(row.before().get(c), row.after().get(c));
                     }
                 }
                 columns |= Commit.bit(ColumnSchema.VERSION_INDEX);
             } else {
                 membership = true;
-                Row whole = row.isInsert() ? row.after() : row.before();
-                sizeBytes += whole.footprintBytes();
-                atomCount += whole.atomCount();
             }
         }
         return new Touched(table, membership, columns);
-    }
-
-    /** Counts two versions of a column; takes a time that follows their difference. */
-    private void addChange(Datum before, Datum after) {
-        if (before instanceof AtomSet && after instanceof AtomSet) {
-            sizeBytes += CHUNK_OVERHEAD_BYTES;
-            AtomSet.forEachDifference(before, after, new Differences());
-        } else if (before instanceof AtomMap one && after instanceof AtomMap other) {
-            AtomMap difference = one.differenceTo(other);
-            sizeBytes += CHUNK_OVERHEAD_BYTES + difference.footprintBytes();
-            atomCount += difference.atomCount();
-        } else {
-            sizeBytes += before.footprintBytes() + after.footprintBytes();
-            atomCount += before.atomCount() + after.atomCount();
-        }
-    }
-
-    private final class Differences implements AtomSet.DifferenceVisitor {
-        @Override
-        public void onlyInFirst(Atom atom) {
-            add(atom);
-        }
-
-        @Override
-        public void onlyInSecond(Atom atom) {
-            add(atom);
-        }
-
-        private void add(Atom atom) {
-            sizeBytes += 4 + atom.footprintBytes();
-            atomCount++;
-        }
     }
 
     Touched[] touched() {
@@ -118,11 +77,16 @@ public final class ChangeDigest {
 
     /** How many atoms came or went. */
     long atomCount() {
-        return atomCount;
+        return difference.atomCount();
     }
 
-    /** An estimate of the heap that the changes keep in use, in bytes. */
-    long sizeBytes() {
-        return sizeBytes;
+    /** The heap that the changes keep in use beside the database. */
+    long retainedBytes() {
+        return difference.removedBytes();
+    }
+
+    /** By how much the changes make the database grow, if its rows share nothing. Negative if it shrinks. */
+    public long growthBytes() {
+        return difference.addedBytes() - difference.removedBytes();
     }
 }

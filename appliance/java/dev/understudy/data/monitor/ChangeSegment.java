@@ -1,5 +1,7 @@
 package dev.understudy.data.monitor;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.engine.RowChange;
 import dev.understudy.data.schema.TableSchema;
@@ -17,23 +19,39 @@ import java.util.function.Consumer;
  * every change. The first client builds a segment; it hangs on the commit before it, and is collected with that. Thread-safe.
  */
 final class ChangeSegment {
-    /** With more extractors for a table, a filter scans the changes. */
+    /** A filter with more extractors scans the changes. */
     private static final int EXTRACTORS_LIMIT = 16;
 
     private final Commit last;
     private final Map<TableSchema, Table> tables = new HashMap<>();
 
-    private static final class Table {
-        private final List<RowChange> changes = new ArrayList<>();
-        /** For each key the places in {@link #changes}: first their count, then the places. */
-        private final Map<KeyExtractor, Map<Datum, int[]>> places = new HashMap<>();
+    /** @param table stands for the changes of one table in one segment, without keeping them in memory */
+    record Name(Object table, KeyExtractor extractor) {}
 
-        /** Null if there are too many indexes. */
-        synchronized Map<Datum, int[]> index(KeyExtractor extractor) {
-            return places.size() < EXTRACTORS_LIMIT ? places.computeIfAbsent(extractor, this::build) : places.get(extractor);
+    /** The changes of one table by the keys of one extractor. */
+    static final class Index {
+        private final Account account;
+        /** For each key the places of its changes: first their count, then the places. */
+        private Map<Datum, int[]> places;
+
+        private Index(Account account) {
+            this.account = account;
         }
 
-        private Map<Datum, int[]> build(KeyExtractor extractor) {
+        /** Null if there is no memory for it. */
+        private synchronized Map<Datum, int[]> places(List<RowChange> changes, KeyExtractor extractor) {
+            if (places == null) {
+                long keys = changes.stream().mapToLong(change -> (long) extractor.keyCount(change.before()) + extractor.keyCount(change.after())).sum();
+                if (!account.tryCache(keys * (RowIndex.KEY_BYTES + RowIndex.ROW_BYTES))) {
+                    return null;
+                }
+                places = build(changes, extractor);
+                account.add(Use.CACHES, (places.size() - keys) * RowIndex.KEY_BYTES);
+            }
+            return places;
+        }
+
+        private static Map<Datum, int[]> build(List<RowChange> changes, KeyExtractor extractor) {
             Map<Datum, int[]> index = new HashMap<>();
             for (int i = 0; i < changes.size(); i++) {
                 int place = i;
@@ -57,11 +75,18 @@ final class ChangeSegment {
             longer[longer[0]] = place;
             return longer;
         }
+    }
 
-        void forEachSeen(RowFilter filter, Consumer<RowChange> consumer) {
+    private static final class Table {
+        private final Object identity = new Object();
+        private final List<RowChange> changes = new ArrayList<>();
+
+        void forEachSeen(RowFilter filter, IndexCache<Name, Index> cache, Consumer<RowChange> consumer) {
             BitSet seen = new BitSet(changes.size());
             for (RowFilter.Lookup lookup : filter.lookups()) {
-                Map<Datum, int[]> index = filter == RowFilter.ALL ? null : index(lookup.extractor());
+                boolean scans = filter == RowFilter.ALL || filter.lookups().length > EXTRACTORS_LIMIT || lookup.extractor().isLarge();
+                Index cached = scans ? null : cache.get(new Name(identity, lookup.extractor()), Index::new);
+                Map<Datum, int[]> index = cached == null ? null : cached.places(changes, lookup.extractor());
                 if (index == null) {
                     changes.stream().filter(change -> filter.sees(change.before()) || filter.sees(change.after())).forEach(consumer);
                     return;
@@ -91,7 +116,8 @@ final class ChangeSegment {
     }
 
     /** As {@link MergedChanges#addSeen}, through segments where the range covers them. Not for I/O loops. */
-    static void addSeen(MergedChanges merged, SharedView view, Commit from, Commit to, int transactions) {
+    static void addSeen(MergedChanges merged, SharedView view, Commit from, Commit to, Monitors monitors) {
+        int transactions = monitors.limits().segmentTransactions();
         Commit start = from;
         while (start != to && start.sequence() % transactions != 0) {
             start = start.next();
@@ -102,7 +128,7 @@ final class ChangeSegment {
             segment.tables.forEach((schema, table) -> {
                 int position = view.spec().position(schema);
                 if (position >= 0) {
-                    table.forEachSeen(view.filter(position), merged.table(position)::add);
+                    table.forEachSeen(view.filter(position), monitors.segmentIndexes(), merged.table(position)::add);
                 }
             });
             start = segment.last;

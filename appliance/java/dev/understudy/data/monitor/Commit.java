@@ -12,14 +12,15 @@ import java.util.List;
 /** One committed transaction in a {@link History}, and the way to the next. All but that way and an index is immutable; any thread may read it. */
 public final class Commit {
     /** What a commit takes that changes nothing, in bytes. */
-    private static final int COMMIT_BYTES = 160;
+    private static final int COMMIT_BYTES = 320;
 
     private final UuidAtom id;
     private final UuidAtom lastPersistentId;
     private final long sequence;
     private final boolean live;
     private final Touched[] touched;
-    private final long totalBytes;
+    private final long retainedBytes;
+    private final long growthBytes;
     private final long totalAtoms;
     private final EphemeralTag tag;
     /** Null if it stands for transactions that this server has missed. */
@@ -35,14 +36,15 @@ public final class Commit {
      */
     record Touched(TableChanges changes, boolean membership, long columns) {}
 
-    private Commit(UuidAtom id, UuidAtom lastPersistentId, long sequence, boolean live, Touched[] touched, long totalBytes, long totalAtoms, EphemeralTag tag,
-            Provenance provenance) {
+    private Commit(UuidAtom id, UuidAtom lastPersistentId, long sequence, boolean live, Touched[] touched, long retainedBytes, long growthBytes,
+            long totalAtoms, EphemeralTag tag, Provenance provenance) {
         this.id = id;
         this.lastPersistentId = lastPersistentId;
         this.sequence = sequence;
         this.live = live;
         this.touched = touched;
-        this.totalBytes = totalBytes;
+        this.retainedBytes = retainedBytes;
+        this.growthBytes = growthBytes;
         this.totalAtoms = totalAtoms;
         this.tag = tag;
         this.provenance = provenance;
@@ -50,7 +52,7 @@ public final class Commit {
 
     /** The commit before the first one of a history. */
     static Commit base(UuidAtom id) {
-        return new Commit(id, id, 0, false, new Touched[0], 0, 0, null, Provenance.NONE);
+        return new Commit(id, id, 0, false, new Touched[0], 0, 0, 0, null, Provenance.NONE);
     }
 
     /**
@@ -60,8 +62,8 @@ public final class Commit {
      */
     Commit following(UuidAtom nextId, ChangeDigest digest, boolean persistent, boolean isLive, boolean tagsIds, Provenance origin) {
         return new Commit(nextId, persistent ? nextId : lastPersistentId, sequence + 1, isLive, digest.touched(),
-                totalBytes + digest.sizeBytes() + COMMIT_BYTES + (origin == null ? 0 : origin.comment().length()), totalAtoms + digest.atomCount(),
-                tagsIds ? EphemeralTag.after(tag, digest.tag()) : null, origin);
+                retainedBytes + digest.retainedBytes() + COMMIT_BYTES + (origin == null ? 0 : origin.comment().length()),
+                growthBytes + digest.growthBytes(), totalAtoms + digest.atomCount(), tagsIds ? EphemeralTag.after(tag, digest.tag()) : null, origin);
     }
 
     /** One bit for a column; some columns of a table with more than 63 share one, so a bit says "perhaps" and its absence "no". */
@@ -122,9 +124,19 @@ public final class Commit {
         return touched;
     }
 
-    /** The sum of the sizes of all commits up to this, in bytes. */
-    long totalBytes() {
-        return totalBytes;
+    /** The size of all that the commits up to this have removed and added. */
+    public long totalBytes() {
+        return 2 * retainedBytes + growthBytes - sequence * COMMIT_BYTES;
+    }
+
+    /** The sum of {@link ChangeDigest#retainedBytes} up to this commit. */
+    long retainedBytes() {
+        return retainedBytes;
+    }
+
+    /** The sum of {@link ChangeDigest#growthBytes} up to this commit. */
+    public long growthBytes() {
+        return growthBytes;
     }
 
     /** How many atoms came or went by all commits up to this. */

@@ -1,9 +1,7 @@
 package dev.understudy.data.monitor;
 
-import dev.understudy.data.engine.Row;
-import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.value.UuidAtom;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * A monitor on its way from one set of conditions to another (monitor_cond_change). On the session's thread: {@link #catchUp}, whose update is sent under the
@@ -16,7 +14,7 @@ public final class ConditionSwitch {
     private final SharedViewKey next;
     private final SharedView view;
     private HistorySnapshot moment;
-    private byte[] body;
+    private Update rows;
 
     ConditionSwitch(Monitors monitors, Monitor monitor, ConditionChange change, List<RowFilter> filters) {
         this.monitors = monitors;
@@ -43,49 +41,32 @@ public final class ConditionSwitch {
 
     /** Whether {@link #run} takes so little time that it may run on the session's thread. Known after {@link #catchUp}. */
     public boolean isSmall() {
-        int rows = 0;
+        int scanned = 0;
         for (int i = 0; i < view.spec().size(); i++) {
-            rows += isChanged(i) ? view.table(moment, i).rowCount() : 0;
+            scanned += isChanged(i) ? view.table(moment, i).rowCount() : 0;
         }
-        return rows <= monitors.limits().scannedRows();
+        return scanned <= monitors.limits().scannedRows();
     }
 
-    /** Finds the rows that come into sight and go out of it. */
-    public void run() {
-        JsonWriter writer = new JsonWriter(1 << 10);
-        writer.put('{');
+    /** Finds the rows that come into sight and go out of it. Returns how many of them are not encoded yet, at most. */
+    public int run() {
+        monitors.dumps().begin(view.spec());
+        rows = Update.now(new Dump(monitors, view, this::plan), UuidAtom.ZERO);
+        return rows == null ? 0 : rows.snapshotRows();
+    }
+
+    private void plan(Dump dump) {
         for (int i = 0; i < view.spec().size(); i++) {
             if (isChanged(i)) {
-                writeTable(writer, i);
+                dump.add(moment, i, MonitorSelect.INSERT, next.filters().get(i), view.filter(i));
+                dump.add(moment, i, MonitorSelect.DELETE, view.filter(i), next.filters().get(i));
             }
-        }
-        if (writer.length() > 1) {
-            body = writer.put('}').toByteArray();
         }
     }
 
-    private void writeTable(JsonWriter writer, int position) {
-        RowFilter before = view.filter(position);
-        RowFilter after = next.filters().get(position);
-        RowWriter rows = view.writer(position);
-        int start = view.openTable(writer, position);
-        int empty = writer.length();
-        forEachSeenOnlyBy(after, before, position, row -> rows.writeChange(writer, null, row));
-        forEachSeenOnlyBy(before, after, position, row -> rows.writeChange(writer, row, null));
-        view.closeTable(writer, start, empty);
-    }
-
-    private void forEachSeenOnlyBy(RowFilter one, RowFilter other, int position, Consumer<Row> consumer) {
-        if (other == RowFilter.ALL) {
-            return;
-        }
-        for (RowIndexes.Part part : monitors.indexes().select(view.table(moment, position), one.without(other))) {
-            for (Row row : part.rows()) {
-                if (part.wants(row) && !other.sees(row)) {
-                    consumer.accept(row);
-                }
-            }
-        }
+    /** In place of {@link #finish}: leaves the monitor with its old conditions. */
+    public void abandon() {
+        monitor.keepConditions();
     }
 
     private boolean isChanged(int position) {
@@ -98,6 +79,6 @@ public final class ConditionSwitch {
      * @return what the client is to be told under the new id, which may be a transaction id without any row, or null when that is nothing
      */
     public Update finish() {
-        return monitor.change(change, next, moment == null ? null : moment.commit(), body);
+        return monitor.change(change, next, moment == null ? null : moment.commit(), rows);
     }
 }

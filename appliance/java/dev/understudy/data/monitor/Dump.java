@@ -1,153 +1,187 @@
 package dev.understudy.data.monitor;
 
+import dev.understudy.data.engine.Row;
+import dev.understudy.data.engine.RowChange;
+import dev.understudy.data.engine.TableSnapshot;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.TableSchema;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
- * The contents of a database as a monitor sees them at first: the text of a &lt;table-updates&gt; or &lt;table-updates2&gt; object in parts of
- * some 100 kB, handed over in order as soon as they are made. What it holds in memory beside parts under way is references to the rows. Any
- * thread may call {@link #start}, {@link #resume} and {@link #cancel}.
+ * The text of a &lt;table-updates&gt; or &lt;table-updates2&gt; object: initial contents, the effect of a condition change, or missed changes. It holds only
+ * references to the rows until they are sent. Without any row it has no text at all.
  */
-public final class Dump {
-    /** Texts that are not shared outside the heap are copied together, up to this size. */
-    private static final int GATHERED_BYTES = 64 << 10;
-    /** After how much text other dumps get a turn, in bytes. */
-    private static final int TURN_BYTES = 1 << 20;
+final class Dump implements TextParts {
+    private static final int SLICE_BYTES = 100;
 
+    private final Monitors monitors;
     private final SharedView view;
-    private final DumpCache cache;
-    private final RowIndexes indexes;
-    private HistorySnapshot moment;
-    /** What is left to send, by position in the spec; null before the first step. */
-    private List<Iterator<RowIndexes.Part>> parts;
-    private final DumpSink sink;
-    private final PacedWork work;
-
+    private final ArrayDeque<Slice> slices = new ArrayDeque<>(0);
+    private final List<TableSnapshot> tables = new ArrayList<>(0);
+    /** Adds the rows; null once it has. */
+    private Consumer<Dump> plan;
+    private JsonWriter text = new JsonWriter();
     private JsonWriter scratch = new JsonWriter();
-    private JsonWriter gathered = new JsonWriter();
-    private int position;
-    /** How much text was made since others had their turn, in bytes. */
-    private int made;
-    private boolean inTable;
-    private boolean anyTable;
+    /** A shared text that follows the last part; or null. */
+    private ByteBuffer shared;
+    private TableSchema openTable;
+    /** The next row of the first slice. */
+    private int next;
+    private int rowCount;
+    private long heldBytes;
+    /** The earlier versions of changed rows. They cost nothing for as long as the history has them too. */
+    private long earlierBytes;
+    private long startBytes;
 
-    Dump(SharedView view, HistorySnapshot moment, Monitors monitors, EncoderThreads encoders, DumpSink sink) {
+    /** Some rows of the table at a position in the spec. */
+    private sealed interface Slice {
+        int position();
+    }
+
+    private record Selected(int position, MonitorSelect kind, RowIndexes.Part part) implements Slice {}
+
+    private record Changed(int position, List<RowChange> rows) implements Slice {}
+
+    /** @param plan adds the rows, in the order of the spec's tables */
+    Dump(Monitors monitors, SharedView view, Consumer<Dump> plan) {
+        this.monitors = monitors;
         this.view = view;
-        this.cache = monitors.dumps();
-        this.indexes = monitors.indexes();
-        this.moment = moment;
-        this.sink = sink;
-        this.work = new PacedWork(encoders, new Pages());
+        this.plan = plan;
     }
 
-    /** Begins. To be called once. */
-    public void start() {
-        cache.begin(view.spec());
-        gathered.put('{');
-        work.start();
-    }
-
-    /** Goes on after the sink said to wait. */
-    public void resume() {
-        work.resume();
-    }
-
-    /** Ends without telling the sink; a part that is under way may still be handed over. */
-    public void cancel() {
-        work.cancel();
-    }
-
-    /** Hands over one page or chunk in each step. */
-    private final class Pages implements PacedWork.Steps {
-        @Override
-        public PacedWork.Next step() {
-            if (parts == null) {
-                select();
-            }
-            if (position == view.spec().size()) {
-                gathered.put('}');
-                handGathered();
-                return PacedWork.Next.END;
-            }
-            if (!parts.get(position).hasNext()) {
-                closeTable();
-                return PacedWork.Next.STEP;
-            }
-            ByteBuffer text = cache.text(view.writer(position), parts.get(position).next(), scratch);
-            made += text.remaining();
-            if (text.hasRemaining() && !hand(text)) {
-                // Buffers that have grown would reach the old generation while the client reads.
-                scratch = new JsonWriter();
-                gathered = new JsonWriter();
-                return PacedWork.Next.WAIT;
-            } else if (made < TURN_BYTES) {
-                return PacedWork.Next.STEP;
-            }
-            made = 0;
-            return PacedWork.Next.OTHERS_FIRST;
+    /** Adds the rows of a table that one filter sees and another does not. */
+    void add(HistorySnapshot moment, int position, MonitorSelect kind, RowFilter seen, RowFilter unseen) {
+        if (unseen == RowFilter.ALL || !view.spec().get(position).tells(kind)) {
+            return;
         }
-
-        @Override
-        public void ended(boolean complete) {
-            cache.end();
-            if (complete) {
-                sink.end();
+        int before = rowCount;
+        for (RowIndexes.Part found : monitors.indexes().select(view.table(moment, position), seen.without(unseen))) {
+            RowIndexes.Part part = found.without(unseen);
+            int wanted = 0;
+            for (Row row : part.rows()) {
+                wanted += part.wants(row) ? 1 : 0;
+            }
+            if (wanted > 0) {
+                slices.add(new Selected(position, kind, part));
+                rowCount += wanted;
+                heldBytes += SLICE_BYTES;
             }
         }
-
-        @Override
-        public void failed(RuntimeException reason) {
-            sink.fail(reason);
+        if (rowCount > before && !tables.contains(view.table(moment, position))) {
+            tables.add(view.table(moment, position));
         }
     }
 
-    /** Looks up all tables at once, while the indexes are still close to this moment. */
-    private void select() {
-        parts = new ArrayList<>();
-        for (int i = 0; i < view.spec().size(); i++) {
-            boolean isSent = view.spec().get(i).tells(MonitorSelect.INITIAL);
-            parts.add(isSent ? indexes.select(view.table(moment, i), view.filter(i)).iterator() : Collections.emptyIterator());
-        }
-        moment = null;
-    }
-
-    private void closeTable() {
-        if (inTable) {
-            gathered.put('}');
-        }
-        inTable = false;
-        position++;
-    }
-
-    /** Hands over the members of a page, each with a comma before it, or gathers them with others. */
-    private boolean hand(ByteBuffer text) {
-        if (!inTable) {
-            if (anyTable) {
-                gathered.put(',');
+    void add(MergedChanges changes) {
+        for (int position = 0; position < view.spec().size(); position++) {
+            if (!changes.rows(position).isEmpty()) {
+                slices.add(new Changed(position, List.copyOf(changes.rows(position))));
             }
-            gathered.name(view.spec().get(position).table().encodedName()).put('{');
-            inTable = true;
-            anyTable = true;
         }
-        int from = gathered.length() > 0 && gathered.array()[gathered.length() - 1] == '{' ? 1 : 0;
-        if (text.isDirect()) {
-            boolean goOn = handGathered();
-            return sink.accept(text.slice(from, text.remaining() - from)) && goOn;
-        }
-        gathered.append(text.array(), from, text.remaining() - from);
-        return gathered.length() < GATHERED_BYTES || handGathered();
+        heldBytes += (long) changes.rowCount() * Integer.BYTES;
+        earlierBytes = changes.retainedBytes();
+        startBytes = changes.startBytes();
+        heldBytes += Math.min(earlierBytes, (long) changes.rowCount() * ChangeDigest.ROW_CHANGE_BYTES);
     }
 
-    private boolean handGathered() {
-        if (gathered.length() == 0) {
-            return true;
+    @Override
+    public void prepare() {
+        if (plan != null) {
+            plan.accept(this);
+            plan = null;
         }
-        boolean goOn = sink.accept(ByteBuffer.wrap(gathered.array(), 0, gathered.length()));
-        gathered.truncate(0);
-        return goOn;
+    }
+
+    /** How many rows it takes from snapshots. */
+    int rowCount() {
+        return rowCount;
+    }
+
+    /** The snapshots that it reads. */
+    List<TableSnapshot> tables() {
+        return tables;
+    }
+
+    boolean isComplete() {
+        return slices.isEmpty() && shared == null && openTable == null;
+    }
+
+    @Override
+    public ByteBuffer next(int wantedBytes) {
+        if (shared != null || isComplete()) {
+            ByteBuffer part = shared;
+            shared = null;
+            return part;
+        }
+        text.truncate(0);
+        while (shared == null && !slices.isEmpty() && text.length() < wantedBytes) {
+            if (write(slices.getFirst())) {
+                slices.removeFirst();
+                next = 0;
+            }
+        }
+        if (shared == null && slices.isEmpty() && openTable != null) {
+            text.put('}').put('}');
+            openTable = null;
+        }
+        return ByteBuffer.wrap(text.array(), 0, text.length());
+    }
+
+    /** Writes the next row of a slice, or all of them from the cache. Returns whether the slice is done. */
+    private boolean write(Slice slice) {
+        RowWriter writer = view.writer(slice.position());
+        TableSchema table = writer.watched().table();
+        int start = text.length();
+        if (table == openTable) {
+            text.put(',');
+        } else {
+            text.put(openTable == null ? '{' : '}').name(table.encodedName()).put('{');
+        }
+        int empty = text.length();
+        boolean isDone = switch (slice) {
+            case Selected selected -> writeSelected(writer, selected.kind(), selected.part());
+            case Changed(int position, List<RowChange> rows) -> {
+                RowFilter filter = view.filter(position);
+                RowChange row = rows.get(next++);
+                writer.writeChange(text, filter.sees(row.before()) ? row.before() : null, filter.sees(row.after()) ? row.after() : null);
+                yield next == rows.size();
+            }
+        };
+        if (text.length() == empty && shared == null) {
+            text.truncate(start);
+        } else {
+            openTable = table;
+        }
+        return isDone;
+    }
+
+    private boolean writeSelected(RowWriter writer, MonitorSelect kind, RowIndexes.Part part) {
+        ByteBuffer cached = next == 0 ? monitors.dumps().text(writer, kind, part, scratch) : null;
+        if (cached == null) {
+            Row row = part.rows()[next++];
+            if (part.wants(row)) {
+                writer.write(text, kind, row);
+            }
+        } else if (cached.isDirect()) {
+            shared = cached.slice(1, cached.remaining() - 1);
+        } else {
+            text.append(cached.array(), 1, cached.remaining() - 1);
+        }
+        return cached != null || next == part.rows().length;
+    }
+
+    @Override
+    public void rest() {
+        text = new JsonWriter();
+        scratch = new JsonWriter();
+    }
+
+    @Override
+    public long heldBytes() {
+        return heldBytes + Math.min(earlierBytes, monitors.history().forgottenBytes(startBytes)) + text.array().length + scratch.array().length;
     }
 }

@@ -28,6 +28,9 @@ public final class History {
     private volatile Commit oldest;
     private volatile Commit head;
     private volatile long forgottenSequence = -1;
+    private LongSupplier retainedLimitBytes = () -> Long.MAX_VALUE;
+    /** The {@link Commit#retainedBytes} of the commit before the oldest. */
+    private volatile long releasedBytes;
 
     /** @param baseId the id of the last transaction before those that will be appended, or the zero UUID when there is none */
     public History(UuidAtom baseId) {
@@ -92,6 +95,7 @@ public final class History {
         forgottenSequence = head.sequence();
         byId.clear();
         oldest = head;
+        releasedBytes = head.retainedBytes();
     }
 
     /** The last commit that {@link #forget} has made useless, or -1. */
@@ -113,10 +117,41 @@ public final class History {
         }
         head.link(commit);
         head = commit;
-        while (size() > transactionsLimit || size() > 1 && (sizeBytes() > sizeLimitBytes || atomCount() > atomsLimit.getAsLong())) {
+        trim();
+        return commit;
+    }
+
+    /** Limits the memory that the remembered transactions take beside the database. Call it before the writer starts. */
+    void limitRetained(LongSupplier limitBytes) {
+        retainedLimitBytes = limitBytes;
+        trim();
+    }
+
+    private void trim() {
+        while (size() > transactionsLimit || size() > 1 && (sizeBytes() > sizeLimitBytes || atomCount() > atomsLimit.getAsLong()
+                || head.retainedBytes() - releasedBytes > retainedLimitBytes.getAsLong())) {
             forgetOldest();
         }
-        return commit;
+    }
+
+    /** The memory that the remembered transactions take beside the database. */
+    public long retainedBytes() {
+        long from = releasedBytes;
+        return head.retainedBytes() - from;
+    }
+
+    long releasedBytes() {
+        return releasedBytes;
+    }
+
+    /** The memory that a reference to a commit keeps in use beyond the remembered transactions. */
+    long forgottenBytes(Commit place) {
+        return forgottenBytes(place.retainedBytes());
+    }
+
+    /** The same for the commit with these {@link Commit#retainedBytes}. */
+    long forgottenBytes(long retainedBytes) {
+        return Math.max(0, releasedBytes - retainedBytes);
     }
 
     private void forgetOldest() {
@@ -137,6 +172,7 @@ public final class History {
             }
         }
         oldest = next;
+        releasedBytes = gone.retainedBytes();
     }
 
     Commit oldest() {

@@ -69,10 +69,9 @@ public final class HistoryCursor {
         }
     }
 
-    /** An estimate of the memory that the commits after the cursor take. */
-    public long lagBytes() {
-        Commit first = place();
-        return history.head().totalBytes() - first.totalBytes();
+    /** The memory of the commits that the history has forgotten, and that this still holds. */
+    public long pinnedBytes() {
+        return history.forgottenBytes(place());
     }
 
     /** Gives up the commits after the cursor. The reader notices that its next steps do not start where its last ones ended. */

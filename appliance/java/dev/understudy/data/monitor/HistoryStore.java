@@ -20,13 +20,13 @@ public interface HistoryStore {
     void delete();
 
     /** The high words of the ids before a transaction, newest first, as far as it has them without a gap. */
-    long[] ancestors(UuidAtom id);
+    long[] ancestors(UuidAtom id, long maxCount);
 
     /**
      * Rebuilds the transactions up to one, newest first. Ephemeral columns and row versions are not restored. It returns fewer than were asked for when it
-     * lacks some, or when they would take too much of the heap.
+     * lacks some, or when they would take more than {@code limitBytes}.
      *
      * @param since the transactions from there to {@code present}, oldest first
      */
-    List<Step> read(UuidAtom id, int count, List<Changes> since, DatabaseSnapshot present);
+    List<Step> read(UuidAtom id, int count, long limitBytes, List<Changes> since, DatabaseSnapshot present);
 }

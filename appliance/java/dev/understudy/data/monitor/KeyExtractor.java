@@ -26,12 +26,28 @@ sealed interface KeyExtractor {
     /** Calls the consumer with each key of a row. */
     void forEachKey(Row row, Consumer<? super Datum> consumer);
 
+    /** At most how many keys a row has; 0 for null. */
+    default int keyCount(Row row) {
+        return row == null ? 0 : this instanceof Element ? row.get(column()).size() : 1;
+    }
+
     /** Whether a row has one of the keys. */
     boolean hasAny(Row row, Set<Datum> keys);
 
     /** The columns that it reads, as bits of {@link Commit#bit}. */
     default long columnMask() {
         return column() == null || column() == ColumnSchema.UUID ? 0 : Commit.bit(column().index());
+    }
+
+    /** The size of the values that it holds. */
+    default long argumentBytes() {
+        return this instanceof MapValue value ? value.mapKey().footprintBytes()
+                : this instanceof Test(Comparison comparison) ? comparison.argument().footprintBytes() : 0;
+    }
+
+    /** Whether it is too large to name an entry of a cache. */
+    default boolean isLarge() {
+        return argumentBytes() > IndexCache.ENTRY_BYTES;
     }
 
     /** Null if it reads no column. */

@@ -1,13 +1,19 @@
 package dev.understudy.data.monitor;
 
+import dev.understudy.data.engine.Footprint;
 import dev.understudy.data.engine.RowChange;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 
 /** What a range of transactions means to one view. Its size is bounded by the number of rows that were touched, not by how often. Not thread safe. */
 final class MergedChanges {
+    /** What each row takes here. */
+    static final int ROW_BYTES = 64;
+
     private final NetChanges[] tables;
+    private long startBytes = Long.MAX_VALUE;
 
     MergedChanges(MonitorSpec spec) {
         tables = new NetChanges[spec.size()];
@@ -20,6 +26,16 @@ final class MergedChanges {
             rows += table == null ? 0 : table.rows().size();
         }
         return rows;
+    }
+
+    /** The memory that the earlier versions of the rows take. Reads every change. */
+    long retainedBytes() {
+        return IntStream.range(0, tables.length).mapToLong(position -> Footprint.retainedBy(rows(position))).sum();
+    }
+
+    /** The {@link Commit#retainedBytes} of the commit before its changes. */
+    long startBytes() {
+        return startBytes;
     }
 
     /** The changes of the table at a position in the spec. */
@@ -53,7 +69,8 @@ final class MergedChanges {
         forEachTouched(spec, from, to, (touched, position) -> touched.changes().rows().forEach(table(position)::add));
     }
 
-    private static void forEachTouched(MonitorSpec spec, Commit from, Commit to, ObjIntConsumer<Commit.Touched> consumer) {
+    private void forEachTouched(MonitorSpec spec, Commit from, Commit to, ObjIntConsumer<Commit.Touched> consumer) {
+        startBytes = Math.min(startBytes, from.retainedBytes());
         for (Commit commit = from; commit != to; ) {
             commit = commit.next();
             for (Commit.Touched touched : commit.touched()) {

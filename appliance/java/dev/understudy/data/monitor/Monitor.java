@@ -4,7 +4,7 @@ import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.value.UuidAtom;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * One monitor of one session: a place in the {@link History} up to which its client knows what it may see. Used by one thread at a time, that of
@@ -16,6 +16,8 @@ import java.util.List;
 public final class Monitor {
     /** What ends the notification that {@link #opening} begins. Must not be changed. */
     public static final byte[] CLOSING = "]}".getBytes(StandardCharsets.US_ASCII);
+    /** What a monitor takes beside its conditions and its id. */
+    private static final int MONITOR_BYTES = 1 << 10;
 
     private final Monitors monitors;
     private final MonitorMethod method;
@@ -32,6 +34,9 @@ public final class Monitor {
     /** Whether an update has been sent since the last {@link #refreshId}. */
     private boolean isRecent = true;
     private MergedChanges backlog;
+    /** The earlier versions of rows in the backlog as last measured, and the size of the commits that were merged since. */
+    private long measuredBytes;
+    private long unmeasuredBytes;
     /** The transaction id that the client was told last. */
     private UuidAtom toldId;
     /** Up to which commit the client was told everything. */
@@ -121,13 +126,38 @@ public final class Monitor {
         return resumes() && (known == null || !Resumption.isExact(view, known, requestedId) || monitors.limits().isFar(known, monitors.history().head()));
     }
 
-    /** The contents at the moment with which this began, to be started by the caller. */
-    public Dump dump(HistorySnapshot moment, EncoderThreads encoders, DumpSink sink) {
+    /** Whether {@link #dump} reads so few rows that it may run on a session's thread. */
+    public boolean isSmall(HistorySnapshot moment) {
+        return IntStream.range(0, view.spec().size()).map(i -> view.table(moment, i).rowCount()).sum() <= monitors.limits().scannedRows();
+    }
+
+    /** The contents at the moment with which this began. Any one thread may call. */
+    public Update dump(HistorySnapshot moment, UuidAtom lastId) {
+        monitors.dumps().begin(view.spec());
+        Update contents = Update.now(new Dump(monitors, view, dump -> {
+            for (int i = 0; i < view.spec().size(); i++) {
+                dump.add(moment, i, MonitorSelect.INITIAL, view.filter(i), RowFilter.NONE);
+            }
+        }), lastId);
+        return contents != null ? contents : Update.nothing(lastId);
+    }
+
+    /** Counts a dump that is sent. */
+    public void countDump() {
         monitors.statistics().dumps.increment();
         if (resumes()) {
             monitors.statistics().forgotten.increment();
         }
-        return new Dump(view, moment, monitors, encoders, sink);
+    }
+
+    /** The memory that this holds for its conditions, and for changes that the history has forgotten. */
+    public long heldBytes() {
+        return MONITOR_BYTES + id.length + view.heldBytes() + (backlog == null ? 0 : (long) backlog.rowCount() * MergedChanges.ROW_BYTES + measuredBytes);
+    }
+
+    /** Whether the client is told transaction ids. It then needs an update even if that turns out to have no row. */
+    public boolean tellsIds() {
+        return tellsIds;
     }
 
     /** Equal for monitors of the same tables and columns, whatever their conditions. */
@@ -160,7 +190,7 @@ public final class Monitor {
     }
 
     /** Continues from a place of its own. The updates that are ready will be made again. */
-    private void fallBehind() {
+    void fallBehind() {
         if (isCarried) {
             isCarried = false;
             place = place != null ? place : audience.place();
@@ -227,13 +257,16 @@ public final class Monitor {
         }
         place = head;
         toldSequence = head.sequence();
-        if (backlog == null) {
+        if (backlog == null && !monitors.limits().isFar(from, head)) {
             return told(view.update(from, head, merged -> merged.addSeen(view, from, head)));
         }
-        MergedChanges merged = backlog;
+        MergedChanges merged = backlog != null ? backlog : new MergedChanges(view.spec());
+        SharedView seen = view;
         backlog = null;
-        merged.addSeen(view, from, head);
-        return told(view.encode(merged, view.lastId(head)));
+        return told(Update.later(new Dump(monitors, seen, dump -> {
+            ChangeSegment.addSeen(merged, seen, from, head, monitors);
+            dump.add(merged);
+        }), seen.lastId(head)));
     }
 
     /** How many transactions up to a commit the client was not told of. */
@@ -264,29 +297,35 @@ public final class Monitor {
     }
 
     /**
-     * Must be called in place of {@link #flush} for a client that cannot take more now: when it is far behind, what it missed is merged, so that it
-     * keeps no more in memory than the rows that differ.
-     *
-     * @return false when even these are too many, and the client should be given up
+     * Must be called in place of {@link #flush} for a client that cannot take more now. What it has missed and the history has forgotten is merged, so
+     * that it keeps no more in memory than the rows that differ.
      */
-    public boolean hold(Commit head) {
+    public void hold(Commit head) {
         if (!ready.isEmpty()) {
             fallBehind();
         }
-        if (isCarried || phase != Phase.FOLLOWING && phase != Phase.CHANGING || !monitors.limits().isFar(place, head)) {
-            return true;
+        Commit oldest = monitors.history().oldest();
+        Commit upTo = oldest.sequence() < head.sequence() ? oldest : head;
+        if (isCarried || phase != Phase.FOLLOWING && phase != Phase.CHANGING || !monitors.limits().isFar(place, upTo)) {
+            return;
         }
         if (backlog == null) {
             backlog = new MergedChanges(view.spec());
+            measuredBytes = 0;
             monitors.statistics().backlogs.increment();
         }
         if (phase == Phase.CHANGING) {
-            backlog.addAll(view.spec(), place, head);
+            backlog.addAll(view.spec(), place, upTo);
         } else {
-            backlog.addSeen(view, place, head);
+            backlog.addSeen(view, place, upTo);
         }
-        place = head;
-        return backlog.rowCount() <= monitors.limits().backlogRows();
+        // Measuring reads the whole backlog, so it waits for changes of a similar size.
+        unmeasuredBytes += upTo.retainedBytes() - place.retainedBytes();
+        if (unmeasuredBytes > heldBytes() / 2) {
+            measuredBytes = backlog.retainedBytes();
+            unmeasuredBytes = 0;
+        }
+        place = upTo;
     }
 
     /**
@@ -310,6 +349,10 @@ public final class Monitor {
         return advance(moment.commit());
     }
 
+    void keepConditions() {
+        phase = phase == Phase.CLOSED ? phase : Phase.FOLLOWING;
+    }
+
     SharedView view() {
         return view;
     }
@@ -321,7 +364,7 @@ public final class Monitor {
      * @param body the rows that come into sight or go, or null when there are none
      * @return what the client is to be told
      */
-    Update change(ConditionChange change, SharedViewKey key, Commit at, byte[] body) {
+    Update change(ConditionChange change, SharedViewKey key, Commit at, Update body) {
         if (phase == Phase.CLOSED) {
             return null;
         }
@@ -338,7 +381,7 @@ public final class Monitor {
         monitors.release(old);
         UuidAtom lastId = view.lastId(at);
         if (body != null) {
-            return told(new Update(List.of(body), lastId));
+            return told(body.withLastId(lastId));
         }
         // An older id would not do any more: what happened since was told under the old conditions, and would be told again under the new.
         return tellsIds && !lastId.equals(toldId) ? told(Update.nothing(lastId)) : null;

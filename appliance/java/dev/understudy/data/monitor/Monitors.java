@@ -1,5 +1,7 @@
 package dev.understudy.data.monitor;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.MemoryBudget;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -13,6 +15,11 @@ public final class Monitors {
     private final MonitorStatistics statistics = new MonitorStatistics();
     private final DumpCache dumps;
     private final RowIndexes indexes;
+    private final IndexCache<ChangeSegment.Name, ChangeSegment.Index> segmentIndexes;
+    private final PinnedSnapshots snapshots = new PinnedSnapshots();
+    private final PinnedHistory pinnedHistory;
+    private final Account olderAccount;
+    private final MemoryBudget budget;
     private final Map<SharedViewKey, Shared<SharedView>> views = new ConcurrentHashMap<>();
     /** Thousands of views have the same tables and columns, and share one object for them. */
     private final Map<MonitorSpec, Shared<MonitorSpec>> specs = new ConcurrentHashMap<>();
@@ -25,15 +32,16 @@ public final class Monitors {
         }
     }
 
-    public Monitors(History history) {
-        this(history,  MonitorLimits.DEFAULT);
-    }
-
-    public Monitors(History history, MonitorLimits limits) {
+    public Monitors(History history, MonitorLimits limits, MemoryBudget budget) {
+        this.budget = budget;
         this.history = history;
         this.limits = limits;
-        this.dumps = new DumpCache(limits.dumpCacheBytes(), statistics);
-        this.indexes = new RowIndexes(limits.scannedRows());
+        this.dumps = new DumpCache(limits.dumpCacheBytes(), budget.open(), statistics);
+        this.indexes = new RowIndexes(limits.scannedRows(), budget, snapshots);
+        this.segmentIndexes = new IndexCache<>(budget, DUMP_CACHE_IDLE_MS);
+        this.pinnedHistory = new PinnedHistory(history);
+        this.olderAccount = budget.open();
+        history.limitRetained(budget::partBytes);
     }
 
     public History history() {
@@ -42,7 +50,7 @@ public final class Monitors {
 
     /** Lets clients resume from the transactions in a store too. The caller has the result written as the history grows. */
     public OlderHistory extendHistory(HistoryStore store) {
-        older = new OlderHistory(history, store);
+        older = new OlderHistory(history, store, olderAccount);
         return older;
     }
 
@@ -87,6 +95,22 @@ public final class Monitors {
         return indexes;
     }
 
+    IndexCache<ChangeSegment.Name, ChangeSegment.Index> segmentIndexes() {
+        return segmentIndexes;
+    }
+
+    public PinnedSnapshots snapshots() {
+        return snapshots;
+    }
+
+    public PinnedHistory pinnedHistory() {
+        return pinnedHistory;
+    }
+
+    MemoryBudget budget() {
+        return budget;
+    }
+
     /** Null if the history is only in memory. */
     OlderHistory older() {
         return older;
@@ -95,11 +119,13 @@ public final class Monitors {
     SharedView acquire(SharedViewKey wanted) {
         MonitorSpec spec = specs.compute(wanted.spec(), (same, shared) -> shared == null ? new Shared<>(same, 1) : shared.plus(1)).value();
         SharedViewKey key = new SharedViewKey(spec, wanted.filters(), wanted.format());
-        return views.compute(key, (same, shared) -> shared == null ? new Shared<>(new SharedView(key, statistics), 1) : shared.plus(1)).value();
+        return views.compute(key, (same, shared) -> shared == null ? new Shared<>(new SharedView(key, this), 1) : shared.plus(1)).value();
     }
 
     void release(SharedView view) {
-        views.computeIfPresent(view.key(), (key, shared) -> shared.plus(-1));
+        if (views.computeIfPresent(view.key(), (key, shared) -> shared.plus(-1)) == null) {
+            view.close();
+        }
         specs.computeIfPresent(view.spec(), (spec, shared) -> shared.plus(-1));
     }
 
@@ -111,10 +137,30 @@ public final class Monitors {
     /** Releases the texts, indexes and rebuilt history that have not been used for some time. To be called every few seconds. */
     public void releaseIdle(long nowMs) {
         dumps.releaseIdle(nowMs, DUMP_CACHE_IDLE_MS);
-        indexes.releaseIdle(nowMs);
+        indexes.cache().releaseIdle(nowMs);
+        segmentIndexes.releaseIdle(nowMs);
         views.values().forEach(shared -> shared.value().forgetUpdates());
         if (older != null) {
             older.releaseIdle(nowMs);
         }
+    }
+
+    /** Releases them all now. */
+    public void dropCaches() {
+        dumps.drop();
+        indexes.cache().drop();
+        segmentIndexes.drop();
+        views.values().forEach(shared -> shared.value().forgetUpdates());
+        if (older != null) {
+            older.drop();
+        }
+    }
+
+    /** Releases them for good, because the database is no longer served. */
+    public void close() {
+        dumps.close();
+        indexes.cache().close();
+        segmentIndexes.close();
+        olderAccount.close();
     }
 }

@@ -1,5 +1,7 @@
 package dev.understudy.data.monitor;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.monitor.HistoryStore.Step;
@@ -18,14 +20,17 @@ public final class OlderHistory {
     /** The store stays unused until the history has grown this much: a quiet database needs none. */
     private static final int START_TRANSACTIONS = 1_000;
     private static final long START_BYTES = 16L << 20;
-    /** How many commits may stay in memory for a store that is slow, or for a rebuilt chain. Then they are given up. */
-    private static final long PINNED_LIMIT_BYTES = 2 * History.SIZE_LIMIT_BYTES;
+    /** How many commits may stay in memory for a store that is slow, or for a rebuilt chain, if the budget allows. Then they are given up. */
+    private static final long PINNED_LIMIT_BYTES = History.SIZE_LIMIT_BYTES;
+    /** A rebuilt transaction takes at least this, so there is no use in knowing more ancestors than would fit. */
+    private static final int STEP_MIN_BYTES = 160;
     /** The least that is rebuilt at a time. */
     private static final int REBUILT_MIN_TRANSACTIONS = 20_000;
     private static final long IDLE_MS = 10_000;
 
     private final History history;
     private final HistoryStore store;
+    private final Account account;
     private final IdleClock idle = new IdleClock();
     /** Up to where the store has been given the history, and up to where it has written that. Null at first, and after it has fallen too far behind. */
     private volatile Commit taken;
@@ -46,7 +51,8 @@ public final class OlderHistory {
     /** @param commits oldest first; the last stands for the anchor's state */
     private record Rebuilt(Commit anchor, long[] ancestors, List<Commit> commits, boolean isComplete) {}
 
-    OlderHistory(History history, HistoryStore store) {
+    OlderHistory(History history, HistoryStore store, Account account) {
+        this.account = account;
         this.history = history;
         this.store = store;
     }
@@ -55,14 +61,18 @@ public final class OlderHistory {
     public long committed() {
         Commit head = history.head();
         Commit last = written;
-        if (last != null && head.totalBytes() - last.totalBytes() > PINNED_LIMIT_BYTES) {
+        Rebuilt chain = rebuilt;
+        long limitBytes = Math.min(PINNED_LIMIT_BYTES, account.budget().partBytes());
+        long unwrittenBytes = last == null ? 0 : history.forgottenBytes(last);
+        long anchoredBytes = chain == null ? 0 : history.forgottenBytes(chain.anchor());
+        if (unwrittenBytes > limitBytes) {
             written = null;
             taken = null;
         }
-        Rebuilt chain = rebuilt;
-        if (chain != null && head.totalBytes() - chain.anchor().totalBytes() > PINNED_LIMIT_BYTES) {
-            rebuilt = null;
+        if (anchoredBytes > limitBytes) {
+            drop();
         }
+        account.set(Use.HISTORY, Math.min(limitBytes, Math.max(unwrittenBytes, anchoredBytes)));
         last = taken;
         return head.sequence() - (last == null ? 0 : last.sequence());
     }
@@ -75,13 +85,14 @@ public final class OlderHistory {
         if (history.head().sequence() >= START_TRANSACTIONS || history.head().totalBytes() >= START_BYTES || store.isInUse()) {
             store.append(take());
             written = taken;
+            account.set(Use.HISTORY, 0);
         }
     }
 
     private synchronized void deleteForgotten() {
         deletedSequence = history.forgottenSequence();
         store.delete();
-        rebuilt = null;
+        drop();
     }
 
     /** The result refers to no commit, so a store that hangs does not keep the chain in memory. */
@@ -90,9 +101,11 @@ public final class OlderHistory {
         from = from == null ? history.oldest() : from;
         written = from;
         List<Step> steps = new ArrayList<>();
+        // The store encodes a transaction in one piece.
+        long limitBytes = Math.min(History.SIZE_LIMIT_BYTES, account.budget().partMinBytes());
         for (Commit head = history.head(); from != head; from = from.next()) {
             Commit commit = from.next();
-            if (commit.isPersistent() && from.sequence() > deletedSequence && commit.totalBytes() - from.totalBytes() <= History.SIZE_LIMIT_BYTES) {
+            if (commit.isPersistent() && from.sequence() > deletedSequence && commit.retainedBytes() - from.retainedBytes() <= limitBytes) {
                 steps.add(new Step(from.lastPersistentId(), commit.id(), commit.changes()));
             }
         }
@@ -110,8 +123,8 @@ public final class OlderHistory {
         if (chain == null || chain.anchor().sequence() > moment.commit().sequence()) {
             Commit anchor = Stream.of(history.oldest(), written, moment.commit()).filter(Objects::nonNull)
                     .min(Comparator.comparingLong(Commit::sequence)).orElseThrow();
-            chain = new Rebuilt(anchor, store.ancestors(anchor.lastPersistentId()), List.of(), false);
-            rebuilt = chain;
+            chain = new Rebuilt(anchor, store.ancestors(anchor.lastPersistentId(), account.budget().spareBytes() / STEP_MIN_BYTES), List.of(), false);
+            keep(chain);
         }
         int depth = 1;
         while (depth <= chain.ancestors().length && chain.ancestors()[depth - 1] != id.high()) {
@@ -120,8 +133,10 @@ public final class OlderHistory {
         if (depth > chain.ancestors().length) {
             return findAfter(chain.anchor(), id, moment);
         } else if (depth >= chain.commits().size() && !chain.isComplete()) {
+            chain = new Rebuilt(chain.anchor(), chain.ancestors(), List.of(), false);
+            keep(chain);
             chain = rebuild(chain, Math.max(2 * depth, REBUILT_MIN_TRANSACTIONS), moment);
-            rebuilt = chain;
+            keep(chain);
             idle.touch();
         }
         Commit known = depth < chain.commits().size() ? chain.commits().get(chain.commits().size() - 1 - depth) : null;
@@ -148,7 +163,7 @@ public final class OlderHistory {
         for (Commit commit = chain.anchor(); commit != moment.commit(); commit = commit.next()) {
             since.add(commit.next().changes());
         }
-        List<Step> steps = store.read(chain.anchor().lastPersistentId(), count, since, moment.snapshot());
+        List<Step> steps = store.read(chain.anchor().lastPersistentId(), count, account.budget().spareBytes(), since, moment.snapshot());
         List<Commit> commits = new ArrayList<>();
         commits.add(Commit.base(steps.isEmpty() ? chain.anchor().lastPersistentId() : steps.getLast().parent()));
         for (Step step : steps.reversed()) {
@@ -161,7 +176,18 @@ public final class OlderHistory {
 
     void releaseIdle(long nowMs) {
         if (idle.isIdle(nowMs, IDLE_MS)) {
-            rebuilt = null;
+            drop();
         }
+    }
+
+    private void keep(Rebuilt chain) {
+        rebuilt = chain;
+        account.set(Use.CACHES, (long) chain.ancestors().length * Long.BYTES + (chain.commits().isEmpty() ? 0 : chain.commits().getLast().retainedBytes()));
+    }
+
+    /** Releases the rebuilt transactions. */
+    void drop() {
+        rebuilt = null;
+        account.set(Use.CACHES, 0);
     }
 }

@@ -51,9 +51,8 @@ final class Resumption {
     }
 
     private void merge(OlderHistory.Past past, MergedChanges merged) {
-        int transactions = monitors.limits().segmentTransactions();
-        ChangeSegment.addSeen(merged, view, past.known(), past.end(), transactions);
-        ChangeSegment.addSeen(merged, view, past.anchor(), moment.commit(), transactions);
+        ChangeSegment.addSeen(merged, view, past.known(), past.end(), monitors);
+        ChangeSegment.addSeen(merged, view, past.anchor(), moment.commit(), monitors);
     }
 
     private static Monitor.Continued continued(Update update, UuidAtom lastId, Update correction) {

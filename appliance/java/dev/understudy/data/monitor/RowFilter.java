@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 final class RowFilter {
     /** Sees every row. */
     static final RowFilter ALL = new RowFilter(Map.of(KeyExtractor.Test.EVERY_ROW, Set.of(KeyExtractor.HOLDS)));
+    static final RowFilter NONE = new RowFilter(Map.of());
 
     private final Lookup[] lookups;
     private final int hash;
@@ -71,7 +72,7 @@ final class RowFilter {
 
     /** The filter of the clauses that this has and another lacks. */
     RowFilter without(RowFilter other) {
-        if (this == ALL) {
+        if (this == ALL || other.lookups.length == 0) {
             return this;
         }
         Map<KeyExtractor, Set<Datum>> rest = new LinkedHashMap<>();

@@ -1,5 +1,7 @@
 package dev.understudy.data.monitor;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.engine.TableSnapshot;
 import dev.understudy.data.value.Datum;
@@ -15,17 +17,25 @@ import java.util.Set;
  * pages that differ. Thread-safe; a lookup may take as long as a scan of the table.
  */
 final class RowIndex {
-    /** A key takes about 100 bytes. A column with more distinct values is scanned instead. */
+    /** A column with more distinct values is scanned instead. */
     static final int KEYS_LIMIT = 500_000;
+    /** What a key and a row take in an index, and again while they are being added. */
+    static final int KEY_BYTES = 120;
+    static final int ROW_BYTES = 12;
     private static final int CHUNK_ROWS = 256;
     private static final Chunk[] NO_CHUNKS = {};
     private static final Chunk EMPTY = new Chunk(new int[0], new Row[0]);
 
     private final KeyExtractor extractor;
-    private final IdleClock idle = new IdleClock();
-    /** Null once there have been too many keys. */
+    private final Account account;
+    private final PinnedSnapshots snapshots;
+    /** Null once it has become too large. */
     private Map<Datum, Chunk[]> chunks = new HashMap<>();
     private TableSnapshot indexed;
+    private PinnedSnapshots.Pin pin;
+    /** How often rows occur in the index. */
+    private long rowCount;
+    private long reservedBytes;
 
     /** Rows with one key, in the order of their slots in the table. A chunk never changes, so its array identifies its text in the {@link DumpCache}. */
     record Chunk(int[] slots, Row[] rows) {}
@@ -48,20 +58,18 @@ final class RowIndex {
         }
     }
 
-    RowIndex(KeyExtractor extractor) {
+    RowIndex(KeyExtractor extractor, Account account, PinnedSnapshots snapshots) {
         this.extractor = extractor;
+        this.account = account;
+        this.snapshots = snapshots;
     }
 
-    IdleClock idle() {
-        return idle;
-    }
-
-    /** The rows of each key that has any; null if the table has too many keys. */
+    /** The rows of each key that has any; null if the index would be too large. */
     synchronized Map<Datum, Chunk[]> find(TableSnapshot table, Set<Datum> keys) {
-        idle.touch();
         if (chunks == null || !update(table)) {
             chunks = null;
             indexed = null;
+            account.close();
             return null;
         }
         Map<Datum, Chunk[]> found = new HashMap<>();
@@ -77,34 +85,54 @@ final class RowIndex {
     private boolean update(TableSnapshot table) {
         Map<Datum, Edits> edits = new HashMap<>();
         int knownPages = indexed == null ? 0 : indexed.pageCount();
-        for (int page = 0; page < Math.max(knownPages, table.pageCount()) && edits.size() <= KEYS_LIMIT; page++) {
+        for (int page = 0; page < Math.max(knownPages, table.pageCount()); page++) {
             Row[] before = page < knownPages ? indexed.page(page) : null;
             Row[] after = page < table.pageCount() ? table.page(page) : null;
-            if (before != after) {
-                compare(page, before, after, edits);
+            if (before != after && !compare(page, before, after, edits)) {
+                return false;
             }
-        }
-        if (edits.size() > KEYS_LIMIT) {
-            return false;
         }
         edits.forEach((key, ofKey) -> chunks.compute(key, (same, present) -> apply(present == null ? new Chunk[] {EMPTY} : present, ofKey)));
         indexed = table;
+        if (pin != null) {
+            pin.release();
+        }
+        pin = snapshots.pin(List.of(table), account, Use.CACHES);
+        long unusedBytes = Math.max(0, reservedBytes - (long) chunks.size() * KEY_BYTES - rowCount * ROW_BYTES);
+        reservedBytes -= unusedBytes;
+        account.add(Use.CACHES, -unusedBytes);
         return chunks.size() <= KEYS_LIMIT;
     }
 
-    private void compare(int page, Row[] before, Row[] after, Map<Datum, Edits> edits) {
+    /** Reserves memory for the index and for the edits of this many keys. */
+    private boolean reserve(long editedKeys) {
+        long missingBytes = (chunks.size() + 2 * editedKeys) * KEY_BYTES + 2 * rowCount * ROW_BYTES - reservedBytes;
+        reservedBytes += Math.max(0, missingBytes);
+        return editedKeys <= KEYS_LIMIT && (missingBytes <= 0 || account.tryCache(missingBytes));
+    }
+
+    /** Returns false if the index would be too large. */
+    private boolean compare(int page, Row[] before, Row[] after, Map<Datum, Edits> edits) {
         int length = before != null ? before.length : after.length;
         for (int i = 0; i < length; i++) {
             int slot = page * length + i;
             Row was = before == null ? null : before[i];
             Row is = after == null ? null : after[i];
-            if (was != is && was != null) {
+            if (was == is) {
+                continue;
+            }
+            rowCount += extractor.keyCount(is) - extractor.keyCount(was);
+            if (!reserve((long) edits.size() + extractor.keyCount(is) + extractor.keyCount(was))) {
+                return false;
+            }
+            if (was != null) {
                 extractor.forEachKey(was, key -> edits.computeIfAbsent(key, any -> new Edits()).set(slot, null));
             }
-            if (was != is && is != null) {
+            if (is != null) {
                 extractor.forEachKey(is, key -> edits.computeIfAbsent(key, any -> new Edits()).set(slot, is));
             }
         }
+        return true;
     }
 
     /** Returns null when no row is left. */

@@ -1,5 +1,6 @@
 package dev.understudy.data.monitor;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.engine.TableSnapshot;
 import dev.understudy.data.monitor.RowFilter.Lookup;
@@ -11,20 +12,18 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /** Finds the rows that a filter sees, and builds the indexes for that on demand. Thread-safe; not for I/O loops, unless the table is small. */
 final class RowIndexes {
     /** An index is released when no lookup has used it for this long. */
     private static final long IDLE_MS = 600_000;
-    /** How many indexes a database may have. A filter that needs one more scans its table. */
-    private static final int INDEXES_LIMIT = 64;
     /** A filter with more extractors scans its table once, instead of building an index for each. */
     private static final int EXTRACTORS_LIMIT = 12;
 
     private final int scannedRows;
-    private final Map<Name, RowIndex> indexes = new ConcurrentHashMap<>();
+    private final IndexCache<Name, RowIndex> indexes;
+    private final PinnedSnapshots snapshots;
 
     private record Name(TableSchema table, KeyExtractor extractor) {}
 
@@ -41,12 +40,19 @@ final class RowIndexes {
         boolean wants(Row row) {
             return row != null && (isWanted == null || isWanted.test(row));
         }
+
+        /** This part without the rows that a filter sees. */
+        Part without(RowFilter filter) {
+            return filter.lookups().length == 0 ? this : new Part(place, rows, and(isWanted, row -> !filter.sees(row)));
+        }
     }
 
     private record Found(Lookup lookup, Map<Datum, Chunk[]> chunks, int rowCount) {}
 
     /** @param scannedRows tables with no more rows get no index */
-    RowIndexes(int scannedRows) {
+    RowIndexes(int scannedRows, MemoryBudget budget, PinnedSnapshots snapshots) {
+        this.indexes = new IndexCache<>(budget, IDLE_MS);
+        this.snapshots = snapshots;
         this.scannedRows = scannedRows;
     }
 
@@ -77,7 +83,7 @@ final class RowIndexes {
     }
 
     private RowIndex index(Name name) {
-        return indexes.size() < INDEXES_LIMIT ? indexes.computeIfAbsent(name, any -> new RowIndex(name.extractor())) : indexes.get(name);
+        return name.extractor().isLarge() ? null : indexes.get(name, account -> new RowIndex(name.extractor(), account, snapshots));
     }
 
     private static void addParts(Found found, Predicate<Row> isNew, List<Part> parts) {
@@ -104,7 +110,7 @@ final class RowIndexes {
         return parts;
     }
 
-    void releaseIdle(long nowMs) {
-        indexes.values().removeIf(index -> index.idle().isIdle(nowMs, IDLE_MS));
+    IndexCache<?, ?> cache() {
+        return indexes;
     }
 }

@@ -20,9 +20,13 @@ record RowWriter(WatchedTable watched, UpdateFormat format) {
         return JsonWriter.encodeName(name);
     }
 
-    /** Writes a row that is there from the start. */
-    void writeInitial(JsonWriter writer, Row row) {
-        writeWhole(writer, row, MonitorSelect.INITIAL, INITIAL);
+    /** Writes a row that is there from the start, has come into sight, or has left it. */
+    void write(JsonWriter writer, MonitorSelect kind, Row row) {
+        if (kind == MonitorSelect.DELETE) {
+            writeDelete(writer, row);
+        } else {
+            writeWhole(writer, row, kind, kind == MonitorSelect.INITIAL ? INITIAL : INSERT);
+        }
     }
 
     /**

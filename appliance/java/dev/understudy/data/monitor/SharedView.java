@@ -1,34 +1,52 @@
 package dev.understudy.data.monitor;
 
-import dev.understudy.data.engine.RowChange;
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.TableSnapshot;
-import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.UuidAtom;
 import java.util.ArrayDeque;
-import java.util.List;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** What all monitors see that ask for the same tables, columns, conditions and format. Thread-safe. */
 final class SharedView {
     /** How many updates are remembered for other monitors that are behind by the same range. */
     private static final int RANGES_REMEMBERED = 8;
-    private static final int FIRST_BUFFER_BYTES = 1 << 10;
+    /** What a view takes for each table, each extractor and each use of a key, with its subscriptions. */
+    private static final int TABLE_BYTES = 256;
+    private static final int EXTRACTOR_BYTES = 256;
+    private static final int KEY_BYTES = 16;
+    /** What each distinct key takes beside its value. */
+    private static final int GROUP_BYTES = 96;
 
     private final SharedViewKey key;
     private final MonitorSpec spec;
     private final RowWriter[] writers;
     private final long[] interest;
     private final boolean ephemeral;
+    private final Monitors monitors;
     private final MonitorStatistics statistics;
+    private final Account rangesAccount;
+    private final long heldBytes;
     private final ArrayDeque<Range> ranges = new ArrayDeque<>(0);
 
     /** The update for the commits after one up to another; null when it tells nothing. By number, so as to keep no commit in memory. */
-    private record Range(long from, long to, Update update) {}
+    private record Range(long from, long to, Update update) {
+        long sizeBytes() {
+            return update == null ? 0 : update.sizeBytes();
+        }
+    }
 
-    SharedView(SharedViewKey key, MonitorStatistics statistics) {
+    SharedView(SharedViewKey key, Monitors monitors) {
         this.key = key;
         this.spec = key.spec();
-        this.statistics = statistics;
+        this.monitors = monitors;
+        this.statistics = monitors.statistics();
+        this.rangesAccount = monitors.budget().open();
+        this.heldBytes = measure(key);
         this.writers = new RowWriter[spec.size()];
         this.interest = new long[spec.size()];
         boolean anyEphemeral = spec.hasEphemeral();
@@ -38,6 +56,23 @@ final class SharedView {
             anyEphemeral |= filter(i).hasEphemeral();
         }
         this.ephemeral = anyEphemeral;
+    }
+
+    private static long measure(SharedViewKey key) {
+        Set<Set<Datum>> keySets = Collections.newSetFromMap(new IdentityHashMap<>());
+        long bytes = (long) key.spec().size() * TABLE_BYTES;
+        for (RowFilter filter : key.filters()) {
+            for (RowFilter.Lookup lookup : filter.lookups()) {
+                bytes += EXTRACTOR_BYTES + lookup.extractor().argumentBytes() + (long) lookup.keys().size() * KEY_BYTES;
+                bytes += keySets.add(lookup.keys()) ? lookup.keys().stream().mapToLong(value -> GROUP_BYTES + value.footprintBytes()).sum() : 0;
+            }
+        }
+        return bytes;
+    }
+
+    /** The memory that its conditions take. */
+    long heldBytes() {
+        return heldBytes;
     }
 
     SharedViewKey key() {
@@ -107,50 +142,28 @@ final class SharedView {
 
     private synchronized void remember(Range range) {
         if (ranges.size() == RANGES_REMEMBERED) {
-            ranges.removeFirst();
+            rangesAccount.add(Use.CACHES, -ranges.removeFirst().sizeBytes());
         }
-        ranges.addLast(range);
+        if (range.update() == null || range.update().isEncoded() && rangesAccount.tryCache(range.sizeBytes())) {
+            ranges.addLast(range);
+        }
     }
 
     synchronized void forgetUpdates() {
         ranges.clear();
+        rangesAccount.set(Use.CACHES, 0);
+    }
+
+    void close() {
+        rangesAccount.close();
     }
 
     /** What merged changes mean to a client, or null when it is nothing. */
     Update encode(MergedChanges merged, UuidAtom lastId) {
-        if (merged.rowCount() == 0) {
-            return null;
+        Update update = merged.rowCount() == 0 ? null : Update.now(new Dump(monitors, this, dump -> dump.add(merged)), lastId);
+        if (update != null) {
+            statistics.countEncoded();
         }
-        JsonWriter writer = new JsonWriter(FIRST_BUFFER_BYTES).put('{');
-        for (int position = 0; position < spec.size(); position++) {
-            RowFilter filter = filter(position);
-            int start = openTable(writer, position);
-            int empty = writer.length();
-            for (RowChange row : merged.rows(position)) {
-                writers[position].writeChange(writer, filter.sees(row.before()) ? row.before() : null, filter.sees(row.after()) ? row.after() : null);
-            }
-            closeTable(writer, start, empty);
-        }
-        if (writer.length() == 1) {
-            return null;
-        }
-        statistics.countEncoded();
-        return new Update(List.of(writer.put('}').toByteArray()), lastId);
-    }
-
-    /** Begins the member of a table, and returns where the text ended before it. */
-    int openTable(JsonWriter writer, int position) {
-        int start = writer.length();
-        writer.name(spec.get(position).table().encodedName()).put('{');
-        return start;
-    }
-
-    /** Ends the member of a table, or takes it back when nothing was written into it. */
-    void closeTable(JsonWriter writer, int start, int empty) {
-        if (writer.length() == empty) {
-            writer.truncate(start);
-        } else {
-            writer.put('}');
-        }
+        return update;
     }
 }

@@ -2,6 +2,8 @@ package dev.understudy.data.monitor;
 
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.Atom;
+import dev.understudy.data.value.AtomSet;
 import dev.understudy.data.value.Datum;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -104,7 +106,13 @@ final class Subscriptions {
     List<Group> groups(TableSchema table, Row row) {
         List<Group> found = new ArrayList<>(2);
         tables.get(table).forEach((extractor, groups) -> {
-            if (row != null || extractor == KeyExtractor.Test.EVERY_ROW) {
+            if (extractor.keyCount(row) > groups.size()) {
+                groups.forEach((key, group) -> {
+                    if (AtomSet.contains(row.get(extractor.column()), (Atom) key)) {
+                        found.add(group);
+                    }
+                });
+            } else if (row != null || extractor == KeyExtractor.Test.EVERY_ROW) {
                 extractor.forEachKey(row, key -> {
                     Group group = groups.get(key);
                     if (group != null) {

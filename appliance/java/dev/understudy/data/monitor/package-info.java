@@ -12,7 +12,8 @@
  * for, as they were after the transaction at the monitor's place; a transaction id is given out only if continuing from it later
  * leads to the same. Bytes that were handed out are never changed.
  *
- * <p>This package knows no sessions, sockets, clocks or threads: long work is handed to {@link dev.understudy.data.monitor.EncoderThreads}, and each class says
+ * <p>This package knows no sessions, sockets, clocks or threads: the caller pulls long texts from {@link dev.understudy.data.monitor.TextParts},
+ * and each class says
  * who may call it.
  */
 package dev.understudy.data.monitor;

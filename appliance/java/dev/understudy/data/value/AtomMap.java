@@ -25,13 +25,13 @@ public final class AtomMap implements Datum {
      *
      * @param starts how many pairs are before each chunk, and in all
      */
-    private record Chunked(Atom[][] chunks, int[] starts) {
-        static Chunked of(Atom[][] chunks) {
+    private record Chunked(Atom[][] chunks, int[] starts, long atomBytes) {
+        static Chunked of(Atom[][] chunks, long atomBytes) {
             int[] starts = new int[chunks.length + 1];
             for (int i = 0; i < chunks.length; i++) {
                 starts[i + 1] = starts[i] + chunks[i].length / PAIR;
             }
-            return new Chunked(chunks, starts);
+            return new Chunked(chunks, starts, atomBytes);
         }
 
         int size() {
@@ -50,14 +50,15 @@ public final class AtomMap implements Datum {
         this.many = many;
     }
 
-    private static AtomMap of(Atom[][] chunks) {
-        return chunks.length == 1 ? new AtomMap(chunks[0], null) : new AtomMap(null, Chunked.of(chunks));
+    private static AtomMap of(Atom[][] chunks, long atomBytes) {
+        return chunks.length == 1 ? new AtomMap(chunks[0], null) : new AtomMap(null, Chunked.of(chunks, atomBytes));
     }
 
     /** The map of an array of keys, each followed by its value; keys must be sorted and differ; the array is taken over. */
     public static AtomMap ofSortedPairs(Atom[] pairs) {
         return pairs.length == 0 ? EMPTY
-                : pairs.length <= ChunkCollector.CHUNK_LIMIT_ATOMS ? new AtomMap(pairs, null) : of(ChunkCollector.split(pairs, pairs.length, PAIR));
+                : pairs.length <= ChunkCollector.CHUNK_LIMIT_ATOMS ? new AtomMap(pairs, null)
+                : of(ChunkCollector.split(pairs, pairs.length, PAIR), ChunkCollector.atomBytes(pairs));
     }
 
     /**
@@ -99,6 +100,11 @@ public final class AtomMap implements Datum {
     /** At least one, which may be empty. */
     private Atom[][] chunks() {
         return pairs != null ? new Atom[][] {pairs} : many.chunks;
+    }
+
+    /** Whether one map was derived from the other, as far as their ends show. */
+    boolean sharesChunksWith(AtomMap other) {
+        return ChunkCollector.shareAnEnd(chunks(), other.chunks());
     }
 
     /** The value of a key, or null. */
@@ -239,7 +245,7 @@ public final class AtomMap implements Datum {
             at = until;
         }
         result.take(chunks, next, chunks.length);
-        return !result.isChanged() ? this : result.atoms() == 0 ? EMPTY : of(result.chunks());
+        return !result.isChanged() ? this : result.atoms() == 0 ? EMPTY : of(result.chunks(), atomBytes() + result.addedBytes());
     }
 
     private static Atom[] combineChunk(Atom[] chunk, Atom[] change, int from, int to, Choice choice) {
@@ -291,14 +297,11 @@ public final class AtomMap implements Datum {
 
     @Override
     public long footprintBytes() {
-        long bytes = 16 + (pairs != null ? 0 : 64 + 8L * many.chunks.length);
-        for (Atom[] chunk : chunks()) {
-            bytes += 20 + 4L * chunk.length;
-            for (Atom atom : chunk) {
-                bytes += atom.footprintBytes();
-            }
-        }
-        return bytes;
+        return isEmpty() ? 0 : atomBytes() + (pairs != null ? 36 : 80 + 28L * many.chunks.length);
+    }
+
+    private long atomBytes() {
+        return pairs != null ? ChunkCollector.atomBytes(pairs) : many.atomBytes;
     }
 
     @Override

@@ -11,14 +11,16 @@ import java.util.function.Consumer;
  * comparing it with its origin likewise.
  */
 public final class AtomSet implements Datum {
-    public static final AtomSet EMPTY = new AtomSet(new Atom[0][], 0);
+    public static final AtomSet EMPTY = new AtomSet(new Atom[0][], 0, 0);
 
     private static final Atom[] NONE = {};
 
     private final Atom[][] chunks;
     private final int size;
+    private final long atomBytes;
 
-    private AtomSet(Atom[][] chunks, int size) {
+    private AtomSet(Atom[][] chunks, int size, long atomBytes) {
+        this.atomBytes = atomBytes;
         this.chunks = chunks;
         this.size = size;
     }
@@ -47,7 +49,8 @@ public final class AtomSet implements Datum {
         } else if (count == 1) {
             return atoms[0];
         }
-        return new AtomSet(ChunkCollector.split(atoms, count, 1), count);
+        Atom[][] chunks = ChunkCollector.split(atoms, count, 1);
+        return new AtomSet(chunks, count, ChunkCollector.atomBytes(chunks));
     }
 
     /**
@@ -95,6 +98,11 @@ public final class AtomSet implements Datum {
     /** Applies a {@link #symmetricDifference}: toggles each atom of {@code difference} in {@code a}. */
     public static Datum toggle(Datum a, Datum difference) {
         return merge(a, difference, Merge.DIFFERENCE);
+    }
+
+    /** Whether one set was derived from the other, as far as their ends show. */
+    boolean sharesChunksWith(AtomSet other) {
+        return ChunkCollector.shareAnEnd(chunks, other.chunks);
     }
 
     public static boolean contains(Datum set, Atom atom) {
@@ -247,8 +255,9 @@ public final class AtomSet implements Datum {
             at = until;
         }
         result.take(source, next, source.length);
+        long bytes = (a instanceof AtomSet set ? set.atomBytes : ChunkCollector.atomBytes(source)) + result.addedBytes();
         return !result.isChanged() ? a : result.atoms() == 0 ? EMPTY : result.atoms() == 1 ? result.chunks()[0][0]
-                : new AtomSet(result.chunks(), result.atoms());
+                : new AtomSet(result.chunks(), result.atoms(), bytes);
     }
 
     private static Atom[] mergeChunk(Atom[] chunk, Atom[] change, int from, int to, Merge how) {
@@ -332,14 +341,7 @@ public final class AtomSet implements Datum {
 
     @Override
     public long footprintBytes() {
-        long bytes = 24;
-        for (Atom[] chunk : chunks) {
-            bytes += 20 + 4L * chunk.length;
-            for (Atom atom : chunk) {
-                bytes += atom.footprintBytes();
-            }
-        }
-        return bytes;
+        return size == 0 ? 0 : 36 + 20L * chunks.length + atomBytes;
     }
 
     @Override

@@ -11,6 +11,7 @@ final class ChunkCollector {
     private Atom[][] chunks;
     private int count;
     private int atoms;
+    private long addedBytes;
     private boolean changed;
 
     /**
@@ -34,6 +35,10 @@ final class ChunkCollector {
             from = to;
         }
         return parts;
+    }
+
+    static boolean shareAnEnd(Atom[][] one, Atom[][] other) {
+        return one[0] == other[0] || one[one.length - 1] == other[other.length - 1];
     }
 
     /** The last chunk from {@code from} on that begins with no more than an atom, or {@code from}. */
@@ -76,6 +81,7 @@ final class ChunkCollector {
     /** Puts a chunk in the place of another. */
     void add(Atom[] before, Atom[] chunk) {
         changed |= before != chunk;
+        addedBytes += atomBytes(chunk) - atomBytes(before);
         atoms += chunk.length - before.length;
         if (chunk.length > CHUNK_LIMIT_ATOMS) {
             Atom[][] parts = split(chunk, chunk.length, unit);
@@ -99,6 +105,22 @@ final class ChunkCollector {
     /** Whether any chunk is another than before. */
     boolean isChanged() {
         return changed;
+    }
+
+    /** By how much the {@link #atomBytes} have grown. */
+    long addedBytes() {
+        return addedBytes;
+    }
+
+    /** The memory of the atoms in chunks, with the references to them. */
+    static long atomBytes(Atom[]... chunks) {
+        long bytes = 0;
+        for (Atom[] chunk : chunks) {
+            for (Atom atom : chunk) {
+                bytes += Integer.BYTES + atom.footprintBytes();
+            }
+        }
+        return bytes;
     }
 
     /** How many atoms there are now. */

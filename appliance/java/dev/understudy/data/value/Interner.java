@@ -1,16 +1,24 @@
 package dev.understudy.data.value;
 
+import java.util.Arrays;
+
 /**
  * Makes equal datums the same object, as far as tables of fixed size remember them: databases repeat few values in many rows. A datum takes
  * the place of another only when it comes for the second time, so that the many that come once do not push out the few that come often. Any
  * thread may use it; a race costs a saving, never a wrong answer.
  */
 public final class Interner {
+    /** A larger datum is never shared. */
+    public static final int DATUM_LIMIT_BYTES = 2 << 10;
+    /** The remembered datums may have left the database, so their mean size is limited. Half of it is kept for those that come twice. */
+    private static final int MEAN_LIMIT_BYTES = 64;
+
     private final Datum[] seen;
     /** The hashes of {@link #seen}: most datums that differ are told apart without fetching one from memory. */
     private final int[] hashes;
     /** In each place the hash of the last datum that was not remembered there. */
     private final int[] missed;
+    private long bytes;
 
     /** @param capacity how many datums are remembered; a power of two */
     public Interner(int capacity) {
@@ -54,11 +62,18 @@ public final class Interner {
     }
 
     private void remember(int place, int hash, Datum datum) {
-        if (seen[place] == null || missed[place] == hash) {
+        Datum earlier = seen[place];
+        long limitBytes = (long) seen.length * MEAN_LIMIT_BYTES;
+        boolean isWanted = missed[place] == hash || earlier == null && bytes < limitBytes / 2;
+        if (!isWanted || datum.footprintBytes() > DATUM_LIMIT_BYTES) {
+            missed[place] = hash;
+        } else if (bytes > limitBytes) {
+            Arrays.fill(seen, null);
+            bytes = 0;
+        } else {
+            bytes += datum.footprintBytes() - (earlier == null ? 0 : earlier.footprintBytes());
             hashes[place] = hash;
             seen[place] = datum;
-        } else {
-            missed[place] = hash;
         }
     }
 }

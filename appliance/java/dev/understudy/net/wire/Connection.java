@@ -1,5 +1,7 @@
 package dev.understudy.net.wire;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.Use;
 import dev.understudy.base.replay.Recording;
 import dev.understudy.base.replay.Tape;
 import dev.understudy.base.vlog.Level;
@@ -36,7 +38,11 @@ public final class Connection {
 
     private static final Logger LOG = LoggerFactory.getLogger("jsonrpc");
     private static final RateLimit LOG_LIMIT = new RateLimit(60, 60);
+    /** What an idle connection takes, and what TLS adds to that. */
+    private static final int IDLE_BYTES = 4 << 10;
+    static final int TLS_BYTES = 16 << 10;
 
+    private final Account account;
     private final IoLoop loop;
     private final Tape tape;
     private final Channel channel;
@@ -66,10 +72,11 @@ public final class Connection {
         this.name = name;
         this.reconnect = reconnect;
         this.owner = owner;
+        this.account = loops.limits().budget().open(reason -> loop.execute(() -> overLimit(reason)));
+        account.add(Use.CONNECTIONS, IDLE_BYTES);
         this.inbox = new Inbox(this, loops, new PendingEchoes(this, loop, tape.isLive()));
         this.probes = new ProbeTimer(this, loop, reconnect, tape.isLive());
-        this.outbox = new Outbox(this, loop, inbox, probes, loops.limits().sendQueueBytes(),
-                tape.isLive() ? WireLimits.SEND_QUEUE_HIGH_BYTES : Long.MAX_VALUE);
+        this.outbox = new Outbox(this, loop, inbox, probes, tape.isLive());
         this.receiver = new Receiver(this, loop, inbox, outbox, probes);
     }
 
@@ -81,6 +88,11 @@ public final class Connection {
     @Override
     public String toString() {
         return name;
+    }
+
+    /** Where the memory is charged that the other side causes. The connection ends when the budget closes it. */
+    public Account account() {
+        return account;
     }
 
     // ---- sending ----
@@ -142,6 +154,11 @@ public final class Connection {
      */
     public boolean isWritable() {
         return outbox.isWritable();
+    }
+
+    /** How much output may wait before {@link #isWritable} returns false. */
+    public int sendWindowBytes() {
+        return account.isThrottled() ? WireLimits.THROTTLED_BYTES : WireLimits.SEND_QUEUE_HIGH_BYTES;
     }
 
     /** Little output waits again. */
@@ -221,7 +238,8 @@ public final class Connection {
         onLoop(() -> {
             if (!closed) {
                 if (LOG_LIMIT.allows(LOG, Level.WARN)) {
-                    LOG.warn("{}: {}, disconnecting", name, what);
+                    String client = clientName == null ? "" : clientName();
+                    LOG.warn("{}: {}, disconnecting{}", name, what, client.isEmpty() ? "" : " " + client);
                 }
                 close(new CloseReason(CloseReason.Kind.FAILURE, "No buffer space available"));
             }
@@ -302,6 +320,7 @@ public final class Connection {
             return;
         }
         closed = true;
+        account.close();
         probes.stop();
         inbox.close();
         outbox.close();
@@ -402,6 +421,11 @@ public final class Connection {
     /** Whether a part of a message has come in, or a long one that is still being checked. Exact on the loop only. */
     public boolean isReceiving() {
         return inbox.isReceiving();
+    }
+
+    /** Whether a reply to a probe would stay unread, through no fault of the other side. On the loop. */
+    boolean isDeaf() {
+        return inbox.isStopped();
     }
 
     /** Bytes that the system has taken so far; exact on the loop only. */

@@ -1,5 +1,6 @@
 package dev.understudy.net.wire;
 
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.net.wire.JsonRpcMessage.Kind;
 import dev.understudy.net.wire.MessageAssembler.LargeText;
@@ -15,6 +16,12 @@ import java.util.ArrayDeque;
  * other much at the same time would wait for each other for ever.
  */
 final class Inbox implements MessageAssembler.Sink {
+    /** What a message takes beside its text. */
+    private static final int MESSAGE_BYTES = 96;
+    /** After so many messages in a row, a client waits until the loop has served the others. Open vSwitch takes as many. */
+    private static final int TURN_MESSAGES = 50;
+    private static final int DEPARTURE_CHECK_MS = 500;
+
     private final Connection connection;
     private final IoLoops loops;
     private final MessageAssembler assembler;
@@ -23,6 +30,10 @@ final class Inbox implements MessageAssembler.Sink {
     private final ArrayDeque<Object> waiting = new ArrayDeque<>(2);
     private long waitingBytes;
     private long echoedBytes;
+    /** The length of the message on which the handler has paused, and which it therefore still holds. */
+    private long handledBytes;
+    private int deliveredInTurn;
+    private boolean awaitsTurn;
     private boolean paused;
     private boolean backlogged;
     private boolean checking;
@@ -36,11 +47,12 @@ final class Inbox implements MessageAssembler.Sink {
         this.connection = connection;
         this.loops = loops;
         this.echoes = echoes;
-        this.assembler = new MessageAssembler(loops.limits().messageBytes());
+        this.assembler = new MessageAssembler(loops.limits()::longestMessageBytes);
     }
 
     /** Takes the first {@code count} bytes of an array, which came in next. */
     void accept(byte[] bytes, int count) {
+        deliveredInTurn = 0;
         try {
             assembler.accept(bytes, 0, count, this);
         } catch (JsonException | BadMessageException problem) {
@@ -53,8 +65,17 @@ final class Inbox implements MessageAssembler.Sink {
         return checking || assembler.isInside();
     }
 
+    /** Whether the socket is not read only because the handler is busy. */
+    boolean isStopped() {
+        return !reading && paused && connection.queuedBytes() == 0;
+    }
+
     void setPaused(boolean now) {
         paused = now;
+        if (!now) {
+            held(-handledBytes);
+            handledBytes = 0;
+        }
         deliverWaiting();
     }
 
@@ -68,6 +89,19 @@ final class Inbox implements MessageAssembler.Sink {
     void end() {
         ended = true;
         tellEnd();
+        checkDepartureLater();
+    }
+
+    /** Only a write shows whether a client has closed half of the connection or all of it. One that has gone must not keep its place in a queue. */
+    private void checkDepartureLater() {
+        if (!toldEnd && !closed) {
+            connection.executeIn(DEPARTURE_CHECK_MS, () -> {
+                if (paused && connection.queuedBytes() == 0) {
+                    connection.send(new byte[] {' '});
+                }
+                checkDepartureLater();
+            });
+        }
     }
 
     private void tellEnd() {
@@ -79,18 +113,13 @@ final class Inbox implements MessageAssembler.Sink {
 
     void close() {
         closed = true;
-        for (Object message : waiting) {
-            if (message instanceof LargeText text) {
-                loops.unfinished().changed(connection, -text.length());
-            }
-        }
         waiting.clear();
         assembler.discard(this);
     }
 
     private boolean mayDeliver(Object message) {
         boolean makesOutput = message instanceof JsonRpcMessage whole && whole.kind() == Kind.REQUEST;
-        return !paused && !checking && !closed && !(backlogged && makesOutput);
+        return !paused && !awaitsTurn && !checking && !closed && !(backlogged && makesOutput);
     }
 
     @Override
@@ -115,7 +144,17 @@ final class Inbox implements MessageAssembler.Sink {
         return message.isEchoRequest() ? echoes.of(message) : message;
     }
 
+    void takeTurn() {
+        awaitsTurn = false;
+        deliveredInTurn = 0;
+        deliverWaiting();
+    }
+
     private void deliver(Object whole) {
+        if (++deliveredInTurn >= TURN_MESSAGES && connection.account().isClient() && loops.tape().isLive()) {
+            awaitsTurn = true;
+            loops.loopOf(connection.channel().eventLoop()).giveTurnLater(this);
+        }
         if (whole instanceof Echo echo) {
             connection.deliver(echo);
             if (backlogged) {
@@ -124,6 +163,10 @@ final class Inbox implements MessageAssembler.Sink {
             }
         } else {
             connection.deliver((JsonRpcMessage) whole);
+            if (paused) {
+                handledBytes += length(whole);
+                held(length(whole));
+            }
         }
     }
 
@@ -133,7 +176,6 @@ final class Inbox implements MessageAssembler.Sink {
 
     @Override
     public boolean largeText(LargeText text) {
-        loops.unfinished().changed(connection, text.length());
         if (waiting.isEmpty() && mayDeliver(text)) {
             check(text);
         } else {
@@ -144,47 +186,53 @@ final class Inbox implements MessageAssembler.Sink {
 
     @Override
     public void tooLong() {
-        connection.overLimit("message is longer than " + loops.limits().messageBytes() + " bytes");
+        connection.overLimit("message is longer than " + loops.limits().longestMessageBytes() + " bytes");
     }
 
     @Override
     public void held(long deltaBytes) {
-        loops.unfinished().changed(connection, deltaBytes);
+        connection.account().add(Use.REQUESTS, deltaBytes);
     }
 
     private void enqueue(Object message, int length) {
         waiting.add(message);
-        waitingBytes += length;
+        countWaiting(length + MESSAGE_BYTES);
         updateReading();
+    }
+
+    private void countWaiting(int deltaBytes) {
+        waitingBytes += deltaBytes;
+        held(deltaBytes);
     }
 
     /** Checks a very long message on another thread, so that no other connection waits for it. */
     private void check(LargeText text) {
         checking = true;
         // From now on it is held twice, in pieces and whole, until it has been checked.
-        loops.unfinished().changed(connection, text.length());
+        held(2L * text.length());
         loops.checkers().execute(() -> {
+            if (connection.account().isClosed()) {
+                return;
+            }
             try {
                 JsonRpcMessage message = JsonRpcMessage.parse(text.join());
+                text.chunks().clear();
                 connection.execute(() -> checked(text, message));
             } catch (JsonException | BadMessageException problem) {
-                connection.execute(() -> {
-                    loops.unfinished().changed(connection, -2L * text.length());
-                    connection.badInput(problem);
-                });
+                connection.execute(() -> connection.badInput(problem));
             }
         });
     }
 
     private void checked(LargeText text, JsonRpcMessage message) {
-        loops.unfinished().changed(connection, -2L * text.length());
+        held(-2L * text.length());
         checking = false;
         if (closed) {
             return;
         }
         if (connection.isOfInterest(message)) {
             waiting.addFirst(whole(message));
-            waitingBytes += text.length();
+            countWaiting(text.length() + MESSAGE_BYTES);
         }
         deliverWaiting();
     }
@@ -197,10 +245,10 @@ final class Inbox implements MessageAssembler.Sink {
         while (!waiting.isEmpty() && mayDeliver(waiting.peek())) {
             Object next = waiting.remove();
             if (next instanceof LargeText text) {
-                waitingBytes -= text.length();
+                countWaiting(-text.length() - MESSAGE_BYTES);
                 check(text);
             } else {
-                waitingBytes -= length(next);
+                countWaiting(-length(next) - MESSAGE_BYTES);
                 deliver(next);
             }
         }
@@ -211,7 +259,9 @@ final class Inbox implements MessageAssembler.Sink {
     }
 
     private void updateReading() {
-        boolean wanted = Math.max(waitingBytes, echoedBytes) <= WireLimits.INBOX_LIMIT_BYTES;
+        boolean hasEnough = connection.account().isClient() && waiting.size() > TURN_MESSAGES || connection.account().isThrottled();
+        int limitBytes = hasEnough ? WireLimits.THROTTLED_BYTES : WireLimits.INBOX_LIMIT_BYTES;
+        boolean wanted = Math.max(waitingBytes, echoedBytes) <= limitBytes;
         if (wanted != reading && !closed) {
             reading = wanted;
             connection.setReading(wanted);

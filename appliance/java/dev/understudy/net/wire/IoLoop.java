@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** One I/O thread with what its connections share. Only {@link #wake} and {@link #execute} may be called from other threads. */
@@ -16,6 +17,7 @@ final class IoLoop {
     private final ConcurrentLinkedQueue<Outbox> woken = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean wakeScheduled = new AtomicBoolean();
     private final ArrayDeque<Outbox> toFlush = new ArrayDeque<>();
+    private final ArrayDeque<Inbox> awaitingTurn = new ArrayDeque<>();
     private boolean flushScheduled;
 
     IoLoop(EventLoop eventLoop) {
@@ -63,6 +65,25 @@ final class IoLoop {
         while ((outbox = woken.poll()) != null) {
             outbox.takeFromOutside();
         }
+    }
+
+    /** Lets a busy connection continue, after the others that wait and after a look at the sockets. */
+    void giveTurnLater(Inbox inbox) {
+        awaitingTurn.add(inbox);
+        if (awaitingTurn.size() == 1) {
+            scheduleTurn();
+        }
+    }
+
+    /** Unlike a plain task, a scheduled one waits for the next round of the loop. */
+    private void scheduleTurn() {
+        eventLoop.schedule(() -> {
+            Inbox next = awaitingTurn.remove();
+            if (!awaitingTurn.isEmpty()) {
+                scheduleTurn();
+            }
+            next.takeTurn();
+        }, 0, TimeUnit.NANOSECONDS);
     }
 
     /** Flushes {@code outbox} once the tasks at hand are done, so that what they send leaves in one piece. */

@@ -1,11 +1,16 @@
 package dev.understudy.net.wire;
 
+import dev.understudy.base.memory.Use;
 import dev.understudy.base.replay.Tape;
 import io.netty.channel.EventLoop;
+import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.Iterator;
 import java.util.concurrent.Executor;
@@ -23,6 +28,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class IoLoops implements AutoCloseable {
     private static final int BACKGROUND_THREADS = 2;
     private static final int BACKGROUND_IDLE_SECONDS = 10;
+    /** How long a loop runs tasks before it looks at its sockets again. Netty's default is a second. */
+    private static final int TASKS_LIMIT_MS = 1;
 
     static {
         // What Netty would find out for itself when its classes load: the hardware address and process to name channels by, randomness,
@@ -41,7 +48,6 @@ public final class IoLoops implements AutoCloseable {
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicLong unixConnections = new AtomicLong();
-    private final UnfinishedBytes unfinished;
     private ThreadPoolExecutor background;
     private HandshakeQueue handshakes;
 
@@ -68,8 +74,12 @@ public final class IoLoops implements AutoCloseable {
         int count = tape.isLive() ? wanted : 1;
         this.limits = limits;
         this.tape = tape;
-        this.unfinished = new UnfinishedBytes(limits.unfinishedBytes());
-        this.group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("io", true), EpollIoHandler.newFactory());
+        this.group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("io", true), EpollIoHandler.newFactory()) {
+            @Override
+            protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... arguments) {
+                return new SingleThreadIoEventLoop(this, executor, handlers, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_LIMIT_MS);
+            }
+        };
         this.loops = new IoLoop[count];
         Iterator<io.netty.util.concurrent.EventExecutor> executors = group.iterator();
         for (int i = 0; i < count; i++) {
@@ -129,23 +139,14 @@ public final class IoLoops implements AutoCloseable {
         return group;
     }
 
-    UnfinishedBytes unfinished() {
-        return unfinished;
-    }
-
     /** How many accepted connections are open. */
     public int acceptedConnections() {
         return connections.get();
     }
 
-    /** How many bytes all connections together hold of messages that have not ended yet. */
-    public long unfinishedMessageBytes() {
-        return unfinished.totalBytes();
-    }
-
     /** Counts one more accepted connection, unless there are as many as are allowed. */
     boolean admit() {
-        if (connections.incrementAndGet() > limits.connections()) {
+        if (connections.incrementAndGet() > limits.connections() || lacksMemory()) {
             connections.decrementAndGet();
             return false;
         }
@@ -153,7 +154,11 @@ public final class IoLoops implements AutoCloseable {
     }
 
     boolean isFull() {
-        return connections.get() >= limits.connections();
+        return connections.get() >= limits.connections() || lacksMemory();
+    }
+
+    private boolean lacksMemory() {
+        return limits.budget().bytes(Use.CONNECTIONS) > limits.budget().singleLimitBytes();
     }
 
     void release() {

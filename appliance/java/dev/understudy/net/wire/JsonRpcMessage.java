@@ -42,6 +42,11 @@ public final class JsonRpcMessage {
     private static final NameTable<String> METHODS = methodTable();
     private static final byte[] ECHO_ID = {'"', 'e', 'c', 'h', 'o', '"'};
     private static final int ABSENT = -1;
+    /** The work on a shorter message needs no reservation. */
+    private static final int RESERVED_MIN_BYTES = 64 << 10;
+    /** What a parsed value takes beside its text, and how often the text is copied into values, records and replies. */
+    private static final int VALUE_BYTES = 24;
+    private static final int TEXT_COPIES = 3;
 
     private final byte[] text;
     private final Kind kind;
@@ -54,6 +59,7 @@ public final class JsonRpcMessage {
     private final int errorTo;
     private final int idFrom;
     private final int idTo;
+    private final long workBytes;
 
     private JsonRpcMessage(Parser parsed, Kind kind) {
         this.text = parsed.reader.text();
@@ -67,6 +73,20 @@ public final class JsonRpcMessage {
         this.errorTo = parsed.errorTo;
         this.idFrom = parsed.idFrom;
         this.idTo = parsed.idTo;
+        this.workBytes = kind == Kind.REQUEST && text.length >= RESERVED_MIN_BYTES ? workBytes(text) : 0;
+    }
+
+    private static long workBytes(byte[] text) {
+        long values = 0;
+        for (byte character : text) {
+            values += character == ',' ? 1 : 0;
+        }
+        return values * VALUE_BYTES + (long) text.length * TEXT_COPIES;
+    }
+
+    /** An estimate of the memory that it takes to execute this request; 0 if it is short. */
+    public long workBytes() {
+        return workBytes;
     }
 
     /**

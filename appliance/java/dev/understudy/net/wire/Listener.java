@@ -68,6 +68,8 @@ public final class Listener implements AutoCloseable {
     private Recording.Stream recorded;
     private volatile boolean replays;
     private volatile String lastError;
+    private volatile String acceptError;
+    private volatile long acceptErrorMs;
     private volatile boolean closed;
     private String loggedError;
     private long loggedErrorMs;
@@ -124,6 +126,16 @@ public final class Listener implements AutoCloseable {
     /** Whether it turns connections away, because all listeners together have as many as they may. */
     public boolean isFull() {
         return loops.isFull();
+    }
+
+    /** Whether the system has just failed to accept a connection. */
+    public boolean failsToAccept() {
+        return acceptError != null && IoLoop.nowMs() - acceptErrorMs < 3L * RETRY_MS;
+    }
+
+    /** The reason for the last such failure. */
+    public String acceptError() {
+        return acceptError;
     }
 
     /** How many connections it has now. */
@@ -336,8 +348,7 @@ public final class Listener implements AutoCloseable {
             Channel child = (Channel) accepted;
             if (!loops.admit()) {
                 if (REFUSED_LIMIT.allows(SERVER_LOG, Level.WARN)) {
-                    SERVER_LOG.warn("{}: connection refused: {} are open, which is the limit", remote.text(),
-                            loops.limits().connections());
+                    SERVER_LOG.warn("{}: connection refused: {} are open, which is the limit", remote.text(), loops.acceptedConnections());
                 }
                 child.unsafe().closeForcibly();
                 return;
@@ -348,6 +359,8 @@ public final class Listener implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            acceptError = SystemErrors.text(cause);
+            acceptErrorMs = IoLoop.nowMs();
             if (REFUSED_LIMIT.allows(SOCKET_LOG, Level.ERR)) {
                 SOCKET_LOG.error("{}: accept: {}", remote.withoutScheme(), SystemErrors.text(cause));
             }

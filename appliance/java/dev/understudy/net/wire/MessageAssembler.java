@@ -6,6 +6,7 @@ import dev.understudy.data.json.JsonFramer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /**
  * Cuts the byte stream of one connection into JSON texts. What it holds of a text that has not ended is never more than twice what
@@ -13,7 +14,7 @@ import java.util.List;
  */
 final class MessageAssembler {
     private static final int CHUNK_LEAST_BYTES = 256;
-    private static final int CHUNK_MOST_BYTES = 1 << 20;
+    private static final int CHUNK_MOST_BYTES = 256 << 10;
 
     /** Takes the texts, in order; false stops the cutting because the connection is closed. */
     interface Sink {
@@ -49,14 +50,14 @@ final class MessageAssembler {
     }
 
     private final JsonFramer framer = new JsonFramer();
-    private final int limitBytes;
+    private final IntSupplier limitBytes;
     private List<byte[]> chunks;
     private byte[] tail;
     private int tailUsed;
     private int length;
     private long heldBytes;
 
-    MessageAssembler(int limitBytes) {
+    MessageAssembler(IntSupplier limitBytes) {
         this.limitBytes = limitBytes;
     }
 
@@ -126,7 +127,7 @@ final class MessageAssembler {
 
     private boolean keep(byte[] bytes, int from, int to, Sink sink) {
         int count = to - from;
-        if (count > limitBytes - length) {
+        if (count > limitBytes.getAsInt() - length) {
             discard(sink);
             sink.tooLong();
             return false;

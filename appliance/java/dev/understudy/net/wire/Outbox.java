@@ -8,8 +8,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The way of messages from whoever sends to the socket of one connection: when to hand over what waits, when too much waits for the other
- * side to be asked for more, and when so much that it is given up. Any thread may add; all else happens on the loop.
+ * The way of messages from whoever sends to the socket of one connection: when to hand over what waits, and when too much waits for
+ * the other side to be asked for more. Any thread may add; all else happens on the loop.
  */
 final class Outbox implements SendQueue.Owner {
     private static final int STALL_LOOK_MS = 15_000;
@@ -18,9 +18,8 @@ final class Outbox implements SendQueue.Owner {
     private final IoLoop loop;
     private final Inbox inbox;
     private final ProbeTimer probes;
-    private final long limitBytes;
-    private final long highBytes;
-    private final SendQueue queue = new SendQueue(this);
+    private final boolean isPaced;
+    private final SendQueue queue;
     /** The message in parts, when it is to be logged; filled by whoever sends the parts. */
     private List<ByteBuffer> loggedParts;
     /** When it is looked next whether the message in parts is read; null when there is none. */
@@ -33,17 +32,14 @@ final class Outbox implements SendQueue.Owner {
     /** Why to close as soon as nothing waits any more; null while there is no such wish. */
     private volatile CloseReason reasonToFinish;
 
-    /**
-     * @param limitBytes when so much waits, the other side is given up
-     * @param highBytes when so much waits, the other side is not asked for more
-     */
-    Outbox(Connection connection, IoLoop loop, Inbox inbox, ProbeTimer probes, long limitBytes, long highBytes) {
+    /** @param isPaced false while recording or replaying, when nothing may depend on how fast the other side reads */
+    Outbox(Connection connection, IoLoop loop, Inbox inbox, ProbeTimer probes, boolean isPaced) {
         this.connection = connection;
         this.loop = loop;
         this.inbox = inbox;
         this.probes = probes;
-        this.limitBytes = limitBytes;
-        this.highBytes = highBytes;
+        this.isPaced = isPaced;
+        this.queue = new SendQueue(this, connection.account());
     }
 
     SendQueue queue() {
@@ -105,7 +101,7 @@ final class Outbox implements SendQueue.Owner {
 
     /** Adds a part of the message in parts, or, if it lies in the heap, a copy of it. From any thread. */
     void sendPart(ByteBuffer part) {
-        if (!closed) {
+        if (!refuses()) {
             if (loggedParts != null) {
                 loggedParts.add(ByteBuffer.allocate(part.remaining()).put(part.duplicate()).flip());
             }
@@ -128,24 +124,21 @@ final class Outbox implements SendQueue.Owner {
 
     /** Whether little enough waits; after a false the handler is told once it does. From any thread. */
     boolean isWritable() {
-        if (queue.bytes() <= highBytes) {
+        if (!isFull()) {
             return true;
         }
         // The wish is noted before looking again, so that bytes that leave in between either are seen here or see the wish.
         wantsWritable = true;
-        return queue.bytes() <= highBytes;
+        return !isFull();
     }
 
+    private boolean isFull() {
+        return isPaced && queue.bytes() > WireLimits.THROTTLED_BYTES && queue.bytes() > connection.sendWindowBytes();
+    }
+
+    /** A closed account means that the connection is about to be closed. */
     private boolean refuses() {
-        if (closed) {
-            return true;
-        }
-        long waiting = queue.bytes();
-        if (waiting <= limitBytes) {
-            return false;
-        }
-        connection.overLimit("reads too slowly: " + waiting + " bytes wait to be sent");
-        return true;
+        return closed || connection.account().isClosed();
     }
 
     private void added() {
@@ -157,7 +150,7 @@ final class Outbox implements SendQueue.Owner {
     }
 
     private void noteBacklog() {
-        if (!backlogged && queue.bytes() > highBytes) {
+        if (!backlogged && isFull()) {
             backlogged = true;
             inbox.setBacklogged(true);
         }
@@ -219,7 +212,7 @@ final class Outbox implements SendQueue.Owner {
 
     @Override
     public void sent() {
-        if (queue.bytes() > WireLimits.SEND_QUEUE_LOW_BYTES) {
+        if (queue.bytes() > WireLimits.SEND_QUEUE_LOW_BYTES || isFull()) {
             return;
         }
         if (backlogged) {

@@ -11,10 +11,10 @@ import java.util.Queue;
  */
 final class PartBuffers {
     static final int BUFFER_BYTES = 16 << 10;
-    /** A shorter text, such as that between two tables of a dump, gets a buffer of its own length. */
-    private static final int SHARED_MIN_BYTES = 2 << 10;
+    /** A shorter text gets a buffer of its own length, because a connection is charged only for that. */
+    private static final int SHARED_MIN_BYTES = 12 << 10;
     /** How many unused buffers are kept. */
-    private static final int FREE_LIMIT = 1_024;
+    private static final int FREE_LIMIT = 128;
 
     private static WeakReference<PartBuffers> shared = new WeakReference<>(null);
 

@@ -1,6 +1,8 @@
 package dev.understudy.net.wire;
 
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.json.JsonWriter;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
@@ -27,27 +29,31 @@ final class PendingEchoes {
 
     /** One request; run when it is its turn. */
     final class Echo implements Runnable {
-        private final JsonRpcMessage request;
+        private final int length;
         private final long sinceMs = IoLoop.nowMs();
-        private boolean answered;
+        /** Null once it is answered. */
+        private JsonRpcMessage request;
 
         private Echo(JsonRpcMessage request) {
             this.request = request;
+            this.length = request.text().length;
+            connection.account().add(Use.REQUESTS, 2L * length); // With the reply.
         }
 
         int length() {
-            return request.text().length;
+            return length;
         }
 
         @Override
         public void run() {
-            if (!answered) {
-                answered = true;
+            if (request != null && !connection.account().isClosed()) {
                 JsonWriter reply = new JsonWriter(length() + 16);
                 JsonRpcWriter.beginReply(reply, request);
                 reply.raw(request.text(), request.paramsFrom(), request.paramsTo());
                 JsonRpcWriter.endReply(reply);
-                connection.sendCopy(reply);
+                request = null;
+                connection.account().add(Use.REQUESTS, -2L * length);
+                connection.send(ByteBuffer.wrap(reply.array(), 0, reply.length()));
                 forgetAnswered();
             }
         }
@@ -59,7 +65,7 @@ final class PendingEchoes {
 
     /** Sees to it that a request is answered in time, if it is not yet. */
     void watch(Echo echo) {
-        if (mayOvertake && !echo.answered) {
+        if (mayOvertake && echo.request != null) {
             waiting.add(echo);
             lookInTime();
         }
@@ -83,7 +89,7 @@ final class PendingEchoes {
     }
 
     private void forgetAnswered() {
-        while (!waiting.isEmpty() && waiting.getFirst().answered) {
+        while (!waiting.isEmpty() && waiting.getFirst().request == null) {
             waiting.removeFirst();
         }
     }

@@ -48,6 +48,11 @@ final class ProbeTimer {
         if (stopped) {
             return;
         }
+        if (connection.isDeaf()) {
+            // The probe still shows the other side that this one is alive.
+            connection.sendCopy(PROBE, 0, PROBE.length);
+            activity();
+        }
         switch (reconnect.run(IoLoop.nowMs())) {
             case NONE, CONNECT -> { }
             case PROBE -> connection.sendCopy(PROBE, 0, PROBE.length);

@@ -50,7 +50,7 @@ final class Receiver extends ChannelInboundHandlerAdapter {
         probes.activity();
         outbox.hold();
         byte[] scratch = loop.scratch();
-        while (!connection.isClosed() && buffer.isReadable()) {
+        while (!connection.account().isClosed() && buffer.isReadable()) {
             int count = Math.min(buffer.readableBytes(), scratch.length);
             buffer.readBytes(scratch, 0, count);
             bytes += count;

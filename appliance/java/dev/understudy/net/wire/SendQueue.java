@@ -1,5 +1,7 @@
 package dev.understudy.net.wire;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.Use;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -40,6 +42,7 @@ final class SendQueue {
     }
 
     private final Owner owner;
+    private final Account account;
     private final ArrayDeque<ByteBuffer> pieces = new ArrayDeque<>(2);
     private final ArrayDeque<ByteBuffer> outside = new ArrayDeque<>(2);
     /** Parts of the message that is being sent in parts. */
@@ -60,7 +63,8 @@ final class SendQueue {
     private boolean closed;
     private long sentBytes;
 
-    SendQueue(Owner owner) {
+    SendQueue(Owner owner, Account account) {
+        this.account = account;
         this.owner = owner;
     }
 
@@ -73,6 +77,11 @@ final class SendQueue {
         return bytes.get();
     }
 
+    private void count(int deltaBytes) {
+        bytes.addAndGet(deltaBytes);
+        account.add(Use.REPLIES, deltaBytes);
+    }
+
     /** How many bytes the socket has taken so far. */
     long sentBytes() {
         return sentBytes;
@@ -82,7 +91,7 @@ final class SendQueue {
     void addFromOutside(ByteBuffer... message) {
         synchronized (outside) {
             for (ByteBuffer piece : message) {
-                bytes.addAndGet(piece.remaining());
+                count(piece.remaining());
                 outside.add(piece);
             }
             outsideFilled = true;
@@ -109,7 +118,7 @@ final class SendQueue {
 
     private void addOutsidePart(ByteBuffer part) {
         synchronized (outside) {
-            bytes.addAndGet(part.remaining());
+            count(part.remaining());
             outsideParts.add(part);
             outsideFilled = true;
         }
@@ -127,7 +136,7 @@ final class SendQueue {
     /** Adds a piece, which nobody changes any more. */
     void add(ByteBuffer piece) {
         takeOutside();
-        bytes.addAndGet(piece.remaining());
+        count(piece.remaining());
         if (inParts) {
             deferred.add(piece);
             return;
@@ -141,7 +150,7 @@ final class SendQueue {
     /** Adds a copy of bytes. */
     void addCopy(byte[] source, int from, int to) {
         takeOutside();
-        bytes.addAndGet(to - from);
+        count(to - from);
         if (inParts) {
             deferred.add(ByteBuffer.wrap(java.util.Arrays.copyOfRange(source, from, to)));
             return;
@@ -297,7 +306,7 @@ final class SendQueue {
 
     private void written(boolean success, int count) {
         inTransport -= count;
-        bytes.addAndGet(-count);
+        count(-count);
         if (!success || closed) {
             return;
         }

@@ -1,5 +1,6 @@
 package dev.understudy.net.wire;
 
+import dev.understudy.base.memory.Use;
 import dev.understudy.base.vlog.Level;
 import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.net.tls.Tls;
@@ -53,6 +54,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
     /** Looks at the files on another thread; the connection is not read meanwhile. */
     static void begin(IoLoops loops, Connection connection, Supplier<TlsContext> tls, Function<TlsContext, SSLEngine> maker) {
+        connection.account().add(Use.CONNECTIONS, Connection.TLS_BYTES);
         connection.setReading(false);
         connection.channel().pipeline().addLast(new EarlyEnd(connection));
         loops.background().execute(() -> {

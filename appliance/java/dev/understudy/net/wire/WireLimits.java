@@ -1,20 +1,20 @@
 package dev.understudy.net.wire;
 
+import dev.understudy.base.memory.MemoryBudget;
+import io.netty.util.internal.PlatformDependent;
+
 /**
  * The limits of the transport, and what happens at each.
  *
  * @param messageBytes the longest message that is accepted; a longer one closes its connection
- * @param unfinishedBytes how much all connections together may hold of messages that have not ended or not been checked yet (then twice);
- *     beyond it the connection that holds most is closed
- * @param sendQueueBytes how much may wait to be sent on one connection when something more is to be sent; a connection beyond it is closed
- *     (a single message may be longer, so a dump of any size can be sent)
+ * @param budget where connections account for their memory
  * @param connections how many connections all listeners together accept; one more is closed at once
  */
-public record WireLimits(int messageBytes, long unfinishedBytes, long sendQueueBytes, int connections) {
+public record WireLimits(int messageBytes, MemoryBudget budget, int connections) {
     /** Accepts a transaction of 200 MB with room to spare. */
     public static final int MESSAGE_LIMIT_BYTES = 512 << 20;
-    /** A slow reader is given up when this much waits for it. */
-    public static final int SEND_QUEUE_LIMIT_BYTES = 256 << 20;
+    /** Takes the place of {@link #SEND_QUEUE_HIGH_BYTES} and {@link #INBOX_LIMIT_BYTES} for clients while memory is short. */
+    public static final int THROTTLED_BYTES = 16 << 10;
     /** Above this much waiting output a connection takes no further requests. */
     public static final int SEND_QUEUE_HIGH_BYTES = 256 << 10;
     /** Below this much waiting output it takes them again. */
@@ -37,11 +37,15 @@ public record WireLimits(int messageBytes, long unfinishedBytes, long sendQueueB
     /** Connections that the kernel may hold ready before they are accepted. */
     public static final int BACKLOG_LIMIT = 1024;
 
-    /** The default limits; unfinished messages may take half of the largest heap, and files are asked of the system. */
+    /** The longest message that is accepted now. */
+    int longestMessageBytes() {
+        return (int) Math.min(messageBytes, budget.singleLimitBytes());
+    }
+
+    /** The default limits; those of memory and files follow from the limits of the process. */
     public static WireLimits defaults() {
-        long unfinished = Math.max(Runtime.getRuntime().maxMemory() / 2, 64L << 20);
+        MemoryBudget budget = MemoryBudget.of(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
         long files = OpenFileLimit.softLimit() - RESERVED_FILES;
-        return new WireLimits(MESSAGE_LIMIT_BYTES, unfinished, SEND_QUEUE_LIMIT_BYTES,
-                Math.clamp(files, 16, CONNECTION_LIMIT));
+        return new WireLimits(MESSAGE_LIMIT_BYTES, budget, Math.clamp(files, 16, CONNECTION_LIMIT));
     }
 }

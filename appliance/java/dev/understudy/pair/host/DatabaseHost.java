@@ -21,7 +21,6 @@ import dev.understudy.serve.transact.ReleaseGate;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.Transactor;
 import dev.understudy.serve.transact.WorkerThreads;
-import dev.understudy.serve.transact.Writer;
 import dev.understudy.store.disk.CutTail;
 import dev.understudy.store.disk.DiskWatch;
 import dev.understudy.store.disk.FileLocks;
@@ -75,7 +74,7 @@ public final class DatabaseHost implements AutoCloseable {
     private volatile SourceIntake intake;
     /** Whether the file is being closed; used on the writer. */
     private boolean closed;
-    private final Writer writer;
+    private final Execution.Means means;
     private final Syncer syncer;
     private final Compactor compactor;
     private final ServedCopy copy;
@@ -110,7 +109,8 @@ public final class DatabaseHost implements AutoCloseable {
         this.threads = threads;
         this.clockMs = clockMs;
         this.facts = FactsFile.open(path, new LocalDisk());
-        FileOptions fileOptions = FileOptions.readWrite(locks, new HistoryLimits(History.TRANSACTIONS_LIMIT, History.SIZE_LIMIT_BYTES), uuids)
+        HistoryLimits recent = new HistoryLimits(History.TRANSACTIONS_LIMIT, Math.min(History.SIZE_LIMIT_BYTES, threads.budget().partMinBytes()));
+        FileOptions fileOptions = FileOptions.readWrite(locks, recent, uuids)
                 .upTo(facts.facts() == null ? Long.MAX_VALUE : facts.facts().committedIndex());
         this.file = DatabaseFile.open(path, options.columnDiff() ? fileOptions : fileOptions.withoutColumnDiffs());
         try {
@@ -121,7 +121,7 @@ public final class DatabaseHost implements AutoCloseable {
         }
         this.forks = facts.facts() == null ? List.copyOf(file.forks()) : List.of();
         String name = file.database().schema().name();
-        this.writer = new Writer(threads.database("writer-" + name));
+        this.means = threads.means("writer-" + name, clockMs);
         this.syncer = options.tape().isLive() ? Syncer.start(file) : Syncer.immediate(file);
         this.copy = new ServedCopy(this, file);
         serve(history());
@@ -157,10 +157,9 @@ public final class DatabaseHost implements AutoCloseable {
     /** Makes what serves the database as the file has it now. */
     private void serve(History history) {
         facts.setSchema(file.database().schema().text());
-        served = new ServedDatabase(file.database().schema(), history);
+        served = new ServedDatabase(file.database().schema(), history, threads.budget());
         Journal journal = new FileJournal(file, syncer, uuids, options.tape()::dateMs, served.timings().write(), options.archive() != null);
-        model = new ActiveBackup(file.database(), this, journal, served,
-                options.durability() == Durability.ALWAYS, new Execution.Means(writer, threads.encoders(), threads.timer(), clockMs));
+        model = new ActiveBackup(file.database(), this, journal, served, options.durability() == Durability.ALWAYS, means);
         served.serve(model);
         intake = new SourceIntake(file, journal, model.execution().transactor(), served);
     }

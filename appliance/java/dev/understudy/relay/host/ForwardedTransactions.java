@@ -2,15 +2,18 @@ package dev.understudy.relay.host;
 
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
-import dev.understudy.data.schema.ErrorTag;
-import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.JsonRpcWriter;
 import dev.understudy.relay.replication.Follower;
+import dev.understudy.serve.transact.FairQueue;
 import dev.understudy.serve.transact.PendingTransaction;
 import dev.understudy.serve.transact.UnansweredTransactions;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 
 /**
@@ -18,10 +21,18 @@ import java.util.function.LongSupplier;
  * is sent as it came, under an id of our own. Any thread may call.
  */
 final class ForwardedTransactions {
+    /**
+     * The source executes the transactions of a connection in their order, so the clients take their turns here. It gets no more at a time than took this long
+     * to execute on the relay.
+     */
+    private static final long WINDOW_NS = 25_000_000;
+
     private final LongSupplier requestIds;
+    private final FairQueue<PendingTransaction> unsent = new FairQueue<>();
     private final UnansweredTransactions unanswered = new UnansweredTransactions();
-    /** Up to which id the source has them. */
-    private long sent;
+    /** By the id of the request whose reply shows that the source has done that work. */
+    private final Map<Long, Long> costsNs = new HashMap<>();
+    private long unansweredNs;
     /** Where to send, or null while no source is followed. */
     private Connection source;
     /** The client that was last named to the source. */
@@ -31,26 +42,23 @@ final class ForwardedTransactions {
         this.requestIds = requestIds;
     }
 
-    /** Takes a transaction over: sends it, now or when there is a source; or answers it with an error when there are too many. */
-    void forward(PendingTransaction transaction) {
-        if (!accept(transaction)) {
-            transaction.refuse(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "too many transactions wait for the source of the relay"));
-        }
-    }
-
-    private synchronized boolean accept(PendingTransaction transaction) {
-        boolean isAccepted = unanswered.hasRoomFor(transaction);
-        if (isAccepted) {
-            unanswered.add(requestIds.getAsLong(), transaction);
-            send();
-        }
-        return isAccepted;
+    /** Takes a transaction over, and sends it in its turn. */
+    synchronized void forward(PendingTransaction transaction) {
+        unsent.add(transaction.client(), transaction);
+        send();
     }
 
     private void send() {
-        if (source != null) {
-            unanswered.after(sent).forEach(this::send);
+        while (source != null && unansweredNs < WINDOW_NS && unsent.size() > 0) {
+            send(requestIds.getAsLong(), takeUnsent());
         }
+    }
+
+    private PendingTransaction takeUnsent() {
+        FairQueue.Lane<PendingTransaction> lane = unsent.poll();
+        PendingTransaction transaction = lane.item();
+        unsent.served(lane, transaction.costNs());
+        return transaction;
     }
 
     private void send(long id, PendingTransaction transaction) {
@@ -68,7 +76,19 @@ final class ForwardedTransactions {
         writer.raw(request.text(), request.paramsFrom(), request.paramsTo());
         JsonRpcWriter.endRequest(writer);
         source.send(writer.toByteArray());
-        sent = id;
+        unanswered.add(id, transaction);
+        unansweredNs += transaction.costNs();
+        costsNs.put(transaction.isBlocked() ? sendEmptyBehind(transaction) : id, transaction.costNs());
+    }
+
+    /** A transaction that blocks has no reply, but an empty one behind it has. Returns the id of that. */
+    private long sendEmptyBehind(PendingTransaction transaction) {
+        long id = requestIds.getAsLong();
+        JsonWriter writer = new JsonWriter();
+        JsonRpcWriter.beginRequest(writer, id, "transact");
+        JsonRpcWriter.endRequest(writer.beginArray().value(transaction.database().name()).endArray());
+        source.sendCopy(writer);
+        return id;
     }
 
     /** From now on the source is there: sends what waits for it. */
@@ -81,23 +101,38 @@ final class ForwardedTransactions {
     /** The source is there no more. Returns the transactions that it will not answer. */
     synchronized List<PendingTransaction> end() {
         source = null;
-        return unanswered.takeUpTo(sent);
+        unansweredNs = 0;
+        costsNs.clear();
+        return unanswered.takeAll();
     }
 
     /** Takes out the transaction that was sent under an id; null when there is none any more. */
     synchronized PendingTransaction take(long id) {
-        return unanswered.take(id);
+        PendingTransaction transaction = unanswered.take(id);
+        unansweredNs -= Objects.requireNonNullElse(costsNs.remove(id), 0L);
+        send();
+        return transaction;
     }
 
     /** Forgets a transaction, wherever it is; returns whether it was here. What the source makes of it then does not matter. */
     synchronized boolean withdraw(PendingTransaction transaction) {
         Long id = unanswered.numberOf(transaction);
-        return id != null && unanswered.take(id) != null;
+        if (id != null && transaction.isBlocked()) {
+            JsonWriter writer = new JsonWriter();
+            JsonRpcWriter.beginNotification(writer, "cancel");
+            JsonRpcWriter.endNotification(writer.beginArray().value(id.longValue()).endArray());
+            source.sendCopy(writer);
+        }
+        return id != null ? unanswered.take(id) != null : unsent.remove(transaction.client(), transaction);
     }
 
     /** Forgets all transactions; returns them. */
     synchronized List<PendingTransaction> withdrawAll() {
-        return unanswered.takeAll();
+        List<PendingTransaction> all = new ArrayList<>(end());
+        while (unsent.size() > 0) {
+            all.add(takeUnsent());
+        }
+        return all;
     }
 
     /** Gives a client the answer of the source, under the id of the client's request. */

@@ -63,7 +63,7 @@ final class RelayHost implements Copies, AutoCloseable {
     }
 
     private void serve(Database database, boolean available, UuidAtom id) {
-        ServedDatabase next = new ServedDatabase(database.schema(), History.ofRelay(id));
+        ServedDatabase next = new ServedDatabase(database.schema(), History.ofRelay(id), means.budget());
         model = new Relay(database, available, () -> connected, forwarding, next, means);
         next.serve(model);
         served = next;

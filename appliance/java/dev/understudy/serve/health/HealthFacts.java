@@ -9,6 +9,7 @@ import dev.understudy.serve.verify.Verifier;
 import dev.understudy.store.disk.CutTail;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -19,7 +20,17 @@ import java.util.Set;
  * @param deaf the remotes on which no client can connect although one should
  * @param isReachable whether there is any remote left, or none is wanted
  */
-public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote> deaf, boolean isReachable, Audit audit) {
+public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote> deaf, boolean isReachable, Audit audit, Memory memory) {
+    /**
+     * The memory of the server.
+     *
+     * @param dataBytes of all its databases
+     * @param othersLimits the data limits of the other servers that have this database, by their names
+     */
+    public record Memory(long dataBytes, long dataLimitBytes, boolean isUnderPressure, Map<String, Long> othersLimits) {
+        public static final Memory AMPLE = new Memory(0, Long.MAX_VALUE, false, Map.of());
+    }
+
     /**
      * The state of the archive, and what comparisons have found.
      *

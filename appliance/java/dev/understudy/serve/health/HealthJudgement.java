@@ -1,5 +1,6 @@
 package dev.understudy.serve.health;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.net.group.Health;
 import dev.understudy.serve.configuration.FailoverMode;
@@ -56,6 +57,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         };
         judge.remotes(facts.deaf(), facts.isReachable());
         judge.audit(facts.audit(), facts.part());
+        judge.memory(facts.memory());
         judge.findings.sort(Comparator.comparing(Finding::health).reversed());
         boolean isFit = facts.part() instanceof HealthFacts.Copy copy && facts.isReachable()
                 && (!facts.audit().findings().isOutvoted() || copy.status().roleStatus().isActive())
@@ -351,6 +353,27 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                             + "again: ovs-appctl cluster/kick " + database + " SERVER";
                     case HealthFacts.Relay _ -> "";
                 });
+            }
+        }
+
+        // ---- memory ----
+
+        void memory(HealthFacts.Memory memory) {
+            String raise = "a larger heap: -J-Xmx in its instance file, or -Xmx in UNDERSTUDY_JVM_OPTIONS";
+            String size = "the databases take " + (memory.dataBytes() >> 20) + " MiB";
+            if (MemoryBudget.isNearlyFull(memory.dataBytes(), memory.dataLimitBytes())) {
+                add("memory", Health.DEGRADED, size + " of memory, and cannot grow beyond " + (memory.dataLimitBytes() >> 20) + " MiB",
+                        "delete rows, or restart the server with " + raise);
+            }
+            memory.othersLimits().forEach((server, limitBytes) -> {
+                if (limitBytes < memory.dataLimitBytes() && MemoryBudget.isNearlyFull(memory.dataBytes(), limitBytes)) {
+                    add("memory " + server, Health.DEGRADED, size + ", and " + server + " has memory for only " + (limitBytes >> 20) + " MiB",
+                            "restart that server with " + raise);
+                }
+            });
+            if (memory.isUnderPressure()) {
+                add("budget", Health.DEGRADED, "the memory budget is nearly exhausted, so clients are throttled",
+                        "see which clients hold it: understudy clients --sort=memory");
             }
         }
 

@@ -1,5 +1,7 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.monitor.HistoryCursor;
 import dev.understudy.data.monitor.HistorySnapshot;
@@ -42,8 +44,7 @@ public final class Archiver implements AutoCloseable {
     /** A commit is archived after this time, or as soon as this many wait: long before a restart could not read it from the database's file any more. */
     private static final int PERIOD_MS = 1_000;
     private static final int BATCH_TRANSACTIONS = 2_000;
-    /** How much heap the commits may take that a failing archive has not taken, and for how long they may exceed that. Then they become a gap. */
-    private static final long BACKLOG_LIMIT_BYTES = Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 8);
+    /** For how long the commits that a failing archive has not taken may exceed its part of the memory budget. Then they become a gap. */
     private static final int BACKLOG_PATIENCE_PERIODS = 5;
     /** Each schema that waits holds a whole database in memory. */
     private static final int BACKLOG_LIMIT_SCHEMAS = 3;
@@ -59,6 +60,7 @@ public final class Archiver implements AutoCloseable {
     private final Path directory;
     private final Path file;
     private final ArchiveLimits limits;
+    private final Account backlog;
     private final Executor thread;
     private final Executor snapshots;
     private final ScheduledFuture<?> ticking;
@@ -87,6 +89,7 @@ public final class Archiver implements AutoCloseable {
         this.directory = directory;
         this.file = file;
         this.limits = limits;
+        this.backlog = threads.budget().open();
         this.thread = threads.database("archive");
         this.snapshots = threads.database("archive-snapshot");
         this.ticking = threads.timer().scheduleWithFixedDelay(this::tick, PERIOD_MS, PERIOD_MS, TimeUnit.MILLISECONDS);
@@ -94,9 +97,11 @@ public final class Archiver implements AutoCloseable {
 
     /** Archives this database from now on. A conversion brings another one. */
     public void follow(ServedDatabase database) {
-        sources.add(new Source(database, new HistoryCursor(database.history()), new AtomicReference<>()));
+        HistoryCursor cursor = new HistoryCursor(database.history());
+        sources.add(new Source(database, cursor, new AtomicReference<>()));
         database.observe(changes -> {
-            if (database.history().head().sequence() % BATCH_TRANSACTIONS == 0) {
+            if (database.history().head().sequence() % BATCH_TRANSACTIONS == 0 || cursor.pinnedBytes() > 0) {
+                chargeBacklog();
                 runSoon();
             }
         });
@@ -145,16 +150,29 @@ public final class Archiver implements AutoCloseable {
     }
 
     private void tick() {
-        boolean isFull = sources.size() > BACKLOG_LIMIT_SCHEMAS || sources.stream().mapToLong(each -> each.cursor().lagBytes()).sum() > BACKLOG_LIMIT_BYTES;
+        chargeBacklog();
+        boolean isFull = sources.size() > BACKLOG_LIMIT_SCHEMAS || backlog.bytes() > backlog.budget().partBytes();
         backlogPeriods = isFull ? backlogPeriods + 1 : 0;
         if (backlogPeriods > BACKLOG_PATIENCE_PERIODS) {
-            LOG.warn("{}: too many transactions wait for the archive; it will have a gap", directory);
-            Source last = sources.getLast();
-            sources.removeIf(each -> each != last && each != sources.getLast());
-            last.cursor().skipAll();
-            last.lastChange().set(UuidAtom.ZERO);
+            skipBacklog();
         }
         runSoon();
+    }
+
+    private void chargeBacklog() {
+        backlog.set(Use.ARCHIVE, sources.stream().mapToLong(each -> each.cursor().pinnedBytes()).sum());
+        if (backlog.bytes() > backlog.budget().singleLimitBytes() && backlog.budget().freeBytes() < 0) {
+            skipBacklog();
+        }
+    }
+
+    private void skipBacklog() {
+        LOG.warn("{}: too many transactions wait for the archive; it will have a gap", directory);
+        Source last = sources.getLast();
+        sources.removeIf(each -> each != last && each != sources.getLast());
+        last.cursor().skipAll();
+        last.lastChange().set(UuidAtom.ZERO);
+        backlog.set(Use.ARCHIVE, 0);
     }
 
     private void runSoon() {
@@ -296,6 +314,7 @@ public final class Archiver implements AutoCloseable {
     @Override
     public void close() {
         ticking.cancel(false);
+        backlog.close();
         CompletableFuture.runAsync(() -> {
             run();
             isClosed = true;

@@ -173,13 +173,4 @@ final class OperatorTransaction implements PendingTransaction.Client {
     public void outcomeUnknown(PendingTransaction transaction) {
         answer.complete(null);
     }
-
-    /** It brings only this one transaction. */
-    @Override
-    public void stopReading() {
-    }
-
-    @Override
-    public void goOnReading() {
-    }
 }

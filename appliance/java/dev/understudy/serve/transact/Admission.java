@@ -5,26 +5,17 @@ import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.role.Epoch;
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Which transactions are executed for the moment: what clients may do, and which transactions wait until they may, with those that came behind them from the
- * same clients. When many wait, their clients are not read from any more.
+ * same clients.
  */
 final class Admission {
-    /** How many transactions may wait before their clients are not read from. */
-    static final int READ_LIMIT_TRANSACTIONS = 4096;
-    /** How long the requests that wait may be together before their clients are not read from. */
-    static final long READ_LIMIT_BYTES = 16L << 20;
-
     private final ReleaseGate gate;
     private final ArrayDeque<PendingTransaction> deferred = new ArrayDeque<>();
-    private final Map<PendingTransaction.Client, Integer> counts = new HashMap<>();
-    private final Set<PendingTransaction.Client> unread = new HashSet<>();
-    private long deferredBytes;
+    private final Map<Object, Integer> counts = new HashMap<>();
     private ClientService service = new ClientService.Active(Epoch.NONE);
     private boolean paused;
 
@@ -73,7 +64,7 @@ final class Admission {
 
     /** Keeps a transaction for later, if it is not to be executed for the moment. */
     boolean defers(PendingTransaction transaction) {
-        boolean defers = !deferred.isEmpty() && counts.containsKey(transaction.client())
+        boolean defers = !deferred.isEmpty() && counts.containsKey(transaction.client().lane())
                 || defersWriters() && !OperationSurvey.changesNothing(transaction.params());
         if (defers) {
             defer(transaction);
@@ -86,52 +77,31 @@ final class Admission {
         return gate.isStuck(nowMs) && OperationSurvey.onlyReads(transaction.params()) && !gate.holdsChangesOf(transaction.client());
     }
 
-    /** The next transaction that was kept for later and may be executed now, or null. */
-    PendingTransaction due() {
-        return deferred.isEmpty() || defersWriters() ? null : deferred.peekFirst();
+    /** Whether the transactions that were kept for later may be executed now. */
+    boolean isDue() {
+        return !deferred.isEmpty() && !defersWriters();
     }
 
     /** Has a transaction wait. */
     void defer(PendingTransaction transaction) {
         deferred.addLast(transaction);
-        deferredBytes += sizeOf(transaction);
-        counts.merge(transaction.client(), 1, Integer::sum);
-        if ((deferred.size() > READ_LIMIT_TRANSACTIONS || deferredBytes > READ_LIMIT_BYTES) && unread.add(transaction.client())) {
-            transaction.client().stopReading();
-        }
-    }
-
-    private static long sizeOf(PendingTransaction transaction) {
-        return transaction.request().text().length;
-    }
-
-    /** Has the one wait no more that waits longest. */
-    void removeFirst() {
-        removed(deferred.removeFirst());
+        counts.merge(transaction.client().lane(), 1, Integer::sum);
     }
 
     /** Has a transaction wait no more; returns whether it did. */
     boolean remove(PendingTransaction transaction) {
         boolean here = !deferred.isEmpty() && deferred.remove(transaction);
         if (here) {
-            removed(transaction);
+            counts.computeIfPresent(transaction.client().lane(), (client, count) -> count == 1 ? null : count - 1);
         }
         return here;
-    }
-
-    private void removed(PendingTransaction transaction) {
-        deferredBytes -= sizeOf(transaction);
-        counts.computeIfPresent(transaction.client(), (client, count) -> count == 1 ? null : count - 1);
-        if (deferred.size() <= READ_LIMIT_TRANSACTIONS / 2 && deferredBytes <= READ_LIMIT_BYTES / 2 && !unread.isEmpty()) {
-            unread.forEach(PendingTransaction.Client::goOnReading);
-            unread.clear();
-        }
     }
 
     /** Has none wait any more; returns them, oldest first. */
     List<PendingTransaction> takeAll() {
         List<PendingTransaction> all = List.copyOf(deferred);
-        all.forEach(transaction -> removeFirst());
+        deferred.clear();
+        counts.clear();
         return all;
     }
 }

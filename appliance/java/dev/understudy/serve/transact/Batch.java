@@ -18,10 +18,10 @@ public final class Batch {
     /** When the answers have become this long, the batch ends. */
     private static final int ANSWERS_LIMIT_BYTES = 1 << 20;
     /** What is kept of the buffer for answers after a batch with large ones. */
-    private static final int ANSWERS_KEPT_BYTES = 1 << 20;
+    private static final int ANSWERS_KEPT_BYTES = 64 << 10;
     private static final int ANSWERS_FIRST_BYTES = 8 << 10;
-    /** What an executed transaction takes beside its request and its answer, in bytes: a guess that holds for what changes a few rows. */
-    private static final int EXECUTED_BYTES = 512;
+    /** What an executed transaction takes beside its request and its answer, and each row that it changed. */
+    private static final int EXECUTED_BYTES = 256;
 
     private static final Coverage.Counter COMMITS = Coverage.counter("txn_commit");
     private static final Coverage.Counter TRANSACTIONS = Coverage.counter("txn_answered");
@@ -104,6 +104,7 @@ public final class Batch {
     long sizeBytes() {
         long bytes = answers.array().length;
         for (Executed one : executed) {
+            bytes += one.isChange() ? (long) one.changes().rowCount() * EXECUTED_BYTES : 0;
             bytes += EXECUTED_BYTES + (one.transaction() == null ? 0 : one.transaction().request().text().length);
         }
         return bytes;

@@ -1,12 +1,14 @@
 package dev.understudy.serve.transact;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.Use;
 import dev.understudy.base.vlog.Durations;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
-import dev.understudy.net.wire.HeapRoom;
 import dev.understudy.serve.role.ClientService;
 import java.util.HashMap;
 import java.util.List;
@@ -27,10 +29,10 @@ public final class Execution {
      * Where and how transactions are executed.
      *
      * @param writer where transactions are executed that may change something; the same for all that serve one database after another
-     * @param readers where long transactions are executed that only read
+     * @param readers where replication does long work
      * @param clockMs milliseconds that never go back
      */
-    public record Means(Writer writer, Executor readers, ScheduledExecutorService timer, LongSupplier clockMs) {
+    public record Means(Writer writer, Executor readers, ScheduledExecutorService timer, LongSupplier clockMs, MemoryBudget budget) {
         public long nowMs() {
             return clockMs.getAsLong();
         }
@@ -56,18 +58,15 @@ public final class Execution {
     /** What a transaction changed, which may be nothing, and what the journal knows it by. */
     public record Identified(Changes changes, Journal.Entry entry) {}
 
-    /** A longer request is executed only if the heap has room for twice as much again: for the rows, and for the record that goes to the file. */
-    private static final int LARGE_REQUEST_BYTES = 8 << 20;
-
     private final Transactor transactor;
     private final Writer writer;
     private final Durations executing;
+    /** For the request that is executing. */
+    private final Account account;
     /** What serves the database in place of this, once it has another schema; or null. Used on the writer. */
     private Execution successor;
     /** Whether the database is not served any more. Used on the writer. */
     private boolean retired;
-    /** Whether transactions that were deferred are about to be executed. Used on the writer. */
-    private boolean resuming;
 
     /**
      * @param reserved whether the database is one of the server's own, which clients may not change
@@ -78,6 +77,7 @@ public final class Execution {
         this.executing = listener.timings().execute();
         this.transactor = new Transactor(database, journal, listener, reserved, alwaysDurable, means, elsewhere, this::retry);
         this.writer = means.writer();
+        this.account = means.budget().open();
         writer.endBatches(transactor::isBatchOver, this::endBatch);
     }
 
@@ -111,6 +111,11 @@ public final class Execution {
         submit(() -> present().transactor.afterBatch(action), loop);
     }
 
+    /** The same, behind all that the client of a transaction has submitted. */
+    public void executeBehind(PendingTransaction transaction, Runnable action, Executor loop) {
+        writer.submit(Writer.Task.of(transaction.client().lane(), false, () -> present().transactor.afterBatch(action)), loop);
+    }
+
     /** As {@link ServiceModel#transact}. */
     void transact(PendingTransaction transaction, Executor loop) {
         writer.submit(task(transaction, () -> false), loop);
@@ -123,6 +128,11 @@ public final class Execution {
 
     private Writer.Task task(PendingTransaction transaction, BooleanSupplier isOver) {
         return new Writer.Task() {
+            @Override
+            public Object client() {
+                return transaction.client().lane();
+            }
+
             @Override
             public boolean isLong() {
                 return transaction.isLong();
@@ -137,19 +147,26 @@ public final class Execution {
 
     /** Executes a transaction as part of the batch; returns false when that would take too long here. */
     private boolean execute(PendingTransaction transaction, boolean mayTakeLong) {
-        if (retired) {
+        if (retired || transaction.client().isGone()) {
+            transactor.waiting().remove(transaction);
             transaction.client().canceled(transaction);
             return true;
         }
-        long length = transaction.request().text().length;
-        if (length >= LARGE_REQUEST_BYTES && !HeapRoom.isThereFor(2 * length)) {
+        long workBytes = transaction.request().workBytes();
+        if (workBytes > 0 && !account.budget().makeRoom(workBytes)) {
             transactor.waiting().remove(transaction);
             transactor.afterBatch(() -> transaction.refuse(
                     new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the server has too little memory for a transaction of this length")));
             return true;
         }
         long startNs = System.nanoTime();
-        boolean done = transactor.execute(transaction, mayTakeLong);
+        boolean done;
+        account.add(Use.UNCOMMITTED, workBytes);
+        try {
+            done = transactor.execute(transaction, mayTakeLong);
+        } finally {
+            account.add(Use.UNCOMMITTED, -workBytes);
+        }
         long durationNs = System.nanoTime() - startNs;
         executing.add(durationNs);
         TransactionCost.charge(transaction, durationNs);
@@ -163,34 +180,21 @@ public final class Execution {
 
     /** Has transactions executed that were deferred, if it is time. */
     private void resume() {
-        if (!resuming && transactor.admission().due() != null) {
-            resuming = true;
-            writer.submit(new Writer.Task() {
-                @Override
-                public boolean isLong() {
-                    return false;
-                }
-
-                @Override
-                public boolean run(boolean mayTakeLong) {
-                    boolean done = transactor.executeDeferred(mayTakeLong);
-                    resuming = !done;
-                    return done;
-                }
-            }, null);
+        if (transactor.admission().isDue()) {
+            transactor.admission().takeAll().reversed().forEach(transaction -> writer.putBack(task(transaction, () -> false)));
         }
     }
 
     /** Withdraws a transaction that waits. When it does not wait here, {@code otherwise} runs on the writer. */
     public void cancel(PendingTransaction transaction, Runnable otherwise, Executor loop) {
-        submit(() -> {
+        writer.submit(Writer.Task.of(transaction.client().lane(), false, () -> {
             Transactor present = present().transactor;
             if (present.waiting().remove(transaction) || present.admission().remove(transaction)) {
                 transaction.client().canceled(transaction);
             } else {
                 otherwise.run();
             }
-        }, loop);
+        }), loop);
     }
 
     /** As {@link ServiceModel#withSnapshot}. */
@@ -203,7 +207,7 @@ public final class Execution {
         writer.submit(Writer.Task.of(true, () -> present().transactor.afterBatch(action)), null);
     }
 
-    /** Runs something short on the writer with nothing half done, after all that came before it and before all that comes behind. */
+    /** Runs something short on the writer with nothing half done, after the server's earlier tasks and before all that comes behind. */
     public void executeInOrder(Runnable action) {
         executeInOrder(false, action, null);
     }
@@ -273,7 +277,7 @@ public final class Execution {
     public List<ObservedQueue> queues() {
         return List.of(new ObservedQueue("transactions", writer.waitingTasks(), ObservedQueue.NO_LIMIT),
                 new ObservedQueue("unreleased batches", transactor.gate().heldBatches(), ReleaseGate.HELD_LIMIT_BATCHES),
-                new ObservedQueue("unreleased bytes", transactor.gate().heldBytes(), ReleaseGate.HELD_LIMIT_BYTES));
+                new ObservedQueue("unreleased bytes", transactor.gate().heldBytes(), transactor.gate().limitBytes()));
     }
 
     /** Replaces the contents by another database of the same schema. On the writer, with nothing half done; the caller tells those who watch. */

@@ -1,89 +1,86 @@
 package dev.understudy.serve.transact;
 
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.EffortLimit;
 import dev.understudy.data.engine.TransactRequest;
 import dev.understudy.data.json.JsonWriter;
-import dev.understudy.data.monitor.DumpSink;
-import dev.understudy.data.monitor.PacedWork;
+import dev.understudy.data.monitor.TextParts;
 import dev.understudy.net.wire.JsonRpcWriter;
 import java.nio.ByteBuffer;
-import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
-/** The answer to a transaction that only reads, made part by part as the client takes it: so it may be of any length, and takes no more memory for that. */
-public final class LongAnswer {
-    /** A part has this length or, by one row, more. */
-    private static final int PART_BYTES = 60 << 10;
+/** The answer to a transaction that only reads. It is executed on a snapshot as the client takes it, so it may be of any length. */
+public final class LongAnswer implements TextParts {
+    private static final int FIRST_BYTES = 256;
     private static final int KEPT_BYTES = 128 << 10;
 
-    private final TransactRequest request;
-    private final Executor readers;
-    private final JsonWriter text;
-    /** Where the part begins that is not handed over yet. */
+    private final PendingTransaction transaction;
+    private final DatabaseSnapshot snapshot;
+    private final JsonWriter text = new JsonWriter(FIRST_BYTES);
+    private final Supplier<TransactRequest> start;
+    private TransactRequest request;
+    /** Where the text begins that is not handed over yet. The writer needs the character before it. */
     private int partFrom;
-    private boolean complete;
+    private boolean isHandedOver;
+    private boolean isComplete;
 
-    /**
-     * @param request writes the results
-     * @param text where it writes them, behind the beginning of the answer
-     * @param readers where the parts are made
-     */
-    LongAnswer(TransactRequest request, JsonWriter text, Executor readers) {
-        this.request = request;
-        this.text = text;
-        this.readers = readers;
+    /** @param reserved whether the database is one of the server's own */
+    LongAnswer(PendingTransaction transaction, Database database, DatabaseSnapshot snapshot, boolean reserved, long nowMs) {
+        this.transaction = transaction;
+        this.snapshot = snapshot;
+        this.start = () -> {
+            Database view = database.readOnlyView(snapshot);
+            return TransactRequest.read(view, transaction.context(view, true, reserved, nowMs, EffortLimit.UNLIMITED), transaction.params(), text);
+        };
+        JsonRpcWriter.beginReply(text, transaction.request());
     }
 
-    /** Makes the next part; returns whether it is the last. */
-    boolean makePart() {
-        complete = request.writePart(PART_BYTES);
-        if (complete) {
+    public DatabaseSnapshot snapshot() {
+        return snapshot;
+    }
+
+    @Override
+    public ByteBuffer next(int wantedBytes) {
+        if (isComplete) {
+            return null;
+        }
+        long startNs = System.nanoTime();
+        beginPart(KEPT_BYTES);
+        request = request != null ? request : start.get();
+        isComplete = request.writePart(Math.max(wantedBytes, text.length() + 1));
+        if (isComplete) {
             JsonRpcWriter.endReply(text);
         }
-        return complete;
+        TransactionCost.logIfSlow(transaction, System.nanoTime() - startNs);
+        isHandedOver = isComplete || text.length() >= wantedBytes;
+        return ByteBuffer.wrap(text.array(), partFrom, isHandedOver ? text.length() - partFrom : 0);
     }
 
-    private void beginPart() {
-        text.beginPart(KEPT_BYTES);
-        partFrom = 1;
+    private void beginPart(int keptBytes) {
+        if (isHandedOver) {
+            text.beginPart(keptBytes);
+            partFrom = 1;
+            isHandedOver = false;
+        }
+    }
+
+    @Override
+    public void rest() {
+        beginPart(FIRST_BYTES);
+    }
+
+    @Override
+    public long heldBytes() {
+        return (request == null ? 0 : request.heldBytes()) + text.array().length + transaction.request().text().length;
     }
 
     /** All of it, for a client to which it cannot go in parts. */
     byte[] whole() {
-        JsonWriter whole = new JsonWriter(KEPT_BYTES);
-        while (true) {
-            whole.append(text.array(), partFrom, text.length() - partFrom);
-            beginPart();
-            if (complete) {
-                return whole.toByteArray();
-            }
-            makePart();
+        JsonWriter whole = new JsonWriter();
+        for (ByteBuffer part = next(KEPT_BYTES); part != null; part = next(KEPT_BYTES)) {
+            whole.append(part.array(), part.position(), part.remaining());
         }
-    }
-
-    /** The work of making it, for who takes the parts, and has taken each when it says so: the first of them has been made already. */
-    public PacedWork parts(DumpSink sink) {
-        return new PacedWork(readers::execute, new PacedWork.Steps() {
-            @Override
-            public PacedWork.Next step() {
-                boolean goOn = sink.accept(ByteBuffer.wrap(text.array(), partFrom, text.length() - partFrom));
-                beginPart();
-                if (complete) {
-                    return PacedWork.Next.END;
-                }
-                makePart();
-                return goOn ? PacedWork.Next.OTHERS_FIRST : PacedWork.Next.WAIT;
-            }
-
-            @Override
-            public void ended(boolean isComplete) {
-                if (isComplete) {
-                    sink.end();
-                }
-            }
-
-            @Override
-            public void failed(RuntimeException reason) {
-                sink.fail(reason);
-            }
-        });
+        return whole.toByteArray();
     }
 }

@@ -42,6 +42,16 @@ public final class PendingTransaction {
             return Identity.NONE;
         }
 
+        /** Equal for the transactions that must keep their order, and that share their turns on the writer. */
+        default Object lane() {
+            return this;
+        }
+
+        /** Whether its transactions are withdrawn instead of executed. Called on the writer. */
+        default boolean isGone() {
+            return false;
+        }
+
         /** Counts time that was spent on one of its transactions. Any thread may call. */
         default void addWork(long durationNs) { }
 
@@ -74,11 +84,9 @@ public final class PendingTransaction {
         default void othersMayPass() {
         }
 
-        /** Brings no more transactions until {@link #goOnReading}, apart from those that are on their way. Any thread may call. */
-        void stopReading();
-
-        /** Brings transactions again. Any thread may call. */
-        void goOnReading();
+        /** A transaction may wait for ever, perhaps for a later one of the same client. Called once for each, on the writer. */
+        default void blocked(PendingTransaction transaction) {
+        }
     }
 
     /** What became of a transaction, beyond its answer. */
@@ -96,6 +104,8 @@ public final class PendingTransaction {
     /** A request longer than this is not executed on an I/O loop. */
     private static final int LONG_REQUEST_BYTES = 64 << 10;
 
+    /** What a transaction takes beside its request, in all queues and tables. */
+    private static final int PENDING_BYTES = 512;
     /** How every answer with results ends. */
     private static final byte[] RESULTS_END = "],\"error\":null}".getBytes(StandardCharsets.US_ASCII);
 
@@ -106,6 +116,8 @@ public final class PendingTransaction {
     private final long startNs;
     private volatile boolean passable;
     private boolean takesLong;
+    private boolean isBlocked;
+    private long costNs;
     private Fate fate = Fate.PLAIN;
     /** Null unless it differs from that of the client. */
     private String origin;
@@ -141,6 +153,11 @@ public final class PendingTransaction {
         return request;
     }
 
+    /** The memory that it takes until it is answered. */
+    public long heldBytes() {
+        return (long) PENDING_BYTES + request.text().length + id.text().length;
+    }
+
     public MessageId id() {
         return id;
     }
@@ -159,6 +176,27 @@ public final class PendingTransaction {
     /** Whether replies to later requests need not wait for the answer. Any thread may ask. */
     public boolean isPassable() {
         return passable;
+    }
+
+    void setBlocked() {
+        if (!isBlocked) {
+            isBlocked = true;
+            client.blocked(this);
+        }
+    }
+
+    /** Whether it has waited for a condition, or may do so on another server. */
+    public boolean isBlocked() {
+        return isBlocked;
+    }
+
+    /** How long its last execution took. */
+    public long costNs() {
+        return costNs;
+    }
+
+    void setCostNs(long durationNs) {
+        costNs = durationNs;
     }
 
     boolean isLong() {

@@ -1,5 +1,8 @@
 package dev.understudy.serve.transact;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.schema.ErrorTag;
@@ -21,8 +24,6 @@ import java.util.concurrent.CompletableFuture;
 public final class ReleaseGate {
     /** How many batches may be held before no further transactions are executed that may change something. */
     static final int HELD_LIMIT_BATCHES = 4096;
-    /** How much memory held batches may take, by their own estimate, before that. */
-    static final long HELD_LIMIT_BYTES = 64L << 20;
     /** How long something is held before those who only read get the state before it instead of waiting for it. */
     public static final int READERS_PATIENCE_MS = 200;
 
@@ -35,7 +36,7 @@ public final class ReleaseGate {
 
     private final ArrayDeque<Held> held = new ArrayDeque<>();
     private final ArrayDeque<Batch> spare = new ArrayDeque<>();
-    private long heldBytes;
+    private final Account account;
     private volatile long released = OPEN;
     private long shown;
     /** Up to which index something was shown before it was released, and who waits for that. */
@@ -45,6 +46,10 @@ public final class ReleaseGate {
     private Set<PendingTransaction.Client> writers;
     /** The contents without what is held, or null when they are to be made. */
     private DatabaseSnapshot releasedContents;
+
+    ReleaseGate(MemoryBudget budget) {
+        account = budget.open();
+    }
 
     /** Whether everything is released as soon as it is written. Any thread may ask. */
     public boolean isOpen() {
@@ -107,12 +112,17 @@ public final class ReleaseGate {
 
     /** How much memory they take, likewise. */
     long heldBytes() {
-        return heldBytes;
+        return account.bytes();
+    }
+
+    /** How much they may take before no further transactions are executed that may change something. */
+    long limitBytes() {
+        return account.budget().windowBytes();
     }
 
     /** Whether no more may be held. */
     boolean isFull() {
-        return held.size() >= HELD_LIMIT_BATCHES || heldBytes >= HELD_LIMIT_BYTES;
+        return held.size() >= HELD_LIMIT_BATCHES || !held.isEmpty() && heldBytes() >= limitBytes();
     }
 
     /** Whether something has been held for so long that readers should not wait for it. */
@@ -139,7 +149,7 @@ public final class ReleaseGate {
     Batch hold(Batch batch, long index, long nowMs) {
         Held one = new Held(batch, index, batch.sizeBytes(), nowMs, System.nanoTime());
         held.addLast(one);
-        heldBytes += one.sizeBytes();
+        account.add(Use.UNCOMMITTED, one.sizeBytes());
         writers = null;
         Batch next = spare.pollLast();
         return next == null ? batch.another() : next;
@@ -161,7 +171,7 @@ public final class ReleaseGate {
     }
 
     private void forget(Held one) {
-        heldBytes -= one.sizeBytes();
+        account.add(Use.UNCOMMITTED, -one.sizeBytes());
         writers = null;
         releasedContents = null;
     }

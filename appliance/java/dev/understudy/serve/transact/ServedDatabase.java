@@ -1,5 +1,8 @@
 package dev.understudy.serve.transact;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.json.JsonWriter;
@@ -7,6 +10,7 @@ import dev.understudy.data.monitor.Audience;
 import dev.understudy.data.monitor.ChangeDigest;
 import dev.understudy.data.monitor.History;
 import dev.understudy.data.monitor.HistorySnapshot;
+import dev.understudy.data.monitor.MonitorLimits;
 import dev.understudy.data.monitor.Monitors;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.SchemaReader;
@@ -28,13 +32,16 @@ public final class ServedDatabase implements CommitListener {
     private final Timings timings = new Timings();
     private final TransactionLog transactionLog;
     private final List<Consumer<Changes>> observers = new CopyOnWriteArrayList<>();
+    private final Account account;
+    private volatile long dataBytes;
     private volatile ServiceModel model;
     private volatile Copies.Channel verifier = question -> CompletableFuture.completedFuture(new byte[] {'{', '}'});
 
     /** @param history the transactions of the recent past */
-    public ServedDatabase(DatabaseSchema schema, History history) {
+    public ServedDatabase(DatabaseSchema schema, History history, MemoryBudget budget) {
         this.name = schema.name();
-        this.monitors = new Monitors(history);
+        this.account = budget.open();
+        this.monitors = new Monitors(history, MonitorLimits.DEFAULT, budget);
         this.watchers = new Watchers(monitors);
         this.transactionLog = new TransactionLog(schema);
     }
@@ -69,6 +76,25 @@ public final class ServedDatabase implements CommitListener {
 
     public Monitors monitors() {
         return monitors;
+    }
+
+    /** The memory that its rows take. */
+    public long dataBytes() {
+        return dataBytes;
+    }
+
+    /** Charges the budget for the rows and the history. One caller at a time. */
+    void charge(long rowBytes) {
+        dataBytes = rowBytes;
+        account.set(Use.DATA, rowBytes);
+        account.set(Use.HISTORY, history().retainedBytes());
+        monitors.pinnedHistory().charge();
+    }
+
+    /** Returns its memory to the budget, because it is no longer served. */
+    void release() {
+        account.close();
+        monitors.close();
     }
 
     public History history() {

@@ -18,7 +18,12 @@ final class TransactionCost {
     private TransactionCost() {}
 
     static void charge(PendingTransaction transaction, long durationNs) {
+        transaction.setCostNs(durationNs);
         transaction.client().addWork(durationNs);
+        logIfSlow(transaction, durationNs);
+    }
+
+    static void logIfSlow(PendingTransaction transaction, long durationNs) {
         long ms = TimeUnit.NANOSECONDS.toMillis(durationNs);
         if (ms >= SLOW_MS && SLOW.allows(LOG, Level.INFO)) {
             LOG.info("{}: slow transaction from {}: {} ms, {} bytes, operations by table: {}", transaction.database().name(),

@@ -1,16 +1,22 @@
 package dev.understudy.serve.transact;
 
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.Use;
 import dev.understudy.base.vlog.Level;
 import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.EffortLimit;
+import dev.understudy.data.engine.Footprint;
 import dev.understudy.data.engine.OperationSurvey;
+import dev.understudy.data.engine.RowChange;
+import dev.understudy.data.engine.TableChanges;
 import dev.understudy.data.engine.TransactOutcome;
 import dev.understudy.data.engine.TransactRequest;
 import dev.understudy.data.engine.TransactionContext;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.monitor.ChangeDigest;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.JsonRpcWriter;
@@ -29,9 +35,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Transactor {
     /** What a transaction may take on an I/O loop. */
-    private static final EffortLimit ON_LOOP = new EffortLimit(4096, 1 << 20);
-    /** What one may take on a thread of its own that not only reads: its results are held, a few times over, until its changes are written. */
-    private static final EffortLimit ON_THREAD = new EffortLimit(Integer.MAX_VALUE, Math.clamp(Runtime.getRuntime().maxMemory() / 8, 1 << 20, 1 << 30));
+    private static final EffortLimit ON_LOOP = new EffortLimit(4096, 256, 1 << 20);
+    /** Waiting transactions are executed again right after each batch. Those of a client that has more than this take turns with other clients. */
+    private static final int PROMPT_WAITS_LIMIT = 64;
     private static final Logger LOG = LoggerFactory.getLogger("transaction");
     private static final RateLimit FAILED_WRITES = new RateLimit(5, 5);
 
@@ -41,10 +47,10 @@ public final class Transactor {
     private final Execution.Means means;
     private final Consumer<PendingTransaction> retry;
 
-    private final ReleaseGate gate = new ReleaseGate();
+    private final ReleaseGate gate;
     private final List<Runnable> afterBatch = new ArrayList<>();
     private final WaitingTransactions waiting;
-    private final Admission admission = new Admission(gate);
+    private final Admission admission;
     /** Who decides on what may change something, or null when that is decided here. */
     private Execution.Elsewhere elsewhere;
     private Database database;
@@ -72,6 +78,8 @@ public final class Transactor {
         this.reserved = reserved;
         this.batch = new Batch(journal, alwaysDurable);
         this.means = means;
+        this.gate = new ReleaseGate(means.budget());
+        this.admission = new Admission(gate);
         this.elsewhere = elsewhere;
         this.retry = retry;
         this.waiting = new WaitingTransactions(means.timer(), retry);
@@ -129,17 +137,6 @@ public final class Transactor {
         batchIsOver = true;
     }
 
-    /** Executes some of the transactions that were not to be executed; returns false when that would take too long here. */
-    boolean executeDeferred(boolean mayTakeLong) {
-        for (PendingTransaction next = admission.due(); next != null && !batch.isFull(); next = admission.due()) {
-            if (next.isLong() && !mayTakeLong || !executeGuarded(next, mayTakeLong)) {
-                return false;
-            }
-            admission.removeFirst();
-        }
-        return true;
-    }
-
     /** From now on others decide on what may change something; or this server, if null. With nothing half done. */
     public void decideElsewhere(Execution.Elsewhere others) {
         elsewhere = others;
@@ -156,7 +153,7 @@ public final class Transactor {
             transaction.letOthersPass();
             return true;
         } else if (!gate.isEmpty() && admission.readsPast(transaction, means.nowMs())) {
-            afterBatch.add(() -> read(transaction));
+            endBatchWith(() -> read(transaction));
             return true;
         }
         return executeGuarded(transaction, mayTakeLong);
@@ -168,16 +165,20 @@ public final class Transactor {
         JsonRpcWriter.beginReply(answers, transaction.request());
         int resultsFrom = answers.length();
         try {
-            return execute(transaction, mayTakeLong ? ON_THREAD : ON_LOOP, from);
+            return execute(transaction, mayTakeLong, from);
         } catch (RuntimeException | Error bug) {
             answers.truncate(resultsFrom);
-            LongRead.writeBug(database, bug, answers);
+            LOG.error("{}: internal error in a transaction", database.schema().name(), bug);
+            new OvsdbException(ErrorTag.INTERNAL_ERROR, bug.toString()).write(answers.beginArray());
+            answers.endArray();
             finish(transaction, new TransactOutcome.Failed(), null, from);
             return true;
         }
     }
 
-    private boolean execute(PendingTransaction transaction, EffortLimit effort, int answerFrom) {
+    private boolean execute(PendingTransaction transaction, boolean mayTakeLong, int answerFrom) {
+        // A short request starts with the small limit on any thread, so that a large read leaves the writer.
+        EffortLimit effort = mayTakeLong && transaction.isLong() ? EffortLimit.ofMemory(Math.max(means.budget().freeBytes(), ON_LOOP.memoryBytes())) : ON_LOOP;
         TransactionContext context = context(transaction, effort);
         TransactOutcome outcome = TransactRequest.execute(database, context, transaction.params(), batch.answers());
         switch (outcome) {
@@ -186,16 +187,18 @@ public final class Transactor {
                 transaction.setTakesLong();
                 if (OperationSurvey.onlyReads(transaction.params())) {
                     waiting.remove(transaction);
-                    afterBatch.add(() -> readInTurn(transaction));
-                } else if (effort == ON_THREAD) {
-                    refuseResults(transaction, answerFrom);
+                    // The batch ends here, or the snapshot would have later writes of the same client.
+                    endBatchWith(() -> readInTurn(transaction));
+                } else if (effort == ON_LOOP || means.budget().dropCaches()) {
+                    return mayTakeLong && executeGuarded(transaction, true);
                 } else {
-                    return false;
+                    refuseResults(transaction, effort, answerFrom);
                 }
             }
             case TransactOutcome.Waiting(long timeoutMillis) -> {
                 batch.answers().truncate(answerFrom);
                 waiting.add(transaction, timeoutMillis, context.elapsedMillis());
+                transaction.setBlocked();
                 transaction.letOthersPass();
             }
             case TransactOutcome.Failed() -> {
@@ -203,7 +206,11 @@ public final class Transactor {
                 finish(transaction, outcome, null, answerFrom);
             }
             case TransactOutcome.Committed(Changes changes, String comment, boolean durable) -> {
-                if (elsewhere == null || OperationSurvey.changesNothing(transaction.params())) {
+                String excess = elsewhere == null ? excess(transaction, changes) : null;
+                if (excess != null) {
+                    undo(changes, new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, excess + ", or give the server a larger heap"));
+                    finish(transaction, new TransactOutcome.Failed(), null, answerFrom);
+                } else if (elsewhere == null || OperationSurvey.changesNothing(transaction.params())) {
                     String client = journal.namesClients() && !changes.isEmpty() ? transaction.origin() : "";
                     finish(transaction, outcome, changes.isEmpty() ? null : append(changes, comment, client), answerFrom);
                 } else {
@@ -214,9 +221,38 @@ public final class Transactor {
         return true;
     }
 
+    /** The limit that the changes break, with a hint; or null. */
+    private String excess(PendingTransaction transaction, Changes changes) {
+        MemoryBudget budget = means.budget();
+        for (TableChanges table : changes.tables()) {
+            for (RowChange row : table.rows()) {
+                long bytes = row.isDelete() ? 0 : row.after().footprintBytes();
+                if (bytes > budget.rowLimitBytes() && (row.isInsert() || bytes > row.before().footprintBytes())) {
+                    return "row " + row.uuid() + " of table " + table.table().name() + " would exceed " + budget.rowLimitBytes() + " bytes; split it";
+                }
+            }
+        }
+        // Records name their clients when there is an archive, which holds the text of all removed values several times.
+        if (journal.namesClients() && Footprint.retainedBy(changes) > budget.partBytes()) {
+            return "the archive can record the removal of at most " + budget.partBytes() + " bytes at a time; change fewer rows";
+        }
+        long roomBytes = budget.dataLimitBytes() - budget.bytes(Use.DATA);
+        boolean isFull = (transaction.isLong() || roomBytes < ON_LOOP.memoryBytes()) && ChangeDigest.of(changes).growthBytes() > Math.max(0, roomBytes);
+        return isFull ? "the databases would exceed their limit of " + budget.dataLimitBytes() + " bytes of memory; delete rows" : null;
+    }
+
+    /** Takes back the transaction that was executed last, and adds an error to its results. */
+    private void undo(Changes changes, OvsdbException error) {
+        JsonWriter answers = batch.answers();
+        database.revert(changes);
+        answers.truncate(answers.length() - 1);
+        error.write(answers);
+        answers.endArray();
+    }
+
     /** Starts a transaction that only reads, beside the writer, on what everybody may see. With nothing half done. */
     private void read(PendingTransaction transaction) {
-        new LongRead(transaction, database, releasedContents(), reserved, means).start();
+        transaction.client().answer(transaction, new LongAnswer(transaction, database, releasedContents(), reserved, means.nowMs()));
     }
 
     /** The same, but when something of its own client is held, as soon as that is released. */
@@ -235,12 +271,12 @@ public final class Transactor {
         }
     }
 
-    private void refuseResults(PendingTransaction transaction, int answerFrom) {
+    private void refuseResults(PendingTransaction transaction, EffortLimit effort, int answerFrom) {
         JsonWriter answers = batch.answers();
         JsonRpcWriter.beginReply(answers, transaction.request());
         answers.beginArray();
-        new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "a transaction that not only reads may select " + ON_THREAD.selectedBytes() + " bytes")
-                .write(answers);
+        new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the transaction needs more than the " + effort.memoryBytes()
+                + " bytes of memory that are free; change or select fewer rows at a time").write(answers);
         answers.endArray();
         finish(transaction, new TransactOutcome.Failed(), null, answerFrom);
     }
@@ -263,6 +299,9 @@ public final class Transactor {
     private void forward(PendingTransaction transaction, Execution.Elsewhere others) {
         waiting.remove(transaction);
         transaction.letOthersPass();
+        if (OperationSurvey.mayBlock(transaction.params())) {
+            transaction.setBlocked();
+        }
         afterBatch.add(() -> others.forward(transaction));
     }
 
@@ -329,8 +368,8 @@ public final class Transactor {
     /** Ends the batch, and those that come of the transactions that waited for it. */
     private void finishBatches() {
         while (finishBatch()) {
-            for (PendingTransaction transaction : waiting.all()) {
-                if (!execute(transaction, false)) {
+            for (PendingTransaction transaction : waiting.outdate()) {
+                if (waiting.countOf(transaction.client()) > PROMPT_WAITS_LIMIT || transaction.isLong() || !execute(transaction, false)) {
                     retry.accept(transaction);
                 }
             }
@@ -409,10 +448,7 @@ public final class Transactor {
         JsonRpcWriter.beginReply(answers, transaction.request());
         TransactOutcome outcome = TransactRequest.execute(database, context(transaction, EffortLimit.UNLIMITED), transaction.params(), answers);
         if (outcome instanceof TransactOutcome.Committed committed && !committed.changes().isEmpty()) {
-            database.revert(committed.changes());
-            answers.truncate(answers.length() - 1);
-            error.write(answers);
-            answers.endArray();
+            undo(committed.changes(), error);
         }
         finish(transaction, new TransactOutcome.Failed(), null, 0);
     }

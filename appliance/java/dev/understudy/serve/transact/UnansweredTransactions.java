@@ -8,29 +8,13 @@ import java.util.TreeMap;
 
 /** The transactions that another server decides on, in the order of the numbers under which it knows them. Not safe for several threads. */
 public final class UnansweredTransactions {
-    /** How many there may be. */
-    private static final int LIMIT_TRANSACTIONS = 100_000;
-    /** How long their texts may be together; one that is longer may be there alone. */
-    private static final long LIMIT_BYTES = 64L << 20;
-
     private final NavigableMap<Long, PendingTransaction> byNumber = new TreeMap<>();
     private final Map<PendingTransaction, Long> numbers = new HashMap<>();
-    private long bytes;
-
-    private static long sizeOf(PendingTransaction transaction) {
-        return transaction.request().text().length;
-    }
-
-    /** Whether there is room for one more. */
-    public boolean hasRoomFor(PendingTransaction transaction) {
-        return byNumber.isEmpty() || byNumber.size() < LIMIT_TRANSACTIONS && bytes + sizeOf(transaction) <= LIMIT_BYTES;
-    }
 
     /** Adds one under a number that none has. */
     public void add(long number, PendingTransaction transaction) {
         byNumber.put(number, transaction);
         numbers.put(transaction, number);
-        bytes += sizeOf(transaction);
     }
 
     /** The number of a transaction; null when it is not here. */
@@ -48,7 +32,6 @@ public final class UnansweredTransactions {
         PendingTransaction transaction = byNumber.remove(number);
         if (transaction != null) {
             numbers.remove(transaction);
-            bytes -= sizeOf(transaction);
         }
         return transaction;
     }
@@ -58,15 +41,11 @@ public final class UnansweredTransactions {
         return List.copyOf(byNumber.headMap(number, true).values());
     }
 
-    /** Takes out all up to a number. */
-    public List<PendingTransaction> takeUpTo(long number) {
-        List<PendingTransaction> taken = upTo(number);
-        taken.forEach(transaction -> take(numbers.get(transaction)));
-        return taken;
-    }
-
     /** Takes out all. */
     public List<PendingTransaction> takeAll() {
-        return takeUpTo(Long.MAX_VALUE);
+        List<PendingTransaction> all = List.copyOf(byNumber.values());
+        byNumber.clear();
+        numbers.clear();
+        return all;
     }
 }

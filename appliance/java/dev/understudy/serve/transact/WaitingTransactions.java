@@ -1,8 +1,11 @@
 package dev.understudy.serve.transact;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -14,6 +17,9 @@ final class WaitingTransactions {
     private final ScheduledExecutorService timer;
     private final Consumer<PendingTransaction> retry;
     private final Map<PendingTransaction, Alarm> waiting = new LinkedHashMap<>();
+    private final Map<Object, Integer> countsByLane = new HashMap<>();
+    /** Those that have been executed since the database last changed. */
+    private final Set<PendingTransaction> current = new LinkedHashSet<>();
 
     /** When a transaction is executed again although nothing changed; no future when it waits for ever. */
     private record Alarm(long timeoutMillis, Future<?> future) {
@@ -37,11 +43,14 @@ final class WaitingTransactions {
      * @param elapsedMillis how long ago it was made
      */
     void add(PendingTransaction transaction, long timeoutMillis, long elapsedMillis) {
+        current.add(transaction);
         Alarm known = waiting.get(transaction);
         if (known != null && known.timeoutMillis == timeoutMillis && elapsedMillis < timeoutMillis) {
             return;
         } else if (known != null) {
             known.cancel();
+        } else {
+            countsByLane.merge(transaction.client().lane(), 1, Integer::sum);
         }
         waiting.put(transaction, new Alarm(timeoutMillis, timeoutMillis == Long.MAX_VALUE ? null : schedule(transaction, timeoutMillis - elapsedMillis)));
     }
@@ -59,9 +68,11 @@ final class WaitingTransactions {
         if (waiting.isEmpty()) {
             return false;
         }
+        current.remove(transaction);
         Alarm alarm = waiting.remove(transaction);
         if (alarm != null) {
             alarm.cancel();
+            countsByLane.compute(transaction.client().lane(), (same, count) -> count == 1 ? null : count - 1);
         }
         return alarm != null;
     }
@@ -73,6 +84,17 @@ final class WaitingTransactions {
     /** All as they are now, oldest first. */
     List<PendingTransaction> all() {
         return List.copyOf(waiting.keySet());
+    }
+
+    /** The database has changed. Returns the transactions to execute again, without those that wait for their turn already. */
+    List<PendingTransaction> outdate() {
+        List<PendingTransaction> outdated = List.copyOf(current);
+        outdated.forEach(current::remove);
+        return outdated;
+    }
+
+    int countOf(PendingTransaction.Client client) {
+        return countsByLane.getOrDefault(client.lane(), 0);
     }
 
     int size() {

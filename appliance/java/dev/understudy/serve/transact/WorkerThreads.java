@@ -1,5 +1,6 @@
 package dev.understudy.serve.transact;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.replay.Tape;
 import dev.understudy.net.wire.IoLoops;
 import java.util.Queue;
@@ -14,6 +15,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Where a server does what is not for I/O loops. While there is a recording to make or to replay, work on databases is done on the one I/O
@@ -26,6 +28,7 @@ public final class WorkerThreads implements AutoCloseable {
     private final IoLoops loops;
     private final boolean many;
     private final ThreadPoolExecutor encoders;
+    private final FairExecutor clientWork;
     private final ScheduledExecutorService timer = newTimer();
     /** While there is a recording: what administration was given. The executor's own counts leave out a task that is just beginning. */
     private final Queue<Future<?>> given = new ConcurrentLinkedQueue<>();
@@ -42,7 +45,9 @@ public final class WorkerThreads implements AutoCloseable {
     public WorkerThreads(IoLoops loops, Tape tape) {
         this.loops = loops;
         this.many = tape.isLive();
-        this.encoders = newPool(Math.max(ENCODERS_MIN_THREADS, Runtime.getRuntime().availableProcessors()), "encoder");
+        int count = Math.max(ENCODERS_MIN_THREADS, Runtime.getRuntime().availableProcessors());
+        this.encoders = newPool(count, "encoder");
+        this.clientWork = new FairExecutor(many ? newPool(count, "client-work") : loops.executor(), count, this::costClockNs);
         tape.waitFor(this::isAdministrationBusy);
     }
 
@@ -51,7 +56,26 @@ public final class WorkerThreads implements AutoCloseable {
         return !given.isEmpty();
     }
 
-    /** Where work is done whose length grows with a database and that is neither a writer's nor a session's. */
+    /** The clock by which clients take turns. It stands still in a recording, where the order must not depend on time. */
+    private long costClockNs() {
+        return many ? System.nanoTime() : 0;
+    }
+
+    public MemoryBudget budget() {
+        return loops.limits().budget();
+    }
+
+    /** A new writer, with all else that executes the transactions of a database. */
+    public Execution.Means means(String name, LongSupplier clockMs) {
+        return new Execution.Means(new Writer(database(name), this::costClockNs), encoders(), timer, clockMs, budget());
+    }
+
+    /** Where the work of clients is done whose length grows with a database. */
+    public FairExecutor clientWork() {
+        return clientWork;
+    }
+
+    /** Where such work is done for replication, which never waits behind clients. */
     public Executor encoders() {
         return many ? encoders : loops.executor();
     }

@@ -1,15 +1,18 @@
 package dev.understudy.serve.transact;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the tasks of one database one at a time, in the order in which they came, in batches. A batch runs on the I/O loop of whoever brought
+ * Runs the tasks of one database one at a time, in batches. The server's own tasks come first, in their order; clients take turns by cost.
+ * A batch runs on the I/O loop of whoever brought
  * its first task, so that a small transaction needs no other thread; a task that is long, or turns out to be, moves the work to a thread
  * of the database's own until nothing is left to do. A task that throws is logged and counts as done; those behind it run.
  * It is the same one when the database gets another schema, so that the order stays.
@@ -22,11 +25,18 @@ import org.slf4j.LoggerFactory;
 public final class Writer {
     /** How many tasks run before what they did is made durable and other work of the thread gets its turn. */
     static final int BATCH_LIMIT_TASKS = 256;
+    /** A batch takes no task of a client that would probably end after this time, because its replies would wait for that. */
+    static final long BATCH_LIMIT_NS = 2_000_000;
 
     private static final Logger LOG = LoggerFactory.getLogger("transaction");
 
     /** Something to do with the database. */
     interface Task {
+        /** The client in whose turn it runs; null for the server itself. */
+        default Object client() {
+            return null;
+        }
+
         /** Whether this takes so long that it must not run on an I/O loop. */
         boolean isLong();
 
@@ -40,7 +50,16 @@ public final class Writer {
 
         /** A task that is always done when it was run once. */
         static Task of(boolean isLong, Runnable action) {
+            return of(null, isLong, action);
+        }
+
+        static Task of(Object client, boolean isLong, Runnable action) {
             return new Task() {
+                @Override
+                public Object client() {
+                    return client;
+                }
+
                 @Override
                 public boolean isLong() {
                     return isLong;
@@ -55,18 +74,22 @@ public final class Writer {
         }
     }
 
-    private final ConcurrentLinkedQueue<Task> queue = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger waiting = new AtomicInteger();
+    // Guarded by this.
+    private final ArrayDeque<Task> own = new ArrayDeque<>();
+    private final FairQueue<Task> ofClients = new FairQueue<>();
+    private FairQueue.Lane<Task> lane;
+    private boolean isAwake;
+
+    private final LongSupplier clockNs;
     private final Executor thread;
     private BooleanSupplier isBatchFull = () -> false;
     private Runnable endOfBatch = () -> { };
-    /** A task that was taken from the queue and needs a thread that may be kept busy. */
-    private Task carried;
     /** Who may work on the database now. Not volatile: a thread sees itself here only as long as it is so. */
     private Thread running = Thread.currentThread();
 
     /** @param thread where long tasks run */
-    public Writer(Executor thread) {
+    Writer(Executor thread, LongSupplier clockNs) {
+        this.clockNs = clockNs;
         this.thread = thread;
     }
 
@@ -111,11 +134,49 @@ public final class Writer {
      * @param loop the I/O loop that calls, where the task may run later; null when the caller is none
      */
     void submit(Task task, Executor loop) {
-        queue.add(task);
-        if (waiting.getAndIncrement() == 0) {
+        if (add(task)) {
             boolean onThread = loop == null || task.isLong();
-            runNext(onThread ? thread : loop, onThread);
+            runNext(onThread ? thread : loop, onThread, false);
         }
+    }
+
+    /** Returns whether the writer was idle. */
+    private synchronized boolean add(Task task) {
+        if (task.client() == null) {
+            own.addLast(task);
+        } else {
+            ofClients.add(task.client(), task);
+        }
+        boolean wasIdle = !isAwake;
+        isAwake = true;
+        return wasIdle;
+    }
+
+    /** Has a task run before all others of its client. Call on the writer. */
+    synchronized void putBack(Task task) {
+        if (task.client() == null) {
+            own.addFirst(task);
+        } else {
+            ofClients.addFirst(task.client(), task);
+        }
+    }
+
+    /** The next task of a batch that has run for some time; or null. */
+    private synchronized Task take(long elapsedNs, boolean isFirst) {
+        if (!own.isEmpty() || !isFirst && elapsedNs + ofClients.nextCostNs() > BATCH_LIMIT_NS) {
+            return own.pollFirst();
+        }
+        lane = ofClients.poll();
+        return lane == null ? null : lane.item();
+    }
+
+    private synchronized void charge(long costNs) {
+        ofClients.served(lane, costNs);
+    }
+
+    private synchronized boolean staysAwake() {
+        isAwake = waitingTasks() > 0;
+        return isAwake;
     }
 
     /**
@@ -129,42 +190,51 @@ public final class Writer {
         }
     }
 
-    /** How many tasks wait or run. Any thread may ask. */
-    int waitingTasks() {
-        return waiting.get();
+    /** How many tasks wait. Any thread may ask. */
+    synchronized int waitingTasks() {
+        return own.size() + ofClients.size();
     }
 
-    private void runNext(Executor where, boolean mayTakeLong) {
+    /** @param yields whether an I/O loop looks at its sockets first, as it does before a scheduled task */
+    private void runNext(Executor where, boolean mayTakeLong, boolean yields) {
         try {
-            where.execute(() -> runBatch(where, mayTakeLong));
+            if (yields && where instanceof ScheduledExecutorService loop) {
+                loop.schedule(() -> runBatch(where, mayTakeLong), 0, TimeUnit.NANOSECONDS);
+            } else {
+                where.execute(() -> runBatch(where, mayTakeLong));
+            }
         } catch (RejectedExecutionException stopped) {
             if (where == thread) {
                 throw stopped;
             }
-            runNext(thread, true);
+            runNext(thread, true, false);
         }
     }
 
     private void runBatch(Executor here, boolean mayTakeLong) {
-        int done = 0;
         running = Thread.currentThread();
-        while (done < BATCH_LIMIT_TASKS && !isBatchFull.getAsBoolean()) {
-            Task task = carried != null ? carried : queue.poll();
-            carried = null;
+        long startNs = clockNs.getAsLong();
+        long elapsedNs = 0;
+        boolean needsThread = false;
+        for (int done = 0; done < BATCH_LIMIT_TASKS && !needsThread && !isBatchFull.getAsBoolean(); done++) {
+            Task task = take(elapsedNs, done == 0);
             if (task == null) {
                 break;
             }
-            if (!mayTakeLong && task.isLong() || !isDone(task, mayTakeLong)) {
-                carried = task;
-                break;
+            needsThread = !mayTakeLong && task.isLong() || !isDone(task, mayTakeLong);
+            if (needsThread) {
+                putBack(task);
             }
-            done++;
+            long costNs = clockNs.getAsLong() - startNs - elapsedNs;
+            elapsedNs += costNs;
+            if (task.client() != null) {
+                charge(costNs);
+            }
         }
         guarded(endOfBatch);
         running = null;
-        boolean needsThread = carried != null;
-        if (waiting.addAndGet(-done) > 0) {
-            runNext(needsThread ? thread : here, needsThread || mayTakeLong);
+        if (staysAwake()) {
+            runNext(needsThread ? thread : here, needsThread || mayTakeLong, elapsedNs > 0);
         }
     }
 

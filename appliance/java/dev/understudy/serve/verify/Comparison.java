@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -53,11 +54,15 @@ record Comparison(Check check, long delta, boolean isMajority) {
      *
      * @param last the result before, or null
      * @param isThorough whether the other server is to read all its rows in any case
+     * @param onDataLimit gets the data limit of the other server, if that reports one
      */
-    static Comparison with(String server, Copies.Channel channel, LiveDigest digest, Comparison last, boolean isThorough) {
+    static Comparison with(String server, Copies.Channel channel, LiveDigest digest, Comparison last, boolean isThorough, LongConsumer onDataLimit) {
         try {
             LiveDigest.Mark own = digest.current();
             DigestMessage answer = ask(channel, DigestMessage.question(own, isThorough, List.of()), ANSWER_LIMIT_SECONDS);
+            if (answer.dataLimitBytes() > 0) {
+                onDataLimit.accept(answer.dataLimitBytes());
+            }
             Long here = answer.mark() == null ? null : answer.totalThere() != null ? Long.valueOf(own.total()) : digest.totalAt(answer.mark().id());
             if (here == null) {
                 return unknown(server, answer.mark() == null ? NOT_READY : APART);
@@ -114,7 +119,7 @@ record Comparison(Check check, long delta, boolean isMajority) {
         UuidAtom position = question.mark().id();
         PastRows rows = question.sums().size() == Buckets.COUNT ? awaitRows(digest, position) : null;
         if (rows == null) {
-            return new DigestMessage(digest.current(), false, List.of(), digest.totalAt(position), null, Map.of(), isMajority);
+            return new DigestMessage(digest.current(), false, List.of(), digest.totalAt(position), null, Map.of(), isMajority, 0);
         }
         Buckets scanned = Buckets.scan(rows, Pace.full());
         Long incremental = digest.totalAt(position);
@@ -124,7 +129,7 @@ record Comparison(Check check, long delta, boolean isMajority) {
         List<Long> sums = scanned.sums();
         List<Long> differing = IntStream.range(0, Buckets.COUNT).filter(i -> !sums.get(i).equals(question.sums().get(i))).mapToObj(i -> (long) i).toList();
         return new DigestMessage(digest.current(), false, List.of(), scanned.total(), differing, Buckets.rows(rows, DigestMessage.listed(differing)),
-                isMajority);
+                isMajority, 0);
     }
 
     /** The server that asks may be a little ahead. */

@@ -20,14 +20,19 @@ import java.util.TreeMap;
  * @param differing in an answer: the buckets that differ at that position; null if they were not compared
  * @param rows in an answer: the hashes of the rows in the first {@link #LISTED_BUCKETS} of those
  * @param isMajority in an answer: whether a majority of the copies has the sender's contents
+ * @param dataLimitBytes in an answer: how large the sender's databases may become; 0 from a release that has no limit
  */
 record DigestMessage(LiveDigest.Mark mark, boolean isUrgent, List<Long> sums, Long totalThere, List<Long> differing, Map<String, Long> rows,
-        boolean isMajority) {
+        boolean isMajority, long dataLimitBytes) {
     static final int LISTED_BUCKETS = 4;
     static final DigestMessage NOT_READY = question(null, false, List.of());
 
     static DigestMessage question(LiveDigest.Mark mark, boolean isUrgent, List<Long> sums) {
-        return new DigestMessage(mark, isUrgent, sums, null, null, Map.of(), false);
+        return new DigestMessage(mark, isUrgent, sums, null, null, Map.of(), false, 0);
+    }
+
+    DigestMessage withDataLimit(long limitBytes) {
+        return new DigestMessage(mark, isUrgent, sums, totalThere, differing, rows, isMajority, limitBytes);
     }
 
     static BitSet listed(List<Long> differing) {
@@ -38,6 +43,7 @@ record DigestMessage(LiveDigest.Mark mark, boolean isUrgent, List<Long> sums, Lo
 
     byte[] encode() {
         JsonWriter out = new JsonWriter().beginObject().name("urgent").value(isUrgent).name("majority").value(isMajority);
+        out.name("data_limit").value(dataLimitBytes);
         if (mark != null) {
             out.name("id").value(mark.id().toString()).name("total").value(mark.total());
         }
@@ -64,6 +70,7 @@ record DigestMessage(LiveDigest.Mark mark, boolean isUrgent, List<Long> sums, Lo
         JsonReader in = new JsonReader(text);
         UuidAtom id = null;
         long total = 0;
+        long dataLimitBytes = 0;
         Long totalThere = null;
         boolean isUrgent = false;
         boolean isMajority = false;
@@ -76,6 +83,7 @@ record DigestMessage(LiveDigest.Mark mark, boolean isUrgent, List<Long> sums, Lo
                 case "id" -> id = UuidAtom.parse(in.readString());
                 case "total" -> total = in.readLong();
                 case "total_there" -> totalThere = in.readLong();
+                case "data_limit" -> dataLimitBytes = in.readLong();
                 case "urgent" -> isUrgent = in.readBoolean();
                 case "majority" -> isMajority = in.readBoolean();
                 case "sums" -> sums = readNumbers(in);
@@ -88,7 +96,7 @@ record DigestMessage(LiveDigest.Mark mark, boolean isUrgent, List<Long> sums, Lo
                 default -> in.skipValue();
             }
         }
-        return new DigestMessage(id == null ? null : new LiveDigest.Mark(id, total), isUrgent, sums, totalThere, differing, rows, isMajority);
+        return new DigestMessage(id == null ? null : new LiveDigest.Mark(id, total), isUrgent, sums, totalThere, differing, rows, isMajority, dataLimitBytes);
     }
 
     private static List<Long> readNumbers(JsonReader in) {

@@ -17,8 +17,8 @@ final class LiveDigest {
     private static final int POSITIONS = 16_384;
     /** The digest follows the history after this many commits, so that they do not stay in memory. */
     private static final int BATCH_TRANSACTIONS = 2_000;
-    /** A scan stops resting when the commits behind it take this much. */
-    private static final long BACKLOG_LIMIT_BYTES = 16 << 20;
+    /** It also follows after commits of this size, and a scan stops resting when it keeps this much of forgotten commits in memory. */
+    private static final long BACKLOG_LIMIT_BYTES = 1 << 20;
     private static final int MOMENT_LIMIT_MS = 5_000;
 
     private final ServedDatabase database;
@@ -29,6 +29,8 @@ final class LiveDigest {
     private long[] ids;
     private long[] totals;
     private long count;
+    /** Used by the writer. */
+    private long dueAtBytes;
 
     /** The digest at a position. */
     record Mark(UuidAtom id, long total) {}
@@ -39,7 +41,9 @@ final class LiveDigest {
     LiveDigest(ServedDatabase database, Executor thread) {
         this.database = database;
         database.observe(changes -> {
-            if (buckets != null && database.history().head().sequence() % BATCH_TRANSACTIONS == 0) {
+            Commit head = database.history().head();
+            if (buckets != null && (head.sequence() % BATCH_TRANSACTIONS == 0 || head.totalBytes() > dueAtBytes)) {
+                dueAtBytes = head.totalBytes() + BACKLOG_LIMIT_BYTES;
                 thread.execute(this::current);
             }
         });
@@ -58,7 +62,7 @@ final class LiveDigest {
         HistorySnapshot moment = database.model().isAvailable() ? database.awaitMoment(MOMENT_LIMIT_MS) : null;
         if (moment != null) {
             HistoryCursor from = new HistoryCursor(database.history(), moment.commit());
-            Pace pace = new Pace(() -> isUrgent.getAsBoolean() || from.lagBytes() > BACKLOG_LIMIT_BYTES);
+            Pace pace = new Pace(() -> isUrgent.getAsBoolean() || from.pinnedBytes() > BACKLOG_LIMIT_BYTES);
             restart(Buckets.scan(new PastRows(moment.snapshot(), List.of(), pace), pace), from, moment.commit().lastPersistentId());
         }
     }

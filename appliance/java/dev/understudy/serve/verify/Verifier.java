@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.Semaphore;
@@ -40,6 +41,8 @@ public final class Verifier implements AutoCloseable {
 
     private final Copies copies;
     private final boolean hasFile;
+    private final long dataLimitBytes;
+    private final Map<String, Long> othersLimits = new ConcurrentSkipListMap<>();
     /** Each kind of work can take long, and must not hold up the others. */
     private final Executor digests;
     private final Executor answers;
@@ -79,6 +82,7 @@ public final class Verifier implements AutoCloseable {
     public Verifier(Copies copies, boolean hasFile, WorkerThreads threads) {
         this.copies = copies;
         this.hasFile = hasFile;
+        this.dataLimitBytes = threads.budget().dataLimitBytes();
         this.digests = threads.database("digest");
         this.answers = threads.database("verify-answers");
         this.comparisons = threads.database("verify");
@@ -96,6 +100,11 @@ public final class Verifier implements AutoCloseable {
     public Findings findings() {
         List<Check> different = results.values().stream().filter(Comparison::differs).map(Comparison::check).toList();
         return new Findings(different, outvotedRounds > 0 && !different.isEmpty(), fileFault);
+    }
+
+    /** How large the databases of the other servers may become, as they last reported. Does not wait. */
+    public Map<String, Long> othersLimits() {
+        return new TreeMap<>(othersLimits);
     }
 
     private void tick() {
@@ -141,7 +150,8 @@ public final class Verifier implements AutoCloseable {
             if (question.isUrgent() && !present.isReady()) {
                 isAwaitedElsewhere = true;
             }
-            return (question.mark() != null && isReady(present) ? Comparison.answer(question, present, isMajority()) : DigestMessage.NOT_READY).encode();
+            return (question.mark() != null && isReady(present) ? Comparison.answer(question, present, isMajority()) : DigestMessage.NOT_READY)
+                    .withDataLimit(dataLimitBytes).encode();
         }, answers).whenComplete((answer, failure) -> questions.release());
     }
 
@@ -153,6 +163,7 @@ public final class Verifier implements AutoCloseable {
     private List<Check> compare(boolean isThorough) {
         LiveDigest present = digest;
         Map<String, Copies.Channel> others = present.database().model().isAvailable() ? new TreeMap<>(copies.others()) : Map.of();
+        othersLimits.keySet().retainAll(others.keySet());
         if (isThorough && !others.isEmpty()) {
             present.scan(() -> true);
         }
@@ -170,7 +181,7 @@ public final class Verifier implements AutoCloseable {
 
     private Comparison compare(String server, Copies.Channel channel, LiveDigest present, boolean isThorough) {
         for (long startNs = System.nanoTime(); ; LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS))) {
-            Comparison result = Comparison.with(server, channel, present, results.get(server), isThorough);
+            Comparison result = Comparison.with(server, channel, present, results.get(server), isThorough, limit -> othersLimits.put(server, limit));
             String text = result.check().text();
             int patienceMs = !isThorough ? 0 : text.equals(Comparison.NOT_READY) ? SCAN_PATIENCE_MS : text.equals(Comparison.APART) ? PATIENCE_MS : 0;
             if (System.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(patienceMs)) {

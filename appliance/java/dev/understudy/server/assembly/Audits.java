@@ -102,6 +102,12 @@ public final class Audits implements AutoCloseable {
         return verifier == null ? HealthFacts.Audit.CLEAN : new HealthFacts.Audit(archiver == null ? null : archiver.trouble(), verifier.findings());
     }
 
+    /** As {@link Verifier#othersLimits}. */
+    Map<String, Long> othersLimits(String database) {
+        Verifier verifier = verifiers.get(database);
+        return verifier == null ? Map.of() : verifier.othersLimits();
+    }
+
     /** After an operator's compaction, which may leave no transactions in the file for an archive to continue from. */
     void compacted() {
         verifiers.values().forEach(Verifier::fileRewritten);

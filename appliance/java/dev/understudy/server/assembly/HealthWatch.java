@@ -1,5 +1,7 @@
 package dev.understudy.server.assembly;
 
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.Use;
 import dev.understudy.cluster.host.ClusterState;
 import dev.understudy.cluster.host.Clusters;
 import dev.understudy.net.tls.Tls;
@@ -73,7 +75,7 @@ final class HealthWatch implements AutoCloseable {
      */
     record Sources(Databases databases, Map<String, DatabaseHost> hosts, Clusters clusters, Supplier<List<DatabaseStatus>> copies,
             Supplier<ServerId> self, Function<String, PairSettings> pair, Function<String, String> obstacle, Relays relays,
-            Remotes remotes, Tls tls, FailoverSettings failover, Supplier<VoterTrouble> voter, Audits audits) {}
+            Remotes remotes, Tls tls, FailoverSettings failover, Supplier<VoterTrouble> voter, Audits audits, MemoryBudget budget) {}
 
     /** @param dateMs ms since 1970 */
     HealthWatch(Sources sources, LongSupplier dateMs) {
@@ -134,7 +136,10 @@ final class HealthWatch implements AutoCloseable {
         for (ServedDatabase database : sources.databases().all()) {
             HealthFacts.Part part = database.isReserved() ? null : part(database, copies.get(database.name()));
             if (part != null) {
-                HealthFacts facts = new HealthFacts(database.name(), part, disk(database.name()), deaf, isReachable, sources.audits().facts(database.name()));
+                MemoryBudget budget = sources.budget();
+                HealthFacts facts = new HealthFacts(database.name(), part, disk(database.name()), deaf, isReachable, sources.audits().facts(database.name()),
+                        new HealthFacts.Memory(budget.bytes(Use.DATA), budget.dataLimitBytes(), budget.isUnderPressure(),
+                                sources.audits().othersLimits(database.name())));
                 all.put(database.name(), dated(database.name(), HealthJudgement.of(facts)));
             }
         }

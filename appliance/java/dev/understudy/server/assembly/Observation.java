@@ -1,9 +1,10 @@
 package dev.understudy.server.assembly;
 
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.wire.IoLoops;
-import dev.understudy.net.wire.WireLimits;
 import dev.understudy.pair.host.DatabaseHost;
 import dev.understudy.serve.health.HealthFacts;
 import dev.understudy.serve.transact.Databases;
@@ -71,6 +72,10 @@ public final class Observation {
         return directory == null ? 0 : DiskWatch.waitedMs(directory);
     }
 
+    public MemoryBudget budget() {
+        return loops.limits().budget();
+    }
+
     /** The clients. */
     public List<ObservedSession> sessions() {
         return sessions.observed();
@@ -80,8 +85,8 @@ public final class Observation {
     public List<ObservedQueue> queues() {
         List<ObservedQueue> queues = new ArrayList<>();
         queues.add(new ObservedQueue("connections", loops.acceptedConnections(), loops.limits().connections()));
-        queues.add(new ObservedQueue("unfinished message bytes", loops.unfinishedMessageBytes(), loops.limits().unfinishedBytes()));
-        queues.add(new ObservedQueue("unread bytes of the slowest client", sessions.slowestBytes(), WireLimits.SEND_QUEUE_LIMIT_BYTES));
+        queues.add(new ObservedQueue("unfinished message bytes", budget().bytes(Use.REQUESTS), budget().limitBytes()));
+        queues.add(new ObservedQueue("unread bytes of the slowest client", sessions.slowestBytes(), budget().limitBytes()));
         return queues;
     }
 

@@ -1,5 +1,6 @@
 package dev.understudy.server.assembly;
 
+import dev.understudy.base.memory.Use;
 import dev.understudy.cluster.file.IdentityCopy;
 import dev.understudy.cluster.file.MemberHint;
 import dev.understudy.cluster.host.ClusterAdministration;
@@ -30,6 +31,7 @@ import dev.understudy.serve.configuration.ServerOptions;
 import dev.understudy.serve.configuration.SourceSettings;
 import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.role.RoleChange;
+import dev.understudy.serve.transact.Census;
 import dev.understudy.serve.transact.DatabaseOwner;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.Execution;
@@ -37,7 +39,6 @@ import dev.understudy.serve.transact.LockTable;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.WorkerThreads;
-import dev.understudy.serve.transact.Writer;
 import dev.understudy.server.session.Remotes;
 import dev.understudy.server.session.Sessions;
 import dev.understudy.server.session.TlsConfiguration;
@@ -83,6 +84,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private final FileLocks fileLocks = new FileLocks();
     private final Map<String, DatabaseHost> hosts = new ConcurrentHashMap<>();
     private final Map<String, HistoryWriter> histories = new ConcurrentHashMap<>();
+    private final Map<String, Census> censuses = new ConcurrentHashMap<>();
     private final WorkerThreads threads;
     private final Audits audits;
     private final MemoryTrim memoryTrim;
@@ -106,12 +108,12 @@ public final class Server implements Administration, Sessions.Converter, Databas
         this.memoryTrim = new MemoryTrim(threads.timer(), databases::commitCount, System::gc);
         this.serverDatabase = new ServerDatabase(options.tape(), threads, this::nowMs);
         databases.add(serverDatabase.served());
-        threads.timer().scheduleWithFixedDelay(() -> databases.all().forEach(database -> database.monitors().releaseIdle(nowMs())),
-                IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
+        threads.budget().setCacheDropper(() -> databases.all().forEach(database -> database.monitors().dropCaches()));
+        threads.timer().scheduleWithFixedDelay(this::releaseIdle, IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
         this.tls = new TlsConfiguration(options.tls(), new Tls(loops.background()), databases);
         this.warmUp = new WarmUp(databases, tls.tls()::loaded, WarmUp.WARM_CLIENTS, WarmUp.LONG_REST_MS);
         this.participations = new Participations(id.toString(), options, threads, hosts, this::syncStates, this::health);
-        this.sessions = new Sessions(new Sessions.Means(id, databases, locks, threads.encoders(), participations.peers(), this));
+        this.sessions = new Sessions(new Sessions.Means(id, databases, locks, threads.clientWork(), participations.peers(), this));
         threads.timer().scheduleWithFixedDelay(sessions::sampleLoad, IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
         if (options.tape().isLive()) {
             threads.timer().scheduleWithFixedDelay(() -> databases.all().forEach(ServedDatabase::refreshIds), ID_REFRESH_SECONDS, ID_REFRESH_SECONDS,
@@ -121,8 +123,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         SourceLink.Network network = new SourceLink.Network(loops, tls.tls(), options.runDirectory(), threads.timer(), this::nowMs,
                 new SplittableRandom(id.low()));
         this.backups = new BackupSources(id.toString(), network, threads.encoders(), participations);
-        Function<String, Execution.Means> means = name -> new Execution.Means(new Writer(threads.database("writer-" + name)), threads.encoders(),
-                threads.timer(), this::nowMs);
+        Function<String, Execution.Means> means = name -> threads.means("writer-" + name, this::nowMs);
         this.relays = new Relays(network, means, this);
         this.clusters = new Clusters(new ClusterResources(fileLocks, options.runDirectory(), means, tls::forMembers, options.clusterSecret(),
                 options.repairsItself(), options.archive() != null, threads.administration(), memoryTrim::compacted, this::removeDatabase,
@@ -130,11 +131,16 @@ public final class Server implements Administration, Sessions.Converter, Databas
                 threads.timer());
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
                 () -> participations.pairing().server(), backups::settings, backups::obstacle, relays, remotes, tls.tls(),
-                options.failover(), participations::voterTrouble, audits), options.tape()::dateMs);
+                options.failover(), participations::voterTrouble, audits, threads.budget()), options.tape()::dateMs);
         participations.join(tls.tls(), remotes::sources, backups::activeIs); // The members hear at once how this server fares.
         if (options.tape().isLive()) {
             health.start();
         }
+    }
+
+    private void releaseIdle() {
+        databases.all().forEach(database -> database.monitors().releaseIdle(nowMs()));
+        censuses.values().forEach(Census::review);
     }
 
     Participations participations() {
@@ -251,6 +257,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
         Path file = host != null ? host.path() : clusters.file(database.name());
         if (options.tape().isLive()) {
             String name = database.name();
+            Optional.ofNullable(censuses.remove(name)).ifPresent(Census::close);
+            censuses.put(name, new Census(database, threads));
             histories.computeIfAbsent(name, any -> new HistoryWriter(file, threads)).follow(database);
             audits.follow(database, file, host != null ? participations.copies(name) : file != null ? clusters.copies(name) : relays.copies(name));
         }
@@ -349,6 +357,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         sessions.closeUnaware("removing " + name + " database");
         remotes.databasesChanged();
         Optional.ofNullable(histories.remove(name)).ifPresent(HistoryWriter::delete);
+        Optional.ofNullable(censuses.remove(name)).ifPresent(Census::close);
         relays.remove(name);
         clusters.remove(name);
         DatabaseHost host = hosts.remove(name);
@@ -417,6 +426,11 @@ public final class Server implements Administration, Sessions.Converter, Databas
     public SortedMap<String, Long> memory() {
         SortedMap<String, Long> memory = databases.memory();
         sessions.addMemory(memory);
+        for (Use use : Use.values()) {
+            memory.put(use.word() + "-kB", threads.budget().bytes(use) >> 10);
+        }
+        memory.put("budget-kB", threads.budget().limitBytes() >> 10);
+        memory.put("data-limit-kB", threads.budget().dataLimitBytes() >> 10);
         return memory;
     }
 

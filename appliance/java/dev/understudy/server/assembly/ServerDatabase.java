@@ -13,13 +13,11 @@ import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.IntegerAtom;
 import dev.understudy.data.value.StringAtom;
 import dev.understudy.data.value.UuidAtom;
-import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.Journal;
 import dev.understudy.serve.transact.MemoryOnlyModel;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.WorkerThreads;
-import dev.understudy.serve.transact.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,9 +47,9 @@ final class ServerDatabase {
         uuids = new RandomUuids(tape);
         DatabaseSchema schema = SchemaReader.read(SCHEMA.getBytes(StandardCharsets.UTF_8));
         table = schema.table("Database");
-        served = new ServedDatabase(schema, new History(UuidAtom.ZERO));
+        served = new ServedDatabase(schema, new History(UuidAtom.ZERO), threads.budget());
         model = new MemoryOnlyModel(new Database(schema, new RandomUuids(tape)), new Journal.InMemory(new RandomUuids(tape)), served, true, false,
-                new Execution.Means(new Writer(threads.database("server")), threads.encoders(), threads.timer(), clockMs));
+                threads.means("server", clockMs));
         served.serve(model);
         add(served);
     }

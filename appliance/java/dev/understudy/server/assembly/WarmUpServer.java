@@ -13,14 +13,12 @@ import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.tls.TlsContext;
 import dev.understudy.net.wire.IoLoops;
 import dev.understudy.serve.transact.Databases;
-import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.Journal;
 import dev.understudy.serve.transact.LockTable;
 import dev.understudy.serve.transact.MemoryOnlyModel;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.WorkerThreads;
-import dev.understudy.serve.transact.Writer;
 import dev.understudy.server.session.Sessions;
 import dev.understudy.store.record.EphemeralColumns;
 import dev.understudy.store.record.Position;
@@ -72,16 +70,16 @@ final class WarmUpServer implements AutoCloseable {
         DatabaseSchema schema = SchemaReader.read(WarmUpClient.SCHEMA.getBytes(StandardCharsets.UTF_8));
         Database database = new Database(schema, new RandomUuids(Tape.NONE));
         Journal journal = new Unkept(new LoggedDatabase(database, EphemeralColumns.NONE, new Position(UuidAtom.ZERO, 0, UuidAtom.ZERO)));
-        served = new ServedDatabase(schema, new History(UuidAtom.ZERO, REMEMBERED_TRANSACTIONS, History.SIZE_LIMIT_BYTES));
+        served = new ServedDatabase(schema, new History(UuidAtom.ZERO, REMEMBERED_TRANSACTIONS, History.SIZE_LIMIT_BYTES), threads.budget());
         served.serve(new MemoryOnlyModel(database, journal, served, false, false,
-                new Execution.Means(new Writer(threads.database("writer")), threads.encoders(), threads.timer(), WarmUpServer::nowMs)));
+                threads.means("writer", WarmUpServer::nowMs)));
         ServerDatabase serverDatabase = new ServerDatabase(Tape.NONE, threads, WarmUpServer::nowMs);
         serverDatabase.add(served);
         Databases databases = new Databases();
         databases.add(serverDatabase.served());
         databases.add(served);
         // Its clients are no servers, and convert nothing.
-        sessions = new Sessions(new Sessions.Means(UuidAtom.ZERO, databases, new LockTable(), threads.encoders(), null, null));
+        sessions = new Sessions(new Sessions.Means(UuidAtom.ZERO, databases, new LockTable(), threads.clientWork(), null, null));
     }
 
     private static long nowMs() {

@@ -10,13 +10,14 @@ import java.util.concurrent.TimeUnit;
 
 /** The clients of a server, those that cause the most load first: the control command {@code understudy/clients}, and the same rows for other views. */
 public final class ClientList {
-    public static final String USAGE = "[--sort=cpu|bytes|transactions|conditions|backlog] [--limit=N] [--json]";
+    public static final String USAGE = "[--sort=cpu|bytes|transactions|conditions|backlog|memory] [--limit=N] [--json]";
     private static final int DEFAULT_LIMIT = 20;
-    private static final String LINE = "%-28s %-24s %6s %9s %10s %10s %12s %10s %10s\n";
+    private static final String LINE = "%-28s %-24s %6s %9s %10s %10s %12s %10s %10s %10s\n";
     private static final double NS_PER_SECOND = 1e9;
     private static final Comparator<ObservedSession> BY_CPU = Comparator.comparingDouble(ObservedSession::cpuShare).thenComparingLong(ObservedSession::cpuNs);
     private static final Map<String, Comparator<ObservedSession>> ORDERS = Map.of(
             "cpu", BY_CPU,
+            "memory", Comparator.comparingLong(ObservedSession::memoryBytes),
             "bytes", Comparator.comparingLong(session -> session.sentBytes() + session.receivedBytes()),
             "transactions", Comparator.comparingLong(ObservedSession::transactions),
             "conditions", Comparator.comparingLong(ObservedSession::conditionChanges),
@@ -57,11 +58,11 @@ public final class ClientList {
 
     private static String table(List<ObservedSession> sessions) {
         StringBuilder text = new StringBuilder(
-                LINE.formatted("CONNECTION", "CLIENT", "CPU%", "CPU TIME", "SENT", "RECEIVED", "TRANSACTIONS", "CONDITIONS", "BACKLOG"));
+                LINE.formatted("CONNECTION", "CLIENT", "CPU%", "CPU TIME", "SENT", "RECEIVED", "TRANSACTIONS", "CONDITIONS", "BACKLOG", "MEMORY"));
         for (ObservedSession session : sessions) {
             text.append(LINE.formatted(session.name(), session.client().isEmpty() ? "-" : session.client(), NumberText.percent(session.cpuShare()),
                     cpuTime(session), NumberText.bytes(session.sentBytes()), NumberText.bytes(session.receivedBytes()), session.transactions(),
-                    session.conditionChanges(), NumberText.bytes(session.queuedBytes())));
+                    session.conditionChanges(), NumberText.bytes(session.queuedBytes()), NumberText.bytes(session.memoryBytes())));
         }
         return text.toString();
     }
@@ -78,7 +79,8 @@ public final class ClientList {
                     .name("monitors").value(session.monitors()).name("sent_bytes").value(session.sentBytes())
                     .name("received_bytes").value(session.receivedBytes()).name("queued_bytes").value(session.queuedBytes())
                     .name("cpu_us").value(TimeUnit.NANOSECONDS.toMicros(session.cpuNs())).name("cpu_share").value(session.cpuShare())
-                    .name("transactions").value(session.transactions()).name("condition_changes").value(session.conditionChanges()).endObject();
+                    .name("transactions").value(session.transactions()).name("condition_changes").value(session.conditionChanges())
+                    .name("memory_bytes").value(session.memoryBytes()).endObject();
         }
         return out.endArray();
     }

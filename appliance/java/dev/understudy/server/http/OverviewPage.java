@@ -1,5 +1,7 @@
 package dev.understudy.server.http;
 
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.Use;
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.net.group.Health;
 import dev.understudy.net.wire.WireLimits;
@@ -58,6 +60,7 @@ final class OverviewPage {
                 write(database, copy, together.get(database.name()), judgements.get(database.name()), to);
             }
         }
+        writeMemory(observation.budget(), to);
         writeSessions(observation.sessions(), to);
     }
 
@@ -129,13 +132,22 @@ final class OverviewPage {
         to.add("<div><dt>%s</dt><dd>%s</dd></div>", name, value);
     }
 
-    /** Shows the clients that have a send backlog, and then those that take the most CPU time. */
+    private static void writeMemory(MemoryBudget budget, Html to) {
+        to.add("<section id=\"memory\"><h2>Memory</h2><dl>");
+        fact("data", NumberText.bytes(budget.bytes(Use.DATA)) + " of " + NumberText.bytes(budget.dataLimitBytes()), to);
+        fact("budget", NumberText.bytes(budget.usedBytes()) + " of " + NumberText.bytes(budget.limitBytes()), to);
+        Stream.of(Use.values()).filter(use -> use != Use.DATA && budget.bytes(use) > 0)
+                .forEach(use -> fact(use.word(), NumberText.bytes(budget.bytes(use)), to));
+        to.add("</dl></section>");
+    }
+
+    /** Shows the clients that hold much memory, such as a send backlog, and then those that take the most CPU time. */
     private static void writeSessions(List<ObservedSession> sessions, Html to) {
         to.add("<section id=\"clients\"><h2>Clients <small>%s</small></h2>", sessions.size());
         if (!sessions.isEmpty()) {
             to.add("<table class=\"cards\"><thead><tr><th>connection<th>client<th>age<th>CPU<th>sent<th>transactions<th>condition changes<th>send backlog"
-                    + "</thead><tbody>");
-            Stream.concat(ClientList.top(sessions, "backlog", SESSIONS_SHOWN / 2).stream().filter(OverviewPage::isSlow),
+                    + "<th>memory</thead><tbody>");
+            Stream.concat(ClientList.top(sessions, "memory", SESSIONS_SHOWN / 2).stream().filter(one -> one.memoryBytes() > WireLimits.SEND_QUEUE_HIGH_BYTES),
                     ClientList.top(sessions, "cpu", SESSIONS_SHOWN).stream()).distinct().limit(SESSIONS_SHOWN).forEach(session -> writeSession(session, to));
             to.add("</tbody></table>");
         }
@@ -156,5 +168,6 @@ final class OverviewPage {
         to.add("<td data-column=\"sent\">%s<td data-column=\"transactions\">%s<td data-column=\"condition changes\">%s"
                 + "<td data-column=\"send backlog\" class=\"%s\">%s", NumberText.bytes(session.sentBytes()), session.transactions(),
                 session.conditionChanges(), isSlow(session) ? "slow" : "", NumberText.bytes(session.queuedBytes()));
+        to.add("<td data-column=\"memory\">%s", NumberText.bytes(session.memoryBytes()));
     }
 }

@@ -1,5 +1,6 @@
 package dev.understudy.server.metrics;
 
+import dev.understudy.base.memory.Use;
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.health.HealthJudgement;
@@ -43,6 +44,12 @@ final class OwnMetrics {
         to.add("understudy_work_percent", works.stream().mapToLong(LongWork.Progress::percent).min().orElse(100));
         to.add("understudy_work_remaining_seconds", works.stream().mapToLong(LongWork.Progress::remainingMs).max().orElse(0) / 1e3);
         observation.queues().forEach(queue -> add(queue, "", to));
+        for (Use use : Use.values()) {
+            to.add("understudy_memory_bytes", observation.budget().bytes(use), "use", use.word());
+        }
+        to.add("understudy_memory_budget_bytes", observation.budget().limitBytes());
+        to.add("understudy_memory_data_limit_bytes", observation.budget().dataLimitBytes());
+        to.add("understudy_memory_disconnects_total", observation.budget().evictions());
         to.add("understudy_sessions", observation.sessions().size());
         Instant expiry = observation.tls().certificateValidUntil();
         if (expiry != null) {

@@ -45,6 +45,11 @@ final class DumpQueue {
         return null;
     }
 
+    /** Forgets a client that waits, because it has gone. */
+    synchronized void withdraw(Consumer<Turn> later) {
+        waiting.values().removeIf(queue -> queue.remove(later) && queue.isEmpty());
+    }
+
     private synchronized void passOn() {
         Map.Entry<Object, Queue<Consumer<Turn>>> first = waiting.pollFirstEntry();
         if (first == null) {

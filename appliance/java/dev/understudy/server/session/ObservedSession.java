@@ -11,6 +11,7 @@ package dev.understudy.server.session;
  * @param sentBytes what it was sent so far
  * @param cpuNs how long the server's threads have worked for it so far
  * @param cpuShare that time as a share of one core, over the last few seconds
+ * @param memoryBytes how much of the memory budget it holds
  */
 public record ObservedSession(String name, String client, long ageMs, int monitors, long queuedBytes, long sentBytes, long receivedBytes, long cpuNs,
-        double cpuShare, long transactions, long conditionChanges) {}
+        double cpuShare, long transactions, long conditionChanges, long memoryBytes) {}

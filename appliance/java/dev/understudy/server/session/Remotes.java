@@ -287,6 +287,8 @@ public final class Remotes implements AutoCloseable {
                     deaf.add(new DeafRemote(text, DeafRemote.Cause.KEYS, tls.obstacle()));
                 } else if (transport == Remote.Transport.TLS && tls.hasExpired()) {
                     deaf.add(new DeafRemote(text, DeafRemote.Cause.EXPIRED, "this server's certificate expired at " + tls.certificateValidUntil()));
+                } else if (listener.failsToAccept()) {
+                    deaf.add(new DeafRemote(text, DeafRemote.Cause.FULL, "accept failed: " + listener.acceptError()));
                 } else if (listener.isFull()) {
                     deaf.add(new DeafRemote(text, DeafRemote.Cause.FULL, "as many connections are open as there may be"));
                 }

@@ -10,8 +10,8 @@ import java.util.ArrayDeque;
  */
 final class ReplyOrder {
     private final ArrayDeque<Place> places = new ArrayDeque<>(2);
-    /** Whether nothing may leave, because what is being sent has not ended. */
-    private boolean held;
+    /** How many have reason to let nothing leave, such as a message that has not ended. */
+    private int holds;
     /** Whether replies are ready that wait for others. */
     private volatile boolean blocks;
 
@@ -20,6 +20,8 @@ final class ReplyOrder {
         /** What sends the reply, as soon as it is ready. */
         private Runnable reply;
         private boolean passable;
+        /** How much of the {@link TransactionWindow} it takes. */
+        long windowBytes;
         /** What is asked for, or null when it is no transaction. */
         private final PendingTransaction transaction;
 
@@ -46,15 +48,10 @@ final class ReplyOrder {
         return blocks;
     }
 
-    /** How many requests have a place. */
-    int size() {
-        return places.size();
-    }
-
     /** Whether a reply that is ready may leave at once. */
     boolean isEmpty() {
         skipPassable();
-        return !held && places.isEmpty();
+        return holds == 0 && places.isEmpty();
     }
 
     private void skipPassable() {
@@ -79,7 +76,7 @@ final class ReplyOrder {
 
     /** Whether the reply to a request may leave now; it gives up its place then. */
     boolean isTurnOf(Place place) {
-        if (held) {
+        if (holds > 0) {
             return false;
         } else if (place.isPassable()) {
             return true;
@@ -105,7 +102,7 @@ final class ReplyOrder {
 
     /** Lets everything leave whose turn it is. */
     void advance() {
-        while (!held && !places.isEmpty()) {
+        while (holds == 0 && !places.isEmpty()) {
             Place first = places.getFirst();
             if (first.reply == null && !first.isPassable()) {
                 return;
@@ -122,11 +119,11 @@ final class ReplyOrder {
 
     /** Lets nothing leave until {@link #release}. */
     void hold() {
-        held = true;
+        holds++;
     }
 
     void release() {
-        held = false;
+        holds--;
         advance();
     }
 

@@ -30,7 +30,9 @@ final class Session implements ConnectionHandler, Watcher {
     /** Requests whose answers do not depend on when they are made, between others. */
     private static final Set<String> READING = Set.of("list_dbs", "get_schema", "get_server_id");
     /** How many requests may wait for their turn before the client's next requests are not looked at. */
-    private static final int PASSING_LIMIT_REQUESTS = 10_000;
+    private static final int PASSING_LIMIT_REQUESTS = 16;
+    /** The next requests also wait for one that is longer than this. */
+    private static final int PASSING_LIMIT_BYTES = 1 << 10;
     /** The load of a client that has just connected is spread over this time. */
     private static final long SAMPLE_MIN_NS = 1_000_000_000;
 
@@ -41,13 +43,15 @@ final class Session implements ConnectionHandler, Watcher {
     private final SessionMonitors monitors;
     private final SessionTransactions transactions;
     private final ReplyOrder order = new ReplyOrder();
-    private final JsonWriter out = new JsonWriter(128);
+    private final SessionOutput output;
     private volatile boolean databaseChangeAware;
     private volatile boolean isBackup;
     /** What the client says as another server; null as long as it has not said that it is one. */
     private volatile PeerLink peer;
     /** How many have reason to take no further requests. */
     private int pauses;
+    /** How many requests wait for their turn while later ones are taken. */
+    private int passed;
     // The load at the last sample.
     private long sampledAtNs = System.nanoTime();
     private long sampledWorkNs;
@@ -58,8 +62,10 @@ final class Session implements ConnectionHandler, Watcher {
         this.connection = connection;
         this.options = options;
         this.locks = new SessionLocks(connection, all.means().locks());
-        this.monitors = new SessionMonitors(this, order, connection, all);
-        this.transactions = new SessionTransactions(this, order, connection, options, locks, monitors);
+        this.output = new SessionOutput(this, connection, all.means().encoders());
+        this.monitors = new SessionMonitors(this, output, connection, all);
+        this.transactions = new SessionTransactions(this, order, output, connection, options, locks, monitors);
+        connection.account().setClient(true);
     }
 
     @Override
@@ -70,7 +76,7 @@ final class Session implements ConnectionHandler, Watcher {
     /** How the client fares. Any thread may call; numbers may be a moment old. */
     ObservedSession observed() {
         return new ObservedSession(name(), connection.clientName(), connection.ageMs(), monitors.count(), connection.queuedBytes(), connection.sentBytes(),
-                connection.receivedBytes(), connection.workNs(), cpuShare, transactions.count(), monitors.conditionChanges());
+                connection.receivedBytes(), connection.workNs(), cpuShare, transactions.count(), monitors.conditionChanges(), connection.account().bytes());
     }
 
     /** Any thread may call. */
@@ -144,7 +150,10 @@ final class Session implements ConnectionHandler, Watcher {
             case NOTIFICATION -> {
                 switch (message.method()) {
                     case "cancel" -> transactions.cancel(message.params());
-                    case Follower.EACH_TRANSACTION -> monitors.tellEachTransaction();
+                    case Follower.EACH_TRANSACTION -> {
+                        connection.account().setClient(isRestricted());
+                        monitors.tellEachTransaction();
+                    }
                     case Follower.CLIENT -> transactions.claimOrigin(message.params());
                     case String ours when peer != null && PeerMethod.isOurs(ours) -> peer.heard(message);
                     default -> LOG.debug("{}: received unexpected notification", name());
@@ -165,32 +174,39 @@ final class Session implements ConnectionHandler, Watcher {
                 inTurn(() -> transact(request), true);
             }
         } catch (OvsdbException e) {
-            inTurn(() -> refuse(request, e), false);
+            inTurn(() -> refuse(request, e), true);
         }
     }
 
     /** Does what a request asks when what the client asked before is answered. */
     private void inTurn(JsonRpcMessage request) {
-        inTurn(() -> answer(request), !READING.contains(request.method()));
+        inTurn(() -> answer(request), !READING.contains(request.method()) || request.text().length > PASSING_LIMIT_BYTES);
     }
 
     /** @param othersWait whether the client's next requests wait for this */
     private void inTurn(Runnable action, boolean othersWait) {
         if (order.isEmpty()) {
             action.run();
-        } else if (othersWait || order.size() > PASSING_LIMIT_REQUESTS) {
+        } else if (othersWait || passed >= PASSING_LIMIT_REQUESTS) {
             pause();
             order.add(() -> {
                 action.run();
                 resume();
             });
         } else {
-            order.add(action);
+            passed++;
+            order.add(() -> {
+                passed--;
+                action.run();
+            });
         }
     }
 
     private void answer(JsonRpcMessage message) {
         try {
+            if (message.workBytes() > 0 && !connection.account().budget().makeRoom(message.workBytes())) {
+                throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the server has too little memory for a request of this length");
+            }
             request(message);
         } catch (OvsdbException e) {
             refuse(message, e);
@@ -230,11 +246,11 @@ final class Session implements ConnectionHandler, Watcher {
     }
 
     void reply(JsonRpcMessage request, ResultWriter result) {
-        out.truncate(0);
-        JsonRpcWriter.beginReply(out, request);
-        result.write(out);
-        JsonRpcWriter.endReply(out);
-        connection.sendCopy(out);
+        output.send(out -> {
+            JsonRpcWriter.beginReply(out, request);
+            result.write(out);
+            JsonRpcWriter.endReply(out);
+        });
     }
 
     void replyEmpty(JsonRpcMessage request) {
@@ -242,19 +258,19 @@ final class Session implements ConnectionHandler, Watcher {
     }
 
     void refuse(JsonRpcMessage request, OvsdbException error) {
-        out.truncate(0);
-        JsonRpcWriter.beginError(out, request);
-        error.write(out);
-        JsonRpcWriter.endError(out);
-        connection.sendCopy(out);
+        output.send(out -> {
+            JsonRpcWriter.beginError(out, request);
+            error.write(out);
+            JsonRpcWriter.endError(out);
+        });
     }
 
     void refuse(JsonRpcMessage request, String error) {
-        out.truncate(0);
-        JsonRpcWriter.beginError(out, request);
-        out.value(error);
-        JsonRpcWriter.endError(out);
-        connection.sendCopy(out);
+        output.send(out -> {
+            JsonRpcWriter.beginError(out, request);
+            out.value(error);
+            JsonRpcWriter.endError(out);
+        });
     }
 
     private void listDatabases(JsonRpcMessage request) {
@@ -296,6 +312,24 @@ final class Session implements ConnectionHandler, Watcher {
         if (--pauses == 0) {
             connection.resume();
         }
+    }
+
+    /** Takes no requests and answers no transactions until {@link #release} was called as often as this. */
+    void hold() {
+        order.hold();
+        pause();
+    }
+
+    void release() {
+        order.release();
+        resume();
+        monitors.flush();
+        transactions.leaveIfDone();
+    }
+
+    /** Such a client never gets the privileges of another server. */
+    private boolean isRestricted() {
+        return options.readOnly() || !options.role().isEmpty();
     }
 
     private boolean refusesLocks(JsonRpcMessage request) {
@@ -346,7 +380,7 @@ final class Session implements ConnectionHandler, Watcher {
     private void verify(JsonRpcMessage request) {
         JsonReader params = request.params();
         ServedDatabase database = database(params, request.method());
-        if (options.readOnly() || !options.role().isEmpty() || !params.nextElement()) {
+        if (isRestricted() || !params.nextElement()) {
             refuse(request, "not allowed");
             return;
         }
@@ -361,7 +395,8 @@ final class Session implements ConnectionHandler, Watcher {
             return;
         }
         databaseChangeAware = true;
-        peer = all.means().peers().accept(connection, options.readOnly() || !options.role().isEmpty(), hello);
+        connection.account().setClient(isRestricted());
+        peer = all.means().peers().accept(connection, isRestricted(), hello);
     }
 
     @Override
@@ -376,8 +411,8 @@ final class Session implements ConnectionHandler, Watcher {
 
     @Override
     public void onWritable(Connection from) {
-        transactions.onWritable();
-        monitors.onWritable();
+        output.onWritable();
+        monitors.flush();
     }
 
     @Override
@@ -387,6 +422,7 @@ final class Session implements ConnectionHandler, Watcher {
             peer.onClosed(from, reason);
         }
         monitors.close();
+        output.close();
         locks.release();
         transactions.close();
     }

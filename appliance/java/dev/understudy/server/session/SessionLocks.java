@@ -1,5 +1,6 @@
 package dev.understudy.server.session;
 
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
@@ -17,6 +18,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /** The locks that one session asked for (RFC 7047 section 4.1.8 to 4.1.10). Requests come on the session's loop; what any thread may call says so. */
 final class SessionLocks {
+    /** What a claim takes here, in the lock table, and in the reports to a cluster's leader; and how often its name is there. */
+    private static final int CLAIM_BYTES = 1 << 10;
+    private static final int NAME_COPIES = 4;
+
     private final Connection connection;
     private final LockTable table;
     /** Those that the client asked for and has not given back, whether it holds them or not. Changed on the session's loop only. */
@@ -69,6 +74,7 @@ final class SessionLocks {
             throw OvsdbException.syntax(request.params(), request.paramsFrom(),
                     "must issue \"unlock\" before new \"" + request.method() + "\"");
         }
+        connection.account().add(Use.LOCKS, heldBytes(name));
         return table.lock(claim, name, steal);
     }
 
@@ -80,6 +86,11 @@ final class SessionLocks {
             throw OvsdbException.syntax(request.params(), request.paramsFrom(), "unlock: \"unlock\" without \"lock\" or \"steal\"");
         }
         table.unlock(claim, name);
+        connection.account().add(Use.LOCKS, -heldBytes(name));
+    }
+
+    private static long heldBytes(String name) {
+        return CLAIM_BYTES + (long) NAME_COPIES * name.length();
     }
 
     private static String name(JsonRpcMessage request) {

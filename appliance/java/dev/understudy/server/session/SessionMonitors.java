@@ -1,5 +1,6 @@
 package dev.understudy.server.session;
 
+import dev.understudy.base.memory.Use;
 import dev.understudy.base.vlog.Coverage;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
@@ -7,9 +8,6 @@ import dev.understudy.data.monitor.Audience;
 import dev.understudy.data.monitor.Commit;
 import dev.understudy.data.monitor.ConditionChange;
 import dev.understudy.data.monitor.ConditionSwitch;
-import dev.understudy.data.monitor.Dump;
-import dev.understudy.data.monitor.DumpSink;
-import dev.understudy.data.monitor.EncoderThreads;
 import dev.understudy.data.monitor.HistorySnapshot;
 import dev.understudy.data.monitor.Monitor;
 import dev.understudy.data.monitor.MonitorMethod;
@@ -18,14 +16,12 @@ import dev.understudy.data.monitor.MonitorRequest;
 import dev.understudy.data.monitor.Update;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
-import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.JsonRpcWriter;
 import dev.understudy.serve.configuration.PairModel;
 import dev.understudy.serve.transact.MessageId;
 import dev.understudy.serve.transact.ServedDatabase;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,15 +30,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The monitors of one session. Lives on the session's I/O loop. While a monitor begins or changes its conditions the session takes no further requests,
  * so that what the client sees is in the order of its requests.
  */
 final class SessionMonitors {
-    private static final Logger LOG = LoggerFactory.getLogger("ovsdb_jsonrpc_server");
     private static final Coverage.Counter DUMPS = Coverage.counter("monitor_dump");
     private static final Coverage.Counter UPDATES = Coverage.counter("monitor_update_sent");
     /** Updates up to this size are copied into one message; larger ones are sent as shared pieces. */
@@ -52,18 +45,24 @@ final class SessionMonitors {
     private static final int CATCH_UP_POLL_MS = 20;
     /** A longer request for a monitor is parsed off the I/O loop. */
     private static final int LONG_REQUEST_BYTES = 8 << 10;
-    /** The download of a smaller database does not wait in the {@link DumpQueue}. */
-    private static final int QUEUED_MIN_ROWS = 10_000;
+    /** A download of fewer rows does not wait in the {@link DumpQueue}. */
+    private static final int QUEUED_MIN_ROWS = 2_000;
     /** A client loses its turn when it has read nothing for a period, or has had it for the limit. Its download continues. */
     private static final int TURN_PERIOD_MS = 1_000;
     private static final int TURN_LIMIT_MS = 10_000;
+    private static final byte[] END = ",\"error\":null}".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] SINCE_END = "],\"error\":null}".getBytes(StandardCharsets.US_ASCII);
 
     private final Session session;
-    private final ReplyOrder order;
+    private final SessionOutput output;
     private final Connection connection;
     private final Sessions all;
     private final Map<MessageId, Watch> watches = new HashMap<>();
-    private final JsonWriter out = new JsonWriter(128);
+    /** Held for the download that is under way, else null. */
+    private DumpQueue.Turn turn;
+    /** Starts the request again that waits for a turn; or null. */
+    private Runnable retry;
+    private final Consumer<DumpQueue.Turn> queued;
     /** Whether a monitor begins or changes its conditions; then nothing can be told of what transactions change, and their answers wait. */
     private boolean busy;
     /** Databases that are not served any more, which the client is to learn when it can be told. */
@@ -77,32 +76,25 @@ final class SessionMonitors {
     private static final class Watch {
         private final ServedDatabase database;
         private final Monitor monitor;
-        /** Whether the client has the contents and is told of changes. */
-        private boolean begun;
-        /** The contents while they are being sent, else null. */
-        private Dump dump;
-        /** Held for the download, else null. */
-        private DumpQueue.Turn turn;
         /** Null until the monitor has begun. */
         private Audience audience;
+        /** Whether the connection has the whole reply. */
+        private boolean hasContents;
+        private boolean isEnded;
+        private long chargedBytes;
 
         Watch(ServedDatabase database, Monitor monitor) {
             this.database = database;
             this.monitor = monitor;
         }
-
-        void endTurn() {
-            if (turn != null) {
-                turn.end();
-            }
-        }
     }
 
-    SessionMonitors(Session session, ReplyOrder order, Connection connection, Sessions all) {
+    SessionMonitors(Session session, SessionOutput output, Connection connection, Sessions all) {
         this.session = session;
-        this.order = order;
+        this.output = output;
         this.connection = connection;
         this.all = all;
+        this.queued = given -> output.onLoop(() -> takeTurn(given));
     }
 
     /** How many monitors there are. Any thread may ask; the number may be a moment old. */
@@ -127,40 +119,14 @@ final class SessionMonitors {
 
     private void pause() {
         busy = true;
-        order.hold();
-        session.pause();
+        session.hold();
     }
 
-    /** Takes requests again, after the client was told what happened meanwhile. */
     private void resume() {
         busy = false;
-        flushAll();
-        order.release();
         forgotten.forEach(this::cancel);
         forgotten.clear();
-        session.resume();
-    }
-
-    /** Runs a part of what a request asks; when it fails the session ends, as it could not go on. */
-    private void guarded(Runnable part) {
-        try {
-            part.run();
-        } catch (RuntimeException | Error bug) {
-            fault(bug);
-        }
-    }
-
-    private void fault(Throwable bug) {
-        LOG.error("{}: internal error in a monitor, disconnecting", session.name(), bug);
-        connection.close(CloseReason.local("internal error"));
-    }
-
-    private void onLoop(Runnable part) {
-        connection.execute(connection.timed(() -> guarded(part)));
-    }
-
-    private void onEncoders(Runnable part) {
-        all.means().encoders().execute(connection.timed(() -> guarded(part)));
+        session.release();
     }
 
     /** Does what a request about monitors asks; returns false when its method is not to be recognised. */
@@ -202,12 +168,15 @@ final class SessionMonitors {
             return;
         }
         pause();
-        onEncoders(() -> {
+        output.offLoop(database, () -> {
+            if (connection.isClosed()) {
+                return;
+            }
             try {
                 Watch watch = new Watch(database, open(database, parameters));
-                onLoop(() -> opened(request, watch));
+                output.onLoop(() -> opened(request, watch));
             } catch (OvsdbException e) {
-                onLoop(() -> {
+                output.onLoop(() -> {
                     session.refuse(request, e);
                     resume();
                 });
@@ -223,6 +192,7 @@ final class SessionMonitors {
 
     private void opened(JsonRpcMessage request, Watch watch) {
         watches.put(new MessageId(watch.monitor.id()), watch);
+        charge(watch);
         beginWhenCaughtUp(request, watch, 0);
     }
 
@@ -232,104 +202,125 @@ final class SessionMonitors {
             abandon(watch);
             return;
         } else if (waitedMs < CATCH_UP_LIMIT_MS && watch.database.model().isCatchingUp() && watch.monitor.asksSinceUnknown()) {
-            connection.executeIn(CATCH_UP_POLL_MS, () -> guarded(() -> beginWhenCaughtUp(request, watch, waitedMs + CATCH_UP_POLL_MS)));
+            connection.executeIn(CATCH_UP_POLL_MS, () -> output.onLoop(() -> beginWhenCaughtUp(request, watch, waitedMs + CATCH_UP_POLL_MS)));
             return;
         }
-        watch.database.withMoment(moment -> guarded(() -> {
-            if (watch.monitor.beginMayTakeLong()) {
-                onEncoders(() -> begin(request, watch, moment));
+        watch.database.withMoment(moment -> {
+            if (watch.monitor.beginMayTakeLong() || !watch.monitor.isSmall(moment)) {
+                output.offLoop(watch.database, () -> begin(request, watch, moment));
             } else {
-                begin(request, watch, moment);
+                output.onLoop(() -> begin(request, watch, moment));
             }
-        }), session.loop());
+        }, session.loop());
     }
 
     /** Finds out what the client needs; on any thread. */
     private void begin(JsonRpcMessage request, Watch watch, HistorySnapshot moment) {
-        Monitor.Beginning beginning = watch.monitor.begin(moment);
-        onLoop(() -> {
-            if (closed) {
-                abandon(watch);
-                return;
+        switch (connection.isClosed() ? null : watch.monitor.begin(moment)) {
+            case null -> output.onLoop(() -> abandon(watch));
+            case Monitor.Continued(Update missed, Update correction) -> output.onLoop(() -> reply(request, watch, true, missed, correction));
+            case Monitor.Whole(UuidAtom lastId) -> {
+                Update contents = watch.monitor.dump(moment, lastId);
+                output.onLoop(() -> sendContents(request, watch, contents));
             }
-            Reply reply = new Reply(connection, request, watch.monitor);
-            switch (beginning) {
-                case Monitor.Continued(Update missed, Update correction) -> {
-                    reply.send(missed);
-                    send(watch.monitor, correction);
-                    join(watch);
-                    begun(watch);
-                }
-                case Monitor.Whole(UuidAtom lastId) -> {
-                    if (hasTurn(request, watch, moment)) {
-                        sendContents(reply, watch, moment, lastId);
-                    }
-                }
-            }
+        }
+    }
+
+    private void sendContents(JsonRpcMessage request, Watch watch, Update contents) {
+        if (hasTurn(watch, contents.snapshotRows(), () -> beginWhenCaughtUp(request, watch, CATCH_UP_LIMIT_MS))) {
+            DUMPS.increment();
+            watch.monitor.countDump();
+            // libovsdb ignores the id in a reply with "found": false. It would later resume from its old id, on a server that still knows that one.
+            reply(request, watch, false, contents, watch.monitor.replaceRequestedId());
+        } else {
+            watch.monitor.postpone();
+        }
+    }
+
+    /** @param next an update that must follow the reply at once, or null */
+    private void reply(JsonRpcMessage request, Watch watch, boolean found, Update rows, Update next) {
+        if (closed) {
+            abandon(watch);
+            return;
+        }
+        boolean tellsSince = watch.monitor.method() == MonitorMethod.MONITOR_COND_SINCE;
+        JsonWriter opening = new JsonWriter(128);
+        JsonRpcWriter.beginReply(opening, request);
+        if (tellsSince) {
+            opening.beginArray().value(found).value(rows.lastId().toString()).put(',');
+        }
+        watch.audience = watch.database.add(session);
+        watch.monitor.join(watch.audience, () -> flush(watch, false));
+        send(watch, rows, opening.toByteArray(), tellsSince ? SINCE_END : END);
+        output.afterwards(() -> {
+            watch.hasContents = true;
+            endTurn();
         });
+        send(watch, next);
+        resume();
     }
 
     /** Ends a monitor whose session has ended before it could begin. */
-    private static void abandon(Watch watch) {
-        watch.endTurn();
+    private void abandon(Watch watch) {
+        endTurn();
         watch.monitor.close();
     }
 
-    /** Whether the download may run now. If not, the monitor begins again when it may. */
-    private boolean hasTurn(JsonRpcMessage request, Watch watch, HistorySnapshot moment) {
-        if (watch.turn == null && moment.snapshot().rowCount() >= QUEUED_MIN_ROWS) {
-            watch.turn = all.dumps().take(watch.monitor.kind(), turn -> onLoop(() -> {
-                watch.turn = turn;
-                beginWhenCaughtUp(request, watch, CATCH_UP_LIMIT_MS);
-            }));
-            if (watch.turn == null) {
-                watch.monitor.postpone();
+    /** Whether a download of so many rows may run now. If not, {@code again} runs when it may. */
+    private boolean hasTurn(Watch watch, int rows, Runnable again) {
+        if (turn == null && rows >= QUEUED_MIN_ROWS && !closed) {
+            retry = again;
+            turn = all.dumps().take(watch.monitor.kind(), queued);
+            if (turn == null) {
                 return false;
             }
+            retry = null;
+        }
+        if (turn != null) {
+            watchTurn(turn, TURN_LIMIT_MS);
         }
         return true;
     }
 
+    private void takeTurn(DumpQueue.Turn given) {
+        turn = given;
+        runRetry();
+        if (closed) {
+            endTurn();
+        }
+    }
+
+    private void runRetry() {
+        Runnable again = retry;
+        retry = null;
+        if (again != null) {
+            again.run();
+        }
+    }
+
     /** Ends the turn of a slow client, so that it holds up no other. */
-    private void watchTurn(Watch watch, int leftMs) {
+    private void watchTurn(DumpQueue.Turn watched, int leftMs) {
         long sentBytes = connection.sentBytes();
         connection.executeIn(TURN_PERIOD_MS, () -> {
-            if (watch.dump == null || closed || leftMs <= TURN_PERIOD_MS || connection.queuedBytes() > 0 && connection.sentBytes() == sentBytes) {
-                watch.endTurn();
+            if (watched != turn || leftMs <= TURN_PERIOD_MS || connection.queuedBytes() > 0 && connection.sentBytes() == sentBytes) {
+                watched.end();
             } else {
-                watchTurn(watch, leftMs - TURN_PERIOD_MS);
+                watchTurn(watched, leftMs - TURN_PERIOD_MS);
             }
         });
     }
 
-    private void join(Watch watch) {
-        watch.audience = watch.database.add(session);
-        watch.monitor.join(watch.audience, this::flush);
+    private void endTurn() {
+        if (turn != null) {
+            turn.end();
+            turn = null;
+        }
     }
 
-    private void sendContents(Reply reply, Watch watch, HistorySnapshot moment, UuidAtom lastId) {
-        DUMPS.increment();
-        watch.dump = reply.contents(moment, lastId, this::onEncoders, () -> onLoop(() -> {
-            connection.endParts();
-            // libovsdb ignores the id in a reply with "found": false. It would later resume from its old id, on a server that still knows that one.
-            send(watch.monitor, watch.monitor.replaceRequestedId());
-            begun(watch);
-        }), this::fault);
-        join(watch);
-        if (watch.turn != null) {
-            watchTurn(watch, TURN_LIMIT_MS);
-        }
-        watch.dump.start();
-    }
-
-    private void begun(Watch watch) {
-        watch.dump = null;
-        watch.endTurn();
-        if (closed) {
-            return;
-        }
-        watch.begun = true;
-        resume();
+    private void charge(Watch watch) {
+        long bytes = watch.isEnded ? 0 : watch.monitor.heldBytes();
+        connection.account().add(Use.MONITORS, bytes - watch.chargedBytes);
+        watch.chargedBytes = bytes;
     }
 
     private void changeConditions(JsonRpcMessage request) {
@@ -351,22 +342,41 @@ final class SessionMonitors {
             return;
         }
         pause();
-        watch.database.withMoment(moment -> onLoop(() -> run(request, watch, conditions, moment)), session.loop());
+        switchAtMoment(request, watch, conditions);
+    }
+
+    private void switchAtMoment(JsonRpcMessage request, Watch watch, ConditionSwitch conditions) {
+        watch.database.withMoment(moment -> output.onLoop(() -> run(request, watch, conditions, moment)), session.loop());
     }
 
     private void run(JsonRpcMessage request, Watch watch, ConditionSwitch conditions, HistorySnapshot moment) {
         if (closed) {
             return;
         }
-        send(watch.monitor, conditions.catchUp(moment));
+        send(watch, conditions.catchUp(moment));
         if (conditions.isSmall()) {
-            conditions.run();
+            finishInTurn(request, watch, conditions, conditions.run());
+        } else {
+            output.offLoop(watch.database, () -> {
+                int rows = connection.isClosed() ? 0 : conditions.run();
+                output.onLoop(() -> finishInTurn(request, watch, conditions, rows));
+            });
+        }
+    }
+
+    /** While the change waits for its turn, the client gets updates under its old conditions. */
+    private void finishInTurn(JsonRpcMessage request, Watch watch, ConditionSwitch conditions, int rows) {
+        if (hasTurn(watch, rows, () -> switchAgain(request, watch))) {
             finish(request, watch, conditions);
         } else {
-            onEncoders(() -> {
-                conditions.run();
-                onLoop(() -> finish(request, watch, conditions));
-            });
+            conditions.abandon();
+            flush(watch, false);
+        }
+    }
+
+    private void switchAgain(JsonRpcMessage request, Watch watch) {
+        if (!closed) {
+            switchAtMoment(request, watch, watch.monitor.prepare(ConditionChange.read(request.params())));
         }
     }
 
@@ -374,7 +384,8 @@ final class SessionMonitors {
         if (closed) {
             return;
         }
-        send(watch.monitor, conditions.finish());
+        send(watch, conditions.finish());
+        output.afterwards(this::endTurn);
         flushAll();
         session.replyEmpty(request);
         if (busy) {
@@ -388,7 +399,7 @@ final class SessionMonitors {
      */
     void repeatLastIds() {
         for (Watch watch : watches.values()) {
-            send(watch.monitor, watch.monitor.repeatLastId());
+            send(watch, watch.monitor.repeatLastId());
         }
     }
 
@@ -417,11 +428,9 @@ final class SessionMonitors {
 
     /** Ends a monitor that is not among the watches any more. */
     private void end(Watch watch) {
-        if (watch.dump != null) {
-            watch.dump.cancel();
-            watch.endTurn();
-        }
-        if (watch.begun || watch.dump != null) {
+        watch.isEnded = true;
+        charge(watch);
+        if (watch.audience != null) {
             watch.monitor.close();
         }
         if (watches.values().stream().noneMatch(other -> other.database == watch.database)) {
@@ -443,32 +452,36 @@ final class SessionMonitors {
         if (watches.isEmpty()) {
             return;
         }
-        boolean sends = always || connection.isWritable();
         // A send may close the connection, which empties the map.
         for (Iterator<Watch> all = watches.values().iterator(); !closed && all.hasNext(); ) {
-            Watch watch = all.next();
-            if (watch.audience == null) {
-                continue;
-            }
-            Commit head = always ? watch.audience.advance() : watch.audience.place();
-            if (watch.begun && sends) {
-                flush(watch.monitor, head);
-            } else if (!watch.monitor.hold(head)) {
-                LOG.warn("{}: reads too slowly for its monitor of {}, disconnecting", session.name(), watch.database.name());
-                connection.close(CloseReason.local("too slow"));
-            }
+            flush(all.next(), always);
         }
     }
 
+    private void flush(Watch watch, boolean always) {
+        if (watch.audience == null || watch.isEnded || connection.account().isClosed()) {
+            return;
+        }
+        Commit head = always ? watch.audience.advance() : watch.audience.place();
+        if (always || output.isIdle() && connection.isWritable()) {
+            sendUpTo(watch, head);
+        } else {
+            watch.monitor.hold(head);
+            output.recharge();
+        }
+        charge(watch);
+    }
+
     /** Sends what a monitor has not told yet, up to a commit. */
-    private void flush(Monitor monitor, Commit head) {
+    private void sendUpTo(Watch watch, Commit head) {
+        Monitor monitor = watch.monitor;
         if (eachTransaction) {
             for (Commit next = monitor.next(head); next != null && !connection.isClosed(); next = monitor.next(head)) {
-                send(monitor, monitor.flush(next));
+                send(watch, monitor.flush(next));
             }
         }
         for (Update update = monitor.flush(head); update != null; update = monitor.flush(head)) {
-            send(monitor, update);
+            send(watch, update);
         }
         if (!eachTransaction) {
             monitor.keepUp();
@@ -476,28 +489,25 @@ final class SessionMonitors {
     }
 
     /** Sends an update, unless it is null. */
-    private void send(Monitor monitor, Update update) {
+    private void send(Watch watch, Update update) {
         if (update == null) {
             return;
         }
         UPDATES.increment();
-        if (update.sizeBytes() <= COPIED_UPDATE_BYTES) {
-            out.truncate(0);
-            monitor.write(out, update);
-            connection.sendCopy(out);
+        if (update.isEncoded() && update.sizeBytes() <= COPIED_UPDATE_BYTES) {
+            output.send(out -> watch.monitor.write(out, update));
         } else {
-            connection.send(update.between(ByteBuffer.wrap(monitor.opening(update)), ByteBuffer.wrap(Monitor.CLOSING)));
+            send(watch, update, watch.monitor.opening(update), Monitor.CLOSING);
         }
     }
 
-    /** The client takes more again. */
-    void onWritable() {
-        for (Watch watch : watches.values()) {
-            if (watch.dump != null) {
-                watch.dump.resume();
-            }
+    private void send(Watch watch, Update update, byte[] opening, byte[] closing) {
+        if (update.isEncoded() && output.isIdle() && update.sizeBytes() <= connection.sendWindowBytes()) {
+            connection.send(update.between(opening, closing));
+            return;
         }
-        flush();
+        Runnable release = update.hold(watch.database.monitors(), connection.account());
+        output.send(update.parts(opening, closing, watch.monitor.tellsIds()), watch.database, release);
     }
 
     /** Ends the monitors of a database that is not served any more, and tells clients that want to know. */
@@ -518,85 +528,32 @@ final class SessionMonitors {
     }
 
     private void tellCanceled(MessageId id) {
-        out.truncate(0);
-        JsonRpcWriter.beginNotification(out, "monitor_canceled");
-        out.beginArray().raw(id.text()).endArray();
-        JsonRpcWriter.endNotification(out);
-        connection.sendCopy(out);
+        output.send(out -> {
+            JsonRpcWriter.beginNotification(out, "monitor_canceled");
+            out.beginArray().raw(id.text()).endArray();
+            JsonRpcWriter.endNotification(out);
+        });
     }
 
     /** How many transactions of a database the client was not sent yet; -1 as long as it does not have the contents. */
     long unsent(ServedDatabase database) {
         List<Watch> here = watches.values().stream().filter(watch -> watch.database == database).toList();
         long untold = here.stream().mapToLong(watch -> watch.monitor.untold(database.history().head())).max().orElse(0);
-        return !here.stream().allMatch(watch -> watch.begun) ? -1 : connection.queuedBytes() > 0 ? Math.max(1, untold) : untold;
+        return !here.stream().allMatch(watch -> watch.hasContents) ? -1 : connection.queuedBytes() > 0 || !output.isIdle() ? Math.max(1, untold) : untold;
     }
 
     /** The session is over. */
     void close() {
         closed = true;
+        endTurn();
+        if (retry != null) {
+            all.dumps().withdraw(queued);
+            runRetry();
+        }
         for (Iterator<Watch> all = watches.values().iterator(); all.hasNext(); ) {
             Watch watch = all.next();
             all.remove();
             end(watch);
-        }
-    }
-
-    /** The reply to a request for a monitor. Used on the session's loop. */
-    private record Reply(Connection connection, JsonRpcMessage request, Monitor monitor) {
-        private static final byte[] END = ",\"error\":null}".getBytes(StandardCharsets.US_ASCII);
-        private static final byte[] SINCE_END = "],\"error\":null}".getBytes(StandardCharsets.US_ASCII);
-
-        /** Sends what the client missed. */
-        void send(Update missed) {
-            connection.send(missed.between(beginning(true, missed.lastId()), end()));
-        }
-
-        /**
-         * The contents of a moment, which go to the client part by part once the dump is started.
-         *
-         * @param onSent runs on any thread when all was handed to the connection
-         * @param onFailure is told on any thread why the client will not get all
-         */
-        Dump contents(HistorySnapshot moment, UuidAtom lastId, EncoderThreads encoders, Runnable onSent, Consumer<RuntimeException> onFailure) {
-            connection.beginParts();
-            connection.sendPart(beginning(false, lastId));
-            return monitor.dump(moment, encoders, new DumpSink() {
-                @Override
-                public boolean accept(ByteBuffer chunk) {
-                    connection.sendPart(chunk);
-                    return connection.isWritable();
-                }
-
-                @Override
-                public void end() {
-                    connection.sendPart(Reply.this.end());
-                    onSent.run();
-                }
-
-                @Override
-                public void fail(RuntimeException reason) {
-                    onFailure.accept(reason);
-                }
-            });
-        }
-
-        private boolean tellsSince() {
-            return monitor.method() == MonitorMethod.MONITOR_COND_SINCE;
-        }
-
-        /** The reply up to its &lt;table-updates&gt;. */
-        private ByteBuffer beginning(boolean found, UuidAtom lastId) {
-            JsonWriter out = new JsonWriter(128);
-            JsonRpcWriter.beginReply(out, request);
-            if (tellsSince()) {
-                out.beginArray().value(found).value(lastId.toString()).put(',');
-            }
-            return ByteBuffer.wrap(out.toByteArray());
-        }
-
-        private ByteBuffer end() {
-            return ByteBuffer.wrap(tellsSince() ? SINCE_END : END);
         }
     }
 }

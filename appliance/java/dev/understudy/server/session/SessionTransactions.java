@@ -1,14 +1,13 @@
 package dev.understudy.server.session;
 
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.AccessControl;
 import dev.understudy.data.engine.ClientIdentity;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.RoleBasedAccess;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
-import dev.understudy.data.monitor.DumpSink;
-import dev.understudy.data.monitor.PacedWork;
-import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.monitor.PinnedSnapshots;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
@@ -18,32 +17,23 @@ import dev.understudy.serve.transact.LongAnswer;
 import dev.understudy.serve.transact.MessageId;
 import dev.understudy.serve.transact.PendingTransaction;
 import dev.understudy.serve.transact.ServedDatabase;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The transactions of one session that are not answered yet. Lives on the session's I/O loop; what others may call says so. */
 final class SessionTransactions implements PendingTransaction.Client {
-    private static final Logger LOG = LoggerFactory.getLogger("transaction");
-
-    /** How many transactions of one client may be unanswered; one more is refused. */
-    static final int PENDING_TRANSACTIONS_LIMIT = 100_000;
-
     /** When the answers that wait for their turn are this long together, the client's next requests wait too. */
     private static final long KEPT_HIGH_BYTES = WireLimits.SEND_QUEUE_HIGH_BYTES;
-    /** When they are this long, as the client had asked for much before, it is disconnected. */
-    private static final long KEPT_LIMIT_BYTES = WireLimits.SEND_QUEUE_LIMIT_BYTES;
+    /** The transactions of a client that has gone are still executed, as by Open vSwitch, unless they take more than this together. */
+    private static final int ORPHANS_LIMIT_BYTES = 32 << 10;
     /** How long a client that says nothing more is kept for answers that wait for others: it may have gone altogether, and hold locks. */
     private static final int END_PATIENCE_MS = 5_000;
 
     private static final int CLAIM_LIMIT_CHARACTERS = 1_024;
     private static final CloseReason ELSEWHERE = CloseReason.local("its writes are for another server now");
-    private static final CloseReason TOO_MUCH = CloseReason.local("too many answers wait for their turn");
     private static final CloseReason UNKNOWN = CloseReason.local("not active any more, and whether a write was made is unknown");
 
     private final Session session;
@@ -53,14 +43,15 @@ final class SessionTransactions implements PendingTransaction.Client {
     private final SessionMonitors monitors;
     private final Map<MessageId, ReplyOrder.Place> pending = new HashMap<>();
     private final ReplyOrder order;
+    private final SessionOutput output;
+    private final TransactionWindow window;
     private final long openedNs = System.nanoTime();
     /** The places of requests to withdraw transactions that are not answered yet. */
     private final Map<PendingTransaction, ReplyOrder.Place> withdrawals = new HashMap<>(0);
     private final AtomicLong count = new AtomicLong();
     private long keptBytes;
     private boolean keepsMuch;
-    /** What makes the answer that is being sent, or null. Meanwhile no requests are taken, and whatever else is sent waits for the end of the answer. */
-    private PacedWork sending;
+    private volatile boolean isGone;
     /** Whether the client has changed something here. */
     private boolean hasWritten;
     /** Whether the client is to find another server once it has its answers. */
@@ -70,7 +61,10 @@ final class SessionTransactions implements PendingTransaction.Client {
     /** The origin of the next transactions, if the client is a relay that has named its own client; else null. */
     private String relayedOrigin;
 
-    SessionTransactions(Session session, ReplyOrder order, Connection connection, SessionOptions options, SessionLocks locks, SessionMonitors monitors) {
+    SessionTransactions(Session session, ReplyOrder order, SessionOutput output, Connection connection, SessionOptions options, SessionLocks locks,
+            SessionMonitors monitors) {
+        this.output = output;
+        this.window = new TransactionWindow(session, order, connection);
         this.session = session;
         this.order = order;
         this.connection = connection;
@@ -85,10 +79,6 @@ final class SessionTransactions implements PendingTransaction.Client {
         PendingTransaction transaction = new PendingTransaction(this, database, request, id, nowNs);
         transaction.setOrigin(relayedOrigin);
         ReplyOrder.Place place = new ReplyOrder.Place(transaction);
-        if (pending.size() >= PENDING_TRANSACTIONS_LIMIT) {
-            throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED,
-                    "more than " + PENDING_TRANSACTIONS_LIMIT + " transactions of this client are unanswered");
-        }
         if (pending.putIfAbsent(id, place) != null) {
             if (!order.isEmpty()) {
                 return false;
@@ -97,8 +87,20 @@ final class SessionTransactions implements PendingTransaction.Client {
         }
         order.add(place);
         count.incrementAndGet();
+        connection.account().add(Use.REQUESTS, transaction.heldBytes());
+        window.enter(place);
         database.model().transact(transaction, session.loop());
         return true;
+    }
+
+    /** Takes a transaction out of those that are not answered. Returns its place, or null if it was not among them. */
+    private ReplyOrder.Place remove(PendingTransaction transaction) {
+        ReplyOrder.Place place = pending.remove(transaction.id());
+        if (place != null) {
+            connection.account().add(Use.REQUESTS, -transaction.heldBytes());
+            window.leave(place);
+        }
+        return place;
     }
 
     /** How many transactions the client has asked for. Any thread may call. */
@@ -145,7 +147,7 @@ final class SessionTransactions implements PendingTransaction.Client {
             order.add(place);
             cancel(transaction);
             // When that is done and the transaction is not answered, it is too late to withdraw it, and too early for an answer.
-            transaction.database().model().execute(() -> connection.execute(() -> endWithdrawal(transaction)), session.loop());
+            transaction.database().model().execution().executeBehind(transaction, () -> connection.execute(() -> endWithdrawal(transaction)), session.loop());
         }
     }
 
@@ -166,7 +168,7 @@ final class SessionTransactions implements PendingTransaction.Client {
         connection.execute(() -> {
             ReplyOrder.Place place = pending.get(transaction.id());
             if (place != null && place.transaction() == transaction) {
-                pending.remove(transaction.id());
+                remove(transaction);
                 place.letPass();
                 ReplyOrder.Place asked = withdrawals.get(transaction);
                 order.reply(asked == null ? place : asked, () -> tellCanceled(transaction, asked != null));
@@ -187,13 +189,18 @@ final class SessionTransactions implements PendingTransaction.Client {
     }
 
     @Override
-    public void stopReading() {
-        connection.execute(session::pause);
+    public void blocked(PendingTransaction transaction) {
+        connection.execute(() -> {
+            ReplyOrder.Place place = pending.get(transaction.id());
+            if (place != null && place.transaction() == transaction) {
+                window.leave(place);
+            }
+        });
     }
 
     @Override
-    public void goOnReading() {
-        connection.execute(session::resume);
+    public boolean isGone() {
+        return isGone;
     }
 
     @Override
@@ -220,10 +227,14 @@ final class SessionTransactions implements PendingTransaction.Client {
     public void answer(PendingTransaction transaction, byte[] text, int from, int to) {
         if (!connection.isOnLoop()) {
             byte[] copy = Arrays.copyOfRange(text, from, to);
-            connection.execute(() -> answer(transaction, copy, 0, copy.length));
+            connection.account().add(Use.REPLIES, copy.length);
+            connection.execute(() -> {
+                connection.account().add(Use.REPLIES, -copy.length);
+                answer(transaction, copy, 0, copy.length);
+            });
             return;
         }
-        ReplyOrder.Place place = pending.remove(transaction.id());
+        ReplyOrder.Place place = remove(transaction);
         if (place == null) {
             return;
         }
@@ -234,7 +245,7 @@ final class SessionTransactions implements PendingTransaction.Client {
             goOn();
         } else if (order.isTurnOf(place)) {
             monitors.flushAll();
-            connection.sendCopy(text, from, to);
+            output.send(text, from, to);
             goOn();
         } else {
             keep(place, Arrays.copyOfRange(text, from, to));
@@ -243,18 +254,18 @@ final class SessionTransactions implements PendingTransaction.Client {
 
     /** Keeps an answer until it is its turn. */
     private void keep(ReplyOrder.Place place, byte[] answer) {
-        keptBytes += answer.length;
-        if (keptBytes > KEPT_LIMIT_BYTES) {
-            connection.close(TOO_MUCH);
-            return;
-        } else if (keptBytes > KEPT_HIGH_BYTES && !keepsMuch) {
+        long bytes = answer.length + place.transaction().heldBytes();
+        keptBytes += bytes;
+        connection.account().add(Use.REPLIES, bytes);
+        if (keptBytes > KEPT_HIGH_BYTES && !keepsMuch) {
             keepsMuch = true;
             session.pause();
         }
         order.reply(place, () -> {
-            keptBytes -= answer.length;
+            keptBytes -= bytes;
+            connection.account().add(Use.REPLIES, -bytes);
             monitors.flushAll();
-            connection.send(answer);
+            output.send(answer, 0, answer.length);
             if (keepsMuch && keptBytes <= KEPT_HIGH_BYTES) {
                 keepsMuch = false;
                 session.resume();
@@ -277,58 +288,21 @@ final class SessionTransactions implements PendingTransaction.Client {
 
     @Override
     public void answer(PendingTransaction transaction, LongAnswer answer) {
+        PinnedSnapshots.Pin pin = transaction.database().monitors().snapshots().pin(answer.snapshot().tables(), connection.account(), Use.SNAPSHOTS);
+        Runnable send = () -> {
+            monitors.flushAll();
+            output.send(answer, transaction.database(), pin::release);
+        };
         connection.execute(() -> {
-            ReplyOrder.Place place = pending.remove(transaction.id());
+            ReplyOrder.Place place = remove(transaction);
             if (place == null) {
-                return;
+                pin.release();
             } else if (order.isTurnOf(place)) {
-                send(answer);
+                send.run();
             } else {
-                order.reply(place, () -> send(answer));
+                order.reply(place, send);
             }
         });
-    }
-
-    /** Begins to send an answer that is made meanwhile, and whose turn it is. */
-    private void send(LongAnswer answer) {
-        order.hold();
-        session.pause();
-        monitors.flushAll();
-        connection.beginParts();
-        sending = answer.parts(new DumpSink() {
-            @Override
-            public boolean accept(ByteBuffer part) {
-                connection.sendPart(part);
-                return connection.isWritable();
-            }
-
-            @Override
-            public void end() {
-                connection.execute(() -> sent());
-            }
-
-            @Override
-            public void fail(RuntimeException reason) {
-                LOG.error("{}: internal error in a transaction, disconnecting", connection.name(), reason);
-                connection.close(CloseReason.local("internal error"));
-            }
-        });
-        sending.start();
-    }
-
-    private void sent() {
-        connection.endParts();
-        sending = null;
-        order.release();
-        session.resume();
-        leaveIfDone();
-    }
-
-    /** The client takes more again. */
-    void onWritable() {
-        if (sending != null) {
-            sending.resume();
-        }
     }
 
     private void note(PendingTransaction transaction) {
@@ -380,7 +354,7 @@ final class SessionTransactions implements PendingTransaction.Client {
      * Ends the session when all is answered of a client that will ask for nothing more; or that writes, as soon as it knows that it cannot any more: it may
      * have another server to try. Those who only read stay.
      */
-    private void leaveIfDone() {
+    void leaveIfDone() {
         if (goesElsewhere && order.isEmpty()) {
             connection.closeWhenSent(ELSEWHERE);
         } else if (inputEnded && pending.isEmpty() && order.isEmpty()) {
@@ -391,12 +365,10 @@ final class SessionTransactions implements PendingTransaction.Client {
 
     /** The session is over. */
     void close() {
+        isGone = pending.values().stream().mapToLong(place -> place.transaction().heldBytes()).sum() > ORPHANS_LIMIT_BYTES;
         pending.values().forEach(place -> cancel(place.transaction()));
         pending.clear();
         withdrawals.clear();
         order.clear();
-        if (sending != null) {
-            sending.cancel();
-        }
     }
 }

@@ -7,6 +7,7 @@ import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
 import dev.understudy.pair.peering.Peers;
 import dev.understudy.serve.transact.Databases;
+import dev.understudy.serve.transact.FairExecutor;
 import dev.understudy.serve.transact.LockTable;
 import dev.understudy.serve.transact.ServedDatabase;
 import java.util.Collection;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +36,7 @@ public final class Sessions {
      * @param encoders where work is done whose length grows with a database
      * @param peers who speaks with other Understudy servers
      */
-    public record Means(UuidAtom serverId, Databases databases, LockTable locks, Executor encoders, Peers peers, Converter converter) {}
+    public record Means(UuidAtom serverId, Databases databases, LockTable locks, FairExecutor encoders, Peers peers, Converter converter) {}
 
     /** Brings databases under other schemas. */
     public interface Converter {

@@ -1,9 +1,8 @@
 package dev.understudy.store.record;
 
 import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.Footprint;
 import dev.understudy.data.engine.Provenance;
-import dev.understudy.data.engine.RowChange;
-import dev.understudy.data.engine.TableChanges;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -36,7 +35,7 @@ public final class RecentRecords {
 
     /** Adds a record, which takes so many bytes of the file. */
     public void add(Position position, Changes changes, Provenance provenance, long lengthBytes) {
-        long weight = lengthBytes + deletedBytes(changes);
+        long weight = lengthBytes + Footprint.retainedBy(changes);
         entries.addLast(new Entry(position, changes, provenance, weight));
         weightBytes += weight;
         forgetSurplus();
@@ -52,19 +51,6 @@ public final class RecentRecords {
     public void release(long index) {
         released = index;
         forgetSurplus();
-    }
-
-    /** What only the history keeps in memory: the record of a deletion is short, the row is not. */
-    private static long deletedBytes(Changes changes) {
-        long bytes = 0;
-        for (TableChanges table : changes.tables()) {
-            for (RowChange row : table.rows()) {
-                if (row.isDelete()) {
-                    bytes += row.before().footprintBytes();
-                }
-            }
-        }
-        return bytes;
     }
 
     private void removeFirst() {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -33,9 +34,8 @@ public final class HistoryFiles implements HistoryStore {
     /** The files are deleted when their location has less room than this. */
     private static final long ROOM_MIN_BYTES = 256L << 20;
     private static final int BLOCK_BYTES = 256 << 10;
-    /** What a rebuilt commit, and each row change in it, takes in memory beside the values, and the share of the heap that all may take. */
+    /** What a rebuilt commit, and each row change in it, takes in memory beside the values. */
     private static final int REBUILT_ROW_BYTES = 160;
-    private static final int REBUILT_HEAP_DIVISOR = 4;
     private static final int INTERNED_VALUES = 1 << 14;
 
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
@@ -129,21 +129,22 @@ public final class HistoryFiles implements HistoryStore {
     }
 
     @Override
-    public long[] ancestors(UuidAtom id) {
+    public long[] ancestors(UuidAtom id, long maxCount) {
+        AtomicLong count = new AtomicLong();
         LongStream.Builder ids = LongStream.builder();
         walk(id, entry -> {
             ids.add(entry.parent().high());
-            return true;
+            return count.incrementAndGet() < maxCount;
         });
         return ids.build().toArray();
     }
 
     @Override
-    public List<Step> read(UuidAtom id, int count, List<Changes> since, DatabaseSnapshot present) {
+    public List<Step> read(UuidAtom id, int count, long limitBytes, List<Changes> since, DatabaseSnapshot present) {
         UndoRecords records = new UndoRecords(present.schema(), new Interner(INTERNED_VALUES));
         var surveyed = new Object() {
             int steps;
-            long roomBytes = Runtime.getRuntime().maxMemory() / REBUILT_HEAP_DIVISOR;
+            long roomBytes = limitBytes;
         };
         walk(id, entry -> {
             surveyed.roomBytes -= (1L + records.survey(entry.record())) * REBUILT_ROW_BYTES + entry.to() - entry.from();

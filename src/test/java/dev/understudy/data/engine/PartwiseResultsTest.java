@@ -63,7 +63,7 @@ class PartwiseResultsTest {
     @Test
     void aTransactionMaySelectOnlySoMuchInOnePiece() {
         stage.play(Stage.insert("Ship", 1, "'name':'" + "a".repeat(500) + "'"), Stage.insert("Ship", 2, "'name':'" + "b".repeat(500) + "'"));
-        stage.effort = new EffortLimit(Integer.MAX_VALUE, 400);
+        stage.effort = EffortLimit.ofMemory(2_000);
         assertEquals("", stage.play(Stage.insert("Ship", 3, ""), "{'op':'select','table':'Ship','where':[]}"));
         assertEquals(new TransactOutcome.TooLong(), stage.outcome);
         assertEquals(2, stage.database.rowCount(stage.database.schema().table("Ship")));

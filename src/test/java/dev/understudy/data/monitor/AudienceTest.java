@@ -3,6 +3,7 @@ package dev.understudy.data.monitor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.value.UuidAtom;
 import java.util.ArrayList;
@@ -63,7 +64,9 @@ class AudienceTest {
         assertEquals(List.of(), wake(), "it has just begun");
         audience.refreshIds();
         assertEquals(List.of(1), wake());
-        assertEquals(Update.nothing(unseen.id()), monitor.flush(audience.place()));
+        Update refresh = monitor.flush(audience.place());
+        assertEquals(unseen.id(), refresh.lastId());
+        assertTrue(Expectation.parse(TestSink.textOf(refresh)).isEmpty());
         audience.refreshIds();
         audience.refreshIds();
         assertEquals(List.of(), wake(), "nothing has been committed since");

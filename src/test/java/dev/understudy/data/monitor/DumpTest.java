@@ -2,34 +2,30 @@ package dev.understudy.data.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.Condition;
 import dev.understudy.data.value.UuidAtom;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Queue;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The initial contents: what they cost, and how they reach a client. */
 class DumpTest {
     private static final int ROWS = 2_000;
-    /** Pages of the table that hold rows. */
-    private static final int PAGES = 8;
     private static final String EVERYTHING = "['P','m',{'T':{'columns':['a','b','s']},'U':{}}]";
 
     private final TheatreDatabase db = filled(MonitorLimits.DEFAULT);
@@ -64,19 +60,17 @@ class DumpTest {
 
     @Test
     void aSecondDumpSharesTheBytesOfTheFirst() {
-        TestSink first = new TestSink();
-        TestSink second = new TestSink();
-        watch(db, EVERYTHING).dump(db.moment(), Runnable::run, first).start();
+        TestSink first = new TestSink(watch(db, EVERYTHING), db.moment());
         long encoded = db.monitors.statistics().pagesEncoded();
-        watch(db, EVERYTHING).dump(db.moment(), Runnable::run, second).start();
+        TestSink second = new TestSink(watch(db, EVERYTHING), db.moment());
         assertEquals(encoded, db.monitors.statistics().pagesEncoded());
         assertEquals(encoded, db.monitors.statistics().pagesShared());
         assertEquals(first.chunks.size(), second.chunks.size());
         int shared = 0;
         for (int i = 0; i < first.chunks.size(); i++) {
-            shared += sameMemory(first.chunks.get(i), second.chunks.get(i)) ? 1 : 0;
+            shared += sameMemory(first.chunks.get(i), second.chunks.get(i)) ? first.chunks.get(i).remaining() : 0;
         }
-        assertEquals(PAGES, shared, "each page of the large table is one piece of memory");
+        assertTrue(shared > first.text.size() - TestSink.PART_BYTES, "each page of the large table is one piece of memory");
     }
 
     private static boolean sameMemory(ByteBuffer a, ByteBuffer b) {
@@ -108,79 +102,45 @@ class DumpTest {
     }
 
     @Test
-    void aSinkThatIsFullIsWaitedFor() {
-        Queue<Runnable> tasks = new ArrayDeque<>();
-        Monitors monitors = new Monitors(db.history);
-        Monitor monitor = monitors.open(MonitorParameters.read(MonitorMethod.MONITOR_COND, TheatreDatabase.json(EVERYTHING))
-                .request(TheatreDatabase.SCHEMA));
-        TestSink sink = new TestSink();
-        sink.open = false;
-        Dump dump = monitor.dump(db.moment(), tasks::add, sink);
-        dump.start();
-        assertTrue(sink.chunks.isEmpty(), "nothing is done on the caller's thread");
-        for (int turns = 0; !sink.ended; turns++) {
-            assertTrue(turns < 100);
-            int before = sink.chunks.size();
-            tasks.remove().run();
-            assertTrue(sink.ended || sink.chunks.size() - before <= 2, "at most what was gathered and a page");
-            if (!sink.ended) {
-                assertTrue(tasks.isEmpty(), "nothing goes on until the sink says so");
-                dump.resume();
-            }
+    void aConditionChangeIsSentInPartsThatClientsShare() {
+        for (int client = 0; client < 2; client++) {
+            Monitor monitor = watch(db, "['P','m',{'T':{'columns':['b'],'where':[false]}}]");
+            ConditionSwitch change = monitor.prepare(ConditionChange.read(TheatreDatabase.json("['m','m',{'T':[{'where':[true]}]}]")));
+            assertNull(change.catchUp(db.moment()));
+            assertEquals(ROWS, change.run());
+            TestSink sink = new TestSink(change.finish());
+            assertEquals(ROWS, Expectation.parse(sink.text.toByteArray()).get("T").size());
+            assertTrue(sink.chunks.stream().allMatch(chunk -> chunk.remaining() <= 2 * TestSink.PART_BYTES));
         }
-        assertEquals(expected(db, EVERYTHING), Expectation.parse(sink.text.toByteArray()));
+        assertEquals(db.monitors.statistics().pagesEncoded(), db.monitors.statistics().pagesShared());
     }
 
     @Test
-    void aSinkMaySayThatThereIsRoomBeforeTheDumpHasStopped() {
-        List<Dump> dump = new ArrayList<>();
-        TestSink sink = new TestSink() {
-            @Override
-            public boolean accept(ByteBuffer chunk) {
-                super.accept(chunk);
-                dump.getFirst().resume();
-                return false;
-            }
-        };
-        dump.add(watch(db, EVERYTHING).dump(db.moment(), Runnable::run, sink));
-        dump.getFirst().start();
-        assertTrue(sink.ended);
-        assertEquals(expected(db, EVERYTHING), Expectation.parse(sink.text.toByteArray()));
+    void rowsThatOnlyDownloadsStillNeedAreChargedOnce() {
+        Account first = db.budget.open();
+        Account second = db.budget.open();
+        Runnable firstSent = watch(db, EVERYTHING).dump(db.moment(), UuidAtom.ZERO).hold(db.monitors, first);
+        watch(db, EVERYTHING).dump(db.moment(), UuidAtom.ZERO).hold(db.monitors, second);
+        db.monitors.snapshots().measure(db.database.snapshot());
+        assertEquals(0, db.budget.bytes(Use.SNAPSHOTS));
+        db.commit(now -> IntStream.range(0, ROWS).forEach(i -> now.delete("T", i)));
+        db.monitors.snapshots().measure(db.database.snapshot());
+        long pinnedBytes = db.budget.bytes(Use.SNAPSHOTS);
+        assertTrue(pinnedBytes > ROWS * 100);
+        second.close();
+        db.monitors.snapshots().measure(db.database.snapshot());
+        assertEquals(pinnedBytes, first.bytes());
+        firstSent.run();
+        assertEquals(0, db.budget.bytes(Use.SNAPSHOTS));
     }
 
     @Test
-    void aDumpThatNobodyWantsEnds() {
-        TestSink sink = new TestSink();
-        sink.open = false;
-        Dump dump = watch(db, EVERYTHING).dump(db.moment(), Runnable::run, sink);
-        dump.start();
-        int chunks = sink.chunks.size();
-        dump.cancel();
-        assertEquals(chunks, sink.chunks.size());
-        assertFalse(sink.ended);
-        db.monitors.releaseIdle(0);
-        db.monitors.releaseIdle(Monitors.DUMP_CACHE_IDLE_MS);
-        assertEquals(0, db.monitors.dumpCacheBytes(), "it does not keep the pages");
-    }
-
-    @Test
-    void aSinkThatFailsIsTold() {
-        TestSink sink = new TestSink() {
-            @Override
-            public boolean accept(ByteBuffer chunk) {
-                throw new IllegalStateException("no room");
-            }
-        };
-        watch(db, EVERYTHING).dump(db.moment(), Runnable::run, sink).start();
-        assertEquals("no room", sink.failure.getMessage());
-        assertFalse(sink.ended);
-    }
-
-    @Test
-    void aDumpIsStartedOnce() {
-        Dump dump = watch(db, EVERYTHING).dump(db.moment(), Runnable::run, new TestSink());
-        dump.start();
-        assertThrows(IllegalStateException.class, dump::start);
+    void withoutSpareMemoryRowsAreScannedAndNothingIsKept() {
+        db.budget.open().add(Use.REQUESTS, db.budget.spareBytes() - 10_000);
+        Monitor monitor = watch(db, "['P','m',{'T':{'columns':['a'],'where':[['a','==',7]]}}]");
+        assertEquals(1, Expectation.parse(TestSink.textOf(monitor, db.moment())).get("T").size());
+        assertEquals(expected(db, EVERYTHING), Expectation.parse(TestSink.textOf(watch(db, EVERYTHING), db.moment())));
+        assertTrue(db.budget.spareBytes() >= 0);
     }
 
     @Test
@@ -220,8 +180,8 @@ class DumpTest {
 
     @Test
     void aLargeDatabaseIsKeptWholeOnlyWhenASecondClientAsks() {
-        String text = "'" + "x".repeat((int) (DumpCache.ALONE_LIMIT_BYTES / ROWS)) + "'";
-        db.commit(now -> IntStream.range(ROWS, 2 * ROWS).forEach(i -> now.insert("T", i, "b", text)));
+        String text = "'" + "x".repeat((int) (DumpCache.ALONE_LIMIT_BYTES / ROWS / 30)) + "'";
+        db.commit(now -> IntStream.range(ROWS, 30 * ROWS).forEach(i -> now.insert("T", i, "b", text)));
         byte[] first = TestSink.textOf(watch(db, EVERYTHING), db.moment());
         assertTrue(db.monitors.dumpCacheBytes() <= DumpCache.ALONE_LIMIT_BYTES);
         assertArrayEquals(first, TestSink.textOf(watch(db, EVERYTHING), db.moment()));
@@ -230,7 +190,7 @@ class DumpTest {
 
     @Test
     void whatDoesNotFitTheBudgetIsMadeAndNotKept() {
-        TheatreDatabase poor = filled(new MonitorLimits(10, 1 << 20, 10, 50_000));
+        TheatreDatabase poor = filled(new MonitorLimits(10, 1 << 20, 50_000));
         for (int i = 0; i < 2; i++) {
             assertEquals(expected(poor, EVERYTHING), Expectation.parse(TestSink.textOf(watch(poor, EVERYTHING), poor.moment())));
             assertTrue(poor.monitors.dumpCacheBytes() > 0 && poor.monitors.dumpCacheBytes() <= 50_000);
@@ -250,32 +210,21 @@ class DumpTest {
     @Test
     void dumpsAtOnceEncodeEachPageOnce() throws Exception {
         try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
-            Monitors monitors = new Monitors(db.history);
+            Monitors monitors = db.monitors;
             HistorySnapshot moment = db.moment();
-            CountDownLatch finished = new CountDownLatch(20);
             List<TestSink> sinks = new ArrayList<>();
-            for (int i = 0; i < 20; i++) {
-                TestSink sink = new TestSink() {
-                    @Override
-                    public void end() {
-                        super.end();
-                        finished.countDown();
-                    }
-                };
-                sinks.add(sink);
-                monitors.open(MonitorParameters.read(MonitorMethod.MONITOR_COND, TheatreDatabase.json(EVERYTHING)).request(TheatreDatabase.SCHEMA))
-                        .dump(moment, threads::execute, sink).start();
+            Monitor monitor = watch(db, EVERYTHING);
+            for (Future<TestSink> sink : threads.<TestSink>invokeAll(Collections.nCopies(20, () -> new TestSink(monitor, moment)))) {
+                sinks.add(sink.get());
             }
-            assertTrue(finished.await(60, TimeUnit.SECONDS));
             int pages = moment.snapshot().tables().stream().mapToInt(table -> table.pageCount()).sum();
             assertEquals(pages, monitors.statistics().pagesEncoded());
             assertEquals(19L * pages, monitors.statistics().pagesShared());
             JsonNode expected = expected(db, EVERYTHING);
             for (TestSink sink : sinks) {
-                assertNull(sink.failure);
                 assertEquals(expected, Expectation.parse(sink.text.toByteArray()));
             }
-            assertTrue(sameMemory(sinks.get(0).chunks.get(1), sinks.get(19).chunks.get(1)));
+            assertTrue(sameMemory(sinks.get(0).chunks.get(2), sinks.get(19).chunks.get(2)));
         }
     }
 }

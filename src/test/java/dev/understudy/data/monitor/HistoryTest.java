@@ -88,7 +88,7 @@ class HistoryTest {
             columns[index] = dev.understudy.data.value.AtomSet.union(columns[index], dev.understudy.data.value.IntegerAtom.of(20_000));
             now.modify(columns);
         });
-        assertTrue(db.history.sizeBytes() - before < 2_000, "took " + (db.history.sizeBytes() - before));
+        assertTrue(db.history.sizeBytes() - before < 4_000, "took " + (db.history.sizeBytes() - before));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Condition;
 import dev.understudy.data.engine.DatabaseSnapshot;
@@ -114,13 +115,15 @@ class MonitorRandomTest {
         db.monitors.releaseIdle(Monitors.DUMP_CACHE_IDLE_MS);
         assertEquals(0, db.monitors.dumpCacheBytes());
         assertEquals(0, db.monitors.viewCount(), "views of nobody");
+        db.monitors.dropCaches();
+        assertEquals(0, db.budget.bytes(Use.CACHES));
         return resumed;
     }
 
     private TheatreDatabase newDatabase() {
         History history = new History(UuidAtom.of(99, 99), file == null ? 12 : 4, 1 << 20);
         TheatreDatabase next = new TheatreDatabase(random, history,
-                new MonitorLimits(4, 1 << 20, 1 << 20, random.nextBoolean() ? 1 << 20 : 300, random.nextInt(4) > 0 ? 0 : ROWS, 1 + random.nextInt(4)));
+                new MonitorLimits(4, 1 << 20, random.nextBoolean() ? 1 << 20 : 300, random.nextInt(4) > 0 ? 0 : ROWS, 1 + random.nextInt(4)));
         audience = new Audience(next.monitors);
         older = file == null ? null : next.monitors.extendHistory(files());
         return next;
@@ -332,7 +335,7 @@ class MonitorRandomTest {
 
     private void hold(Client client) {
         advanceAudience();
-        assertTrue(client.monitor.hold(db.history.head()));
+        client.monitor.hold(db.history.head());
     }
 
     private void flush(Client client) {
@@ -366,11 +369,13 @@ class MonitorRandomTest {
     }
 
     private void take(Client client, JsonNode expected, Update update) {
-        assertEquals(expected, update == null ? null : Expectation.parse(TestSink.textOf(update)));
+        // An update that is encoded later may turn out to have no row.
+        JsonNode told = update == null ? null : Expectation.parse(TestSink.textOf(update));
+        assertEquals(expected, told != null && told.isEmpty() && !update.isEncoded() ? null : told);
         if (update != null) {
             client.lastId = update.lastId();
             if (client.tellsAll) {
-                client.model.apply(expected);
+                client.model.apply(told);
             }
         }
     }

@@ -370,21 +370,23 @@ class MonitorTest {
 
     @Test
     void whatASlowClientMissedIsMergedSoThatTheHistoryIsNotKeptForIt() {
-        TheatreDatabase small = new TheatreDatabase(new Random(1), new History(UuidAtom.of(7, 7), 5, 1 << 20), new MonitorLimits(3, 1 << 20, 2, 0));
+        TheatreDatabase small = new TheatreDatabase(new Random(1), new History(UuidAtom.of(7, 7), 5, 1 << 20), new MonitorLimits(3, 1 << 20, 0));
         Monitor monitor = small.open(MonitorMethod.MONITOR_COND, "['P','m',{'T':{'columns':['a']}}]");
         monitor.begin(small.moment());
         small.commit(now -> now.insert("T", 1));
         for (int i = 1; i <= 20; i++) {
             String value = Integer.toString(i);
             small.commit(now -> now.update("T", 1, "a", value));
-            assertTrue(monitor.hold(small.history.head()));
+            monitor.hold(small.history.head());
         }
         assertEquals(1, small.monitors.statistics().backlogs());
         assertEquals("{'T':{'ONE':{'insert':{'a':20}}}}", text(monitor.flush(small.history.head())));
-        for (int i = 0; i < 4; i++) {
+        long idleBytes = monitor.heldBytes();
+        for (int i = 0; i < 20; i++) {
             int number = i + 2;
             small.commit(now -> now.insert("T", number));
         }
-        assertFalse(monitor.hold(small.history.head()), "even the rows that differ are too many");
+        monitor.hold(small.history.head());
+        assertEquals(idleBytes + 15 * MergedChanges.ROW_BYTES, monitor.heldBytes(), "only the rows that the history has forgotten");
     }
 }

@@ -1,7 +1,6 @@
 package dev.understudy.data.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.engine.Condition;
 import dev.understudy.support.Seed;
@@ -38,7 +37,7 @@ class MonitorThreadsTest {
     @Test
     void everyClientEndsWithWhatIsThere() throws Exception {
         long seed = Seed.of(MonitorThreadsTest.class);
-        TheatreDatabase db = new TheatreDatabase(new Random(seed), history, new MonitorLimits(20, 1 << 20, 1_000, 1 << 20));
+        TheatreDatabase db = new TheatreDatabase(new Random(seed), history, new MonitorLimits(20, 1 << 20, 1 << 20));
         latest.set(db.moment());
         try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
             List<Future<?>> sessions = new ArrayList<>();
@@ -98,7 +97,7 @@ class MonitorThreadsTest {
                     client.monitor.close();
                     begin(client, monitors, random);
                 } else {
-                    assertTrue(client.monitor.hold(head));
+                    client.monitor.hold(head);
                 }
             }
         } while (!last);

@@ -31,7 +31,7 @@ class RowIndexesTest {
         RandomTexts texts = new RandomTexts(random);
         TheatreDatabase db = new TheatreDatabase();
         TableSchema schema = TheatreDatabase.table("T");
-        RowIndexes indexes = new RowIndexes(0);
+        RowIndexes indexes = new RowIndexes(0, db.budget, db.monitors.snapshots());
         List<TableSnapshot> snapshots = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
             int[] numbers = random.ints(random.nextInt(3) == 0 ? ROWS : 5, 0, ROWS).distinct().toArray();

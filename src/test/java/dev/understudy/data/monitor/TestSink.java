@@ -1,53 +1,39 @@
 package dev.understudy.data.monitor;
 
+import dev.understudy.data.value.UuidAtom;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects a dump; stops after each of the first chunks when told to. */
-class TestSink implements DumpSink {
+/** Reads an update to its end, in small parts. */
+final class TestSink {
+    static final int PART_BYTES = 1_000;
+
     final List<ByteBuffer> chunks = new ArrayList<>();
     final ByteArrayOutputStream text = new ByteArrayOutputStream();
-    boolean open = true;
-    boolean ended;
-    RuntimeException failure;
 
-    @Override
-    public boolean accept(ByteBuffer chunk) {
-        chunks.add(chunk);
-        byte[] bytes = new byte[chunk.remaining()];
-        chunk.duplicate().get(bytes);
-        text.writeBytes(bytes);
-        return open;
+    TestSink(Update update) {
+        TextParts parts = update.parts(new byte[0], new byte[0], true);
+        parts.prepare();
+        for (ByteBuffer chunk = parts.next(PART_BYTES); chunk != null; chunk = parts.next(PART_BYTES)) {
+            chunks.add(chunk);
+            byte[] bytes = new byte[chunk.remaining()];
+            chunk.duplicate().get(bytes);
+            text.writeBytes(bytes);
+            parts.rest();
+        }
     }
 
-    @Override
-    public void end() {
-        ended = true;
-    }
-
-    @Override
-    public void fail(RuntimeException reason) {
-        failure = reason;
+    TestSink(Monitor monitor, HistorySnapshot moment) {
+        this(monitor.dump(moment, UuidAtom.ZERO));
     }
 
     static byte[] textOf(Update update) {
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        update.pieces().forEach(text::writeBytes);
-        return text.toByteArray();
+        return new TestSink(update).text.toByteArray();
     }
 
-    /** The whole text of a dump whose encoders run at once. */
     static byte[] textOf(Monitor monitor, HistorySnapshot moment) {
-        TestSink sink = new TestSink();
-        monitor.dump(moment, Runnable::run, sink).start();
-        if (sink.failure != null) {
-            throw sink.failure;
-        }
-        if (!sink.ended) {
-            throw new AssertionError("the dump did not end");
-        }
-        return sink.text.toByteArray();
+        return new TestSink(monitor, moment).text.toByteArray();
     }
 }

@@ -1,5 +1,6 @@
 package dev.understudy.data.monitor;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.Provenance;
@@ -35,6 +36,7 @@ final class TheatreDatabase {
     final Database database;
     final History history;
     final Monitors monitors;
+    final MemoryBudget budget = new MemoryBudget(1L << 30);
     private final Random random;
     private Transaction transaction;
 
@@ -50,7 +52,7 @@ final class TheatreDatabase {
         this.random = random;
         this.history = history;
         this.database = new Database(SCHEMA, random::nextLong);
-        this.monitors = new Monitors(history, limits);
+        this.monitors = new Monitors(history, limits, budget);
     }
 
     static byte[] bytes(String text) {

@@ -46,7 +46,7 @@ final class Deployment implements AfterEachCallback {
     private Path directory;
     private int heapMib;
 
-    enum Kind { STANDALONE, PAIR, PAIR_WITH_WITNESS, CLUSTER, RELAY }
+    enum Kind { STANDALONE, ARCHIVING, PAIR, UNEQUAL_PAIR, PAIR_WITH_WITNESS, CLUSTER, RELAY }
 
     interface Task {
         void run() throws Exception;
@@ -58,8 +58,10 @@ final class Deployment implements AfterEachCallback {
         this.heapMib = Integer.getInteger("understudy.overload.heap", heapMib);
         switch (kind) {
             case STANDALONE -> add("a", copy(contents, "a"));
-            case PAIR -> {
+            case ARCHIVING -> add("a", copy(contents, "a"), "--archive");
+            case PAIR, UNEQUAL_PAIR -> {
                 add("a", copy(contents, "a"), "--server-name=a", "--sync-from=unix:" + directory.resolve("b.sock"), "--active");
+                this.heapMib /= kind == Kind.UNEQUAL_PAIR ? 4 : 1;
                 add("b", copy(contents, "b"), "--server-name=b", "--sync-from=" + leader().remote());
             }
             case PAIR_WITH_WITNESS -> startWithWitness(contents);
@@ -85,7 +87,7 @@ final class Deployment implements AfterEachCallback {
     private void add(String name, String... arguments) {
         Endpoint port = new Endpoint.Tcp(Ports.free());
         servers.add(ServerProcess.plan(ServerKind.OURS, directory).name(name).listen(port).options(List.of(arguments)).option("--no-warm-up")
-                .jvmOptions("-Xmx" + heapMib + "m").start());
+                .jvmOptions("-Xms32m -Xmx" + heapMib + "m").start());
         ports.put(servers.getLast(), port);
     }
 
@@ -107,6 +109,10 @@ final class Deployment implements AfterEachCallback {
             Program.of(ServerKind.OURS.tool()).with(servers.isEmpty()
                     ? List.of("--election-timer=" + ELECTION_TIMER_MS, "create-cluster", file, contents.toString(), first)
                     : List.of("join-cluster", file, "db", "tcp:127.0.0.1:" + Ports.free(), first)).output();
+            if (servers.isEmpty()) {
+                // The first start converts the file, which takes several times its size.
+                ServerProcess.plan(ServerKind.OURS, directory).name("first").database(Path.of(file)).option("--no-warm-up").start().close();
+            }
             add(name, file);
         }
     }

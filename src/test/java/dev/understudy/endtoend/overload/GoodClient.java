@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A well-behaved client. It replicates the columns that any client changes, reads promptly, answers echoes and never reconnects. Thread-safe. */
+/**
+ * A well-behaved client. It replicates the columns that any client changes, reads promptly, answers echoes and never reconnects. Like a hypervisor it has only
+ * some of the flows, so that it can keep up. Thread-safe.
+ */
 final class GoodClient {
     private static final Map<String, String> COLUMNS = Map.of("Global", "'counter','writes'", "Group", "'addresses'", "Flow", "'priority'");
 
@@ -29,8 +32,13 @@ final class GoodClient {
 
     GoodClient(JsonRpcClient client) {
         this.client = client;
-        String tables = COLUMNS.keySet().stream().map(table -> "'" + table + "':[{'columns':[" + COLUMNS.get(table) + "]}]").collect(Collectors.joining(","));
+        String tables = COLUMNS.keySet().stream().map(table -> "'" + table + "':[{'columns':[" + COLUMNS.get(table) + "]," + where(table) + "}]")
+                .collect(Collectors.joining(","));
         apply(client.call("monitor_cond_since", Json.of("['db',0,{" + tables + "},'" + Flows.NO_ID + "']")).expectResult());
+    }
+
+    private static String where(String table) {
+        return "'where':[" + (table.equals("Flow") ? Flows.inStage(0) : "") + "]";
     }
 
     /** The last transaction that the replica has. Does not wait for a pending write. */
@@ -85,7 +93,8 @@ final class GoodClient {
     static Map<String, Set<String>> cells(ServerProcess server) {
         Map<String, Set<String>> cells = new HashMap<>();
         try (JsonRpcClient reader = server.connect()) {
-            COLUMNS.forEach((table, columns) -> Flows.commit(reader, "{'op':'select','table':'" + table + "','where':[],'columns':['_uuid'," + columns + "]}")
+            COLUMNS.forEach((table, columns) -> Flows.commit(reader,
+                    "{'op':'select','table':'" + table + "'," + where(table) + ",'columns':['_uuid'," + columns + "]}")
                     .at("/0/rows").forEach(row -> merge(cells, ((ObjectNode) row).remove("_uuid").get(1).asText(), row)));
         }
         return cells;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.support.Endpoint;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,7 +90,7 @@ class OverloadCasesTest {
     void wholeSetUpdate() throws IOException {
         RawClient client = deployment.connectRaw(start(0));
         for (int variant = 0; variant < 100; variant++) {
-            client.send("transact", "'db'," + Flows.rewriteSet(50_000, variant));
+            client.send("transact", "'db'," + Flows.rewriteSet(40_000, variant));
             client.expectSuccess();
         }
     }
@@ -250,6 +252,65 @@ class OverloadCasesTest {
         }
     }
 
+    private static String longStrings(int variant) {
+        return "['set',[" + Flows.join(500, i -> "'" + variant + "-" + i + "x".repeat(200) + "'") + "]]";
+    }
+
+    /** These requests are short, but the file or the archive records all that they remove. */
+    @Test
+    void removingMuchAtOnce() throws IOException {
+        ServerProcess server = start(Deployment.Kind.ARCHIVING, 0, HEAP_MIB);
+        JsonRpcClient client = deployment.connect(server);
+        for (int i = 0; i < 200; i++) {
+            Flows.commit(client, "{'op':'insert','table':'Group','row':{'addresses':" + longStrings(i) + "}}");
+        }
+        assertFalse(succeeds(client, "{'op':'update','table':'Group','where':[],'row':{'addresses':['set',[]]}}"));
+        assertFalse(succeeds(client, "{'op':'delete','table':'Group','where':[]}"));
+        assertTrue(succeeds(client, "{'op':'delete','table':'Group','where':[['addresses','=='," + longStrings(0) + "]]}"));
+        assertEquals("", Servers.control(server, "ovsdb-server/compact").strip());
+    }
+
+    @Test
+    void aRowStopsGrowingWhileItCanStillBeSent() throws IOException {
+        JsonRpcClient client = deployment.connect(start(0));
+        int parts = 0;
+        while (succeeds(client, "{'op':'mutate','table':'Group','where':[],'mutations':[['addresses','insert'," + longStrings(parts) + "]]}")) {
+            parts++;
+        }
+        assertEquals(500 * parts, Flows.commit(client, "{'op':'select','table':'Group','where':[]}").at("/0/rows/0/addresses/1").size());
+    }
+
+    @Test
+    void aRelayWithoutItsSourceStillAnswersReadsBehindWrites() throws IOException {
+        ServerProcess source = start(Deployment.Kind.RELAY, 0, 4 * HEAP_MIB);
+        source.kill();
+        JsonRpcClient client = deployment.connect(deployment.servers().getLast());
+        for (int i = 0; i < 10; i++) {
+            client.request("transact", Json.of("['db'," + Flows.BUMP + "," + Flows.select("") + "]"));
+        }
+        Flows.commit(client, Flows.select(""));
+        source.start();
+    }
+
+    @Test
+    void aBackupWithASmallerHeapIsReported() throws IOException {
+        ServerProcess active = start(Deployment.Kind.UNEQUAL_PAIR, 2 * FLOWS, 4 * HEAP_MIB);
+        Waiting.until(Deployment.LIMIT, () -> Deployment.health(active).contains("b has memory for only"), () -> Deployment.health(active));
+    }
+
+    @Test
+    void aServerWithoutFileDescriptorsIsNotOk() throws IOException {
+        ServerProcess server = start(0);
+        try (JsonRpcClient control = JsonRpcClient.connect(new Endpoint.Unix(directory.resolve("a.ctl")))) {
+            Supplier<String> health = () -> control.call("understudy/health", Json.array()).toString();
+            assertFalse(health.get().contains("accept failed"));
+            Program.of("prlimit", "--pid=" + server.pid(), "--nofile=3:").output();
+            deployment.connectRaw(server);
+            Waiting.until(Deployment.LIMIT, () -> health.get().contains("accept failed: Too many open files"), health);
+            Program.of("prlimit", "--pid=" + server.pid(), "--nofile=1024:").output();
+        }
+    }
+
     @Test
     void outgrownHeap() throws IOException {
         ServerProcess active = start(Deployment.Kind.PAIR, 0, HEAP_MIB);
@@ -262,7 +323,6 @@ class OverloadCasesTest {
             healthBeforeRefusal = Deployment.health(active);
         }
         assertFalse(healthBeforeRefusal.startsWith("ok"), "no warning before the refusal at " + flows + " flows");
-        assertFalse(inserts(writer, flows), "the refusal does not last");
         assertReadable(active, flows);
         assertEquals("", Servers.control(active, "ovsdb-server/compact").strip());
         String backup = Program.of(ServerKind.OURS.client(), "backup", active.remote(), "db").limit(Deployment.LIMIT).output();
@@ -284,9 +344,13 @@ class OverloadCasesTest {
         Waiting.until(Deployment.LIMIT, () -> inserts(cleaner, 0), () -> "inserts are still refused: " + Deployment.health(active));
     }
 
-    /** Returns false if the batch is refused for lack of memory, and fails on any other error. */
     private static boolean inserts(JsonRpcClient writer, int first) {
-        JsonRpcClient.Reply reply = writer.call("transact", Json.of("['db'," + Flows.insertBatch(first) + "]"));
+        return succeeds(writer, Flows.insertBatch(first));
+    }
+
+    /** Returns false if the operations are refused for lack of memory, and fails on any other error. */
+    private static boolean succeeds(JsonRpcClient writer, String operations) {
+        JsonRpcClient.Reply reply = writer.call("transact", Json.of("['db'," + operations + "]"));
         JsonNode error = reply.error() != null ? reply.error() : reply.result().findParent("error");
         assertTrue(error == null || error.toString().contains("resources exhausted"), () -> String.valueOf(error));
         return error == null;

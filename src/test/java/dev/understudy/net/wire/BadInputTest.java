@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.base.memory.Use;
 import dev.understudy.support.Seed;
 import dev.understudy.support.pair.Waiting;
 import java.io.ByteArrayOutputStream;
@@ -137,7 +138,7 @@ class BadInputTest {
         client.close();
         assertEquals(new CloseReason(CloseReason.Kind.FAILURE, "Connection reset by peer"), recorders.getFirst().awaitClosed());
         wire.awaitLog("reconnect\\|WARN\\|tcp:127.0.0.1:[0-9]+: connection dropped \\(Connection reset by peer\\)$");
-        assertEquals(0, wire.loops.unfinishedMessageBytes());
+        assertEquals(0, wire.loops.limits().budget().bytes(Use.REQUESTS));
     }
 
     @Test

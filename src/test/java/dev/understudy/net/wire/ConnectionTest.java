@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.Use;
 import dev.understudy.support.Seed;
 import dev.understudy.support.pair.Waiting;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +45,7 @@ class ConnectionTest extends OneListener {
             }
         }
         recorder.awaitClosed();
-        assertEquals(0, wire.loops.unfinishedMessageBytes());
+        assertEquals(0, wire.loops.limits().budget().bytes(Use.REQUESTS));
     }
 
     @Test
@@ -135,7 +137,7 @@ class ConnectionTest extends OneListener {
             assertEquals(ECHO_REPLY, client.receive());
         }
         recorder.awaitClosed();
-        Waiting.until("memory to be given back", () -> wire.loops.unfinishedMessageBytes() == 0);
+        Waiting.until("memory to be given back", () -> wire.loops.limits().budget().bytes(Use.REQUESTS) == 0);
     }
 
     @Test
@@ -146,12 +148,12 @@ class ConnectionTest extends OneListener {
         }
         assertEquals(CloseReason.PROTOCOL_ERROR, recorder.awaitClosed());
         assertTrue(recorder.messages.isEmpty());
-        assertEquals(0, wire.loops.unfinishedMessageBytes());
+        assertEquals(0, wire.loops.limits().budget().bytes(Use.REQUESTS));
     }
 
     @Test
     void aMessageBeyondTheLimitClosesTheConnection() {
-        restart(new WireLimits(100_000, 64 << 20, 1 << 20, 100));
+        restart(new WireLimits(100_000, new MemoryBudget(1L << 32), 100));
         try (RawClient client = client()) {
             client.send("{\"method\":\"note\",\"params\":[\"" + "x".repeat(99_000) + "\"]}");
             recorder.next();
@@ -160,25 +162,26 @@ class ConnectionTest extends OneListener {
         }
         recorder.awaitClosed();
         wire.awaitLog("jsonrpc\\|WARN\\|unix#0: message is longer than 100000 bytes, disconnecting");
-        assertEquals(0, wire.loops.unfinishedMessageBytes());
+        assertEquals(0, wire.loops.limits().budget().bytes(Use.REQUESTS));
     }
 
     @Test
     void whoeverHoldsMostOfTheMemoryForUnfinishedMessagesLosesIt() {
-        restart(new WireLimits(10 << 20, 3 << 20, 1 << 20, 100));
+        restart(new WireLimits(10 << 20, new MemoryBudget(6 << 20), 100));
+        wire.loops.limits().budget().open().add(Use.HISTORY, 3 << 20);
         listener.close();
         List<Recorder> recorders = Recorder.list();
         listener = wire.listen("punix:s", Recorder.into(recorders));
         String beginning = "{\"method\":\"note\",\"params\":[\"";
         try (RawClient greedy = client(); RawClient modest = client()) {
             greedy.send(beginning + "x".repeat(2 << 20));
-            Waiting.until("bytes to be held", () -> wire.loops.unfinishedMessageBytes() > 2 << 20);
+            Waiting.until("bytes to be held", () -> wire.loops.limits().budget().bytes(Use.REQUESTS) > 2 << 20);
             modest.send(beginning + "x".repeat(1 << 20));
             assertNull(greedy.receive());
             modest.send("\"]}" + ECHO);
             assertEquals(ECHO_REPLY, modest.receive());
         }
-        wire.awaitLog("unfinished messages take more than 3145728 bytes, and this one is the longest, disconnecting");
+        wire.awaitLog("is exhausted, and this client holds most .*, disconnecting");
     }
 
     @Test

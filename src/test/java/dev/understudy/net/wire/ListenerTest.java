@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.support.pair.Waiting;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
@@ -197,7 +198,7 @@ class ListenerTest {
     @Test
     void oneConnectionTooManyIsTurnedAwayAndOthersAreUnharmed() {
         wire.close();
-        wire = new WireFixture(directory, new WireLimits(1 << 20, 64 << 20, 1 << 20, 3));
+        wire = new WireFixture(directory, new WireLimits(1 << 20, new MemoryBudget(1L << 32), 3));
         try (Listener listener = listen("punix:s")) {
             List<RawClient> clients = new ArrayList<>();
             for (int i = 0; i < 3; i++) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.vlog.Vlog;
 import dev.understudy.support.pair.Waiting;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ class ManyConnectionsTest {
     void areServedAndCostLittleAndTheNextIsTurnedAway() {
         int count = (int) Math.min(WANTED, (OpenFileLimit.softLimit() - OTHER_FILES) / 2);
         AtomicInteger open = new AtomicInteger();
-        WireLimits limits = new WireLimits(1 << 20, 64 << 20, 1 << 20, count);
+        WireLimits limits = new WireLimits(1 << 20, new MemoryBudget(1L << 32), count);
         try (WireFixture wire = new WireFixture(directory, limits)) {
             Vlog.system().set("file:info");
             Listener listener = wire.listen("punix:s", 60_000, connection -> {

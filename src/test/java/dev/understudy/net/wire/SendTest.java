@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.support.pair.Waiting;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 class SendTest extends OneListener {
     @Test
     void aReaderThatNeverReadsIsGivenUpAndOthersAreNot() {
-        restart(new WireLimits(1 << 20, 64 << 20, 4 << 20, 100));
+        restart(new WireLimits(1 << 20, new MemoryBudget(4 << 20), 100));
         byte[] shared = notification(1).getBytes(StandardCharsets.UTF_8);
         try (RawClient client = client()) {
             client.send(notification(0));
@@ -39,12 +40,12 @@ class SendTest extends OneListener {
             assertTrue(most[0] <= (4 << 20) + piece.length + shared.length, "queued " + most[0]);
         }
         assertEquals(CloseReason.Kind.FAILURE, recorder.awaitClosed().kind());
-        wire.awaitLog("jsonrpc\\|WARN\\|unix#0: reads too slowly: [0-9]+ bytes wait to be sent, disconnecting");
+        wire.awaitLog("jsonrpc\\|WARN\\|unix#0: the memory budget .* is exhausted, and this client holds most .*, disconnecting");
     }
 
     @Test
     void oneMessageMayBeLongerThanTheSendQueue() {
-        restart(new WireLimits(1 << 20, 64 << 20, 1 << 20, 100));
+        restart(new WireLimits(1 << 20, new MemoryBudget(1L << 32), 100));
         byte[] dump = ("{\"id\":1,\"result\":[\"" + "d".repeat(50 << 20) + "\"],\"error\":null}").getBytes(StandardCharsets.UTF_8);
         try (RawClient client = client()) {
             client.send(notification(0));
@@ -231,8 +232,8 @@ class SendTest extends OneListener {
             assertEquals(reply, client.receive());
         }
         // A shorter copy leaves the end of a used buffer as it was. Buffers that other tests have released come first.
-        ByteBuffer half = ByteBuffer.allocate(PartBuffers.BUFFER_BYTES / 2);
-        assertTrue(IntStream.range(0, 2_000).anyMatch(_ -> buffers.copy(half.clear()).array()[PartBuffers.BUFFER_BYTES - 1] == '~'));
+        ByteBuffer shorter = ByteBuffer.allocate(PartBuffers.BUFFER_BYTES - 1);
+        assertTrue(IntStream.range(0, 2_000).anyMatch(_ -> buffers.copy(shorter.clear()).array()[PartBuffers.BUFFER_BYTES - 1] == '~'));
     }
 
     private static String partText(int number) {

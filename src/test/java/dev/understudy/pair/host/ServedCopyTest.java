@@ -175,14 +175,15 @@ class ServedCopyTest {
         active.releases = true;
         active.client.reply(active.insert(1)).expectResult();
         backup.copy.serve(new ClientService.Active(FIRST));
-        CountDownLatch end = keepBusy(backup);
         backup.insert(2);
-        backup.client.call("echo", Json.of("[]")).expectResult();
+        backup.expect("written 1");
+        CountDownLatch end = keepBusy(backup);
         backup.copy.serve(new ClientService.Backup("following a"));
-        backup.follow(active);
+        // The participant has not yet looked at the log, which has the record of its own.
+        active.copy.advanceLog();
+        backup.copy.append(active.copy.log().read(0, 1));
         backup.copy.release(1);
         end.countDown();
-        backup.expect("written 1");
         assertTrue(backup.client.closedWithin(TestServer.PATIENCE));
         try (JsonRpcClient reader = backup.server.connect()) {
             assertEquals(0, reader.transact("['T',{'op':'select','table':'a','where':[]}]").get(0).get("rows").size());

@@ -1,12 +1,15 @@
 package dev.understudy.serve.transact;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -304,6 +307,43 @@ class ExecutionTest {
         theatre.insert(1);
         theatre.run();
         assertEquals("1", theatre.keys());
+    }
+
+    private void insertRows(int count) {
+        IntStream.range(0, count).forEach(theatre::insert);
+        theatre.run();
+    }
+
+    @Test
+    void aLongReadDoesNotSeeTheNextWriteOfItsClient() {
+        insertRows(300);
+        theatre.submit("{'op':'select','table':'a','where':[],'columns':['k']}");
+        theatre.submit("{'op':'delete','table':'a','where':[]}");
+        assertTrue(theatre.run().getLast().contains("{'k':299}"));
+    }
+
+    @Test
+    void manyWaitsOfOneClientDoNotMakeAnotherMissAState() {
+        String wait = "{'op':'wait','table':'a','where':[],'columns':['k'],'until':'==','rows':[{'k':%d}]}";
+        theatre.submit("modest", wait.formatted(1));
+        IntStream.range(0, 500).forEach(_ -> theatre.submit("greedy", wait.formatted(-1)));
+        theatre.run();
+        theatre.insert(1);
+        theatre.thread.tasks.remove().run();
+        assertTrue(theatre.told.contains("1 [{}]"), theatre.told::toString);
+        assertFalse(theatre.thread.tasks.isEmpty(), "the others wait for their turn");
+    }
+
+    @Test
+    void aFullDatabaseRefusesOnlyGrowth() {
+        insertRows(2);
+        theatre.budget.open().add(Use.DATA, theatre.budget.dataLimitBytes());
+        theatre.insert(2);
+        assertTrue(theatre.run().getLast().contains("resources exhausted"));
+        theatre.submit("{'op':'mutate','table':'a','where':[],'mutations':[['k','+=',1000000]]}");
+        theatre.submit("{'op':'delete','table':'a','where':[['k','==',1000000]]}");
+        theatre.run();
+        assertEquals("1000001", theatre.keys());
     }
 
     @Test

@@ -208,23 +208,22 @@ class ReleaseGateTest {
     }
 
     @Test
-    void noMoreIsHeldThanMemoryAllowsAndClientsAreNotReadFromUntilThereIsRoom() {
+    void noMoreIsHeldThanMemoryAllowsAndTheRestWaitsUntilThereIsRoom() {
         for (int k = 0; k < ReleaseGate.HELD_LIMIT_BATCHES; k++) {
             theatre.insert("eager", k);
             theatre.run();
         }
         assertTrue(gate.isFull());
-        for (int k = 0; k < Admission.READ_LIMIT_TRANSACTIONS; k++) {
+        for (int k = 0; k < 100; k++) {
             theatre.insert("eager", 10_000 + k);
         }
         assertEquals(List.of(), theatre.run());
         theatre.insert("late", 1_000_000);
         theatre.insert("late", 1_000_001);
-        assertEquals(List.of("late stop"), theatre.run());
+        assertEquals(List.of(), theatre.run());
         assertEquals(ReleaseGate.HELD_LIMIT_BATCHES, theatre.journal.written.size());
-        List<String> told = release(Long.MAX_VALUE - 1);
-        assertEquals(1, told.stream().filter("late go on"::equals).count());
-        assertEquals(ReleaseGate.HELD_LIMIT_BATCHES + Admission.READ_LIMIT_TRANSACTIONS + 2, theatre.journal.written.size());
+        release(Long.MAX_VALUE - 1);
+        assertEquals(ReleaseGate.HELD_LIMIT_BATCHES + 100 + 2, theatre.journal.written.size());
         assertEquals("i1000001", theatre.journal.written.getLast());
     }
 }

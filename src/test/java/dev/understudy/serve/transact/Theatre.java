@@ -1,5 +1,6 @@
 package dev.understudy.serve.transact;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.cluster.raft.Entry;
 import dev.understudy.data.engine.AccessControl;
 import dev.understudy.data.engine.Changes;
@@ -33,6 +34,7 @@ final class Theatre implements AutoCloseable {
     final FaultyJournal journal = new FaultyJournal();
     final Queue thread = new Queue();
     final Queue readers = new Queue();
+    final MemoryBudget budget = new MemoryBudget(1L << 32);
     private final Writer writer;
     private Theatre successor;
     final Timer timer = new Timer();
@@ -141,12 +143,6 @@ final class Theatre implements AutoCloseable {
     }
 
     private final class Client implements PendingTransaction.Client {
-        private final String name;
-
-        Client(String name) {
-            this.name = name;
-        }
-
         @Override
         public boolean holdsLock(String lock) {
             return locks.contains(lock);
@@ -170,6 +166,11 @@ final class Theatre implements AutoCloseable {
         }
 
         @Override
+        public void answer(PendingTransaction transaction, LongAnswer answer) {
+            readers.execute(() -> PendingTransaction.Client.super.answer(transaction, answer));
+        }
+
+        @Override
         public void canceled(PendingTransaction transaction) {
             told.add(new String(transaction.id().text(), StandardCharsets.UTF_8) + " canceled");
         }
@@ -177,16 +178,6 @@ final class Theatre implements AutoCloseable {
         @Override
         public void outcomeUnknown(PendingTransaction transaction) {
             told.add(new String(transaction.id().text(), StandardCharsets.UTF_8) + " unknown");
-        }
-
-        @Override
-        public void stopReading() {
-            told.add(name + " stop");
-        }
-
-        @Override
-        public void goOnReading() {
-            told.add(name + " go on");
         }
     }
 
@@ -196,7 +187,7 @@ final class Theatre implements AutoCloseable {
 
     /** @param before whom this one succeeds, or null */
     private Theatre(boolean alwaysDurable, Theatre before) {
-        writer = before == null ? new Writer(thread) : before.writer;
+        writer = before == null ? new Writer(thread, () -> 0) : before.writer;
         Database database = new Database(SchemaReader.read(SCHEMA.getBytes(StandardCharsets.UTF_8)), new RandomUuids());
         Timings timings = new Timings();
         CommitListener listener = new CommitListener() {
@@ -216,7 +207,7 @@ final class Theatre implements AutoCloseable {
             }
         };
         model = new MemoryOnlyModel(database, journal, listener, false, alwaysDurable,
-                new Execution.Means(writer, readers, timer, () -> nowMs));
+                new Execution.Means(writer, readers, timer, () -> nowMs, budget));
     }
 
     /** Has another serve the database instead, as a conversion does, as soon as this is run; then does something with it, before anything else happens. */
@@ -247,7 +238,7 @@ final class Theatre implements AutoCloseable {
         int id = ++lastId;
         String text = "{'method':'transact','params':['T'" + (operations.isEmpty() ? "" : ",") + operations + "],'id':" + id + "}";
         JsonRpcMessage request = JsonRpcMessage.parse(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
-        PendingTransaction transaction = new PendingTransaction(clients.computeIfAbsent(client, Client::new), null, request,
+        PendingTransaction transaction = new PendingTransaction(clients.computeIfAbsent(client, name -> new Client()), null, request,
                 new MessageId(request.text(), request.idFrom(), request.idTo()), TimeUnit.MILLISECONDS.toNanos(nowMs));
         model.transact(transaction, thread);
         return transaction;

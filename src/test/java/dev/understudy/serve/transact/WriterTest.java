@@ -43,7 +43,8 @@ class WriterTest {
     private final ByHand loop = new ByHand();
     private final List<String> done = new ArrayList<>();
     private Predicate<List<String>> full = list -> false;
-    private final Writer writer = new Writer(thread);
+    private long nowNs;
+    private final Writer writer = new Writer(thread, () -> nowNs);
 
     @BeforeEach
     void begin() {
@@ -74,6 +75,48 @@ class WriterTest {
         loop.runOne();
         assertEquals(List.of("t", "end"), done.subList(Writer.BATCH_LIMIT_TASKS + 1, done.size()));
         assertEquals(0, loop.tasks.size());
+    }
+
+    private void submit(String client, long costNs) {
+        writer.submit(Writer.Task.of(client, false, () -> {
+            nowNs += costNs;
+            done.add(client);
+        }), null);
+    }
+
+    @Test
+    void theServerAndACheapClientPassAFloodAndAreAnsweredBeforeItContinues() {
+        for (int i = 0; i < 100; i++) {
+            submit("flood", Writer.BATCH_LIMIT_NS);
+        }
+        thread.runOne();
+        submit("cheap", 1);
+        submit("cheap", 1);
+        writer.submit(task("server"), loop);
+        thread.runOne();
+        thread.runOne();
+        assertEquals(List.of("flood", "end", "server", "cheap", "cheap", "end", "flood", "end"), done);
+    }
+
+    @Test
+    void busyClientsGetEqualTime() {
+        for (int i = 0; i < 100; i++) {
+            submit("slow", 10);
+            submit("fast", 1);
+        }
+        thread.runOne();
+        assertEquals(5, Collections.frequency(done.subList(0, 55), "slow"));
+    }
+
+    @Test
+    void aStreamOfNewClientsDoesNotStarveAnOldOne() {
+        submit("old", Writer.BATCH_LIMIT_NS);
+        submit("old", Writer.BATCH_LIMIT_NS);
+        for (int i = 0; i < 20; i++) {
+            submit("new " + i, 2 * Writer.BATCH_LIMIT_NS);
+            thread.runOne();
+        }
+        assertEquals(2, Collections.frequency(done, "old"));
     }
 
     @Test
@@ -136,7 +179,7 @@ class WriterTest {
 
     @Test
     void anEndOfBatchThatThrowsHoldsUpNobody() {
-        Writer failing = new Writer(thread);
+        Writer failing = new Writer(thread, () -> nowNs);
         failing.endBatches(() -> false, () -> {
             throw new StackOverflowError("as this test wants");
         });
@@ -166,7 +209,7 @@ class WriterTest {
         AtomicInteger inside = new AtomicInteger();
         CountDownLatch all = new CountDownLatch(submitters * each);
         try (ExecutorService own = Executors.newSingleThreadExecutor(); ExecutorService loops = Executors.newFixedThreadPool(submitters)) {
-            Writer busy = new Writer(own);
+            Writer busy = new Writer(own, () -> nowNs);
             busy.endBatches(() -> false, () -> assertEquals(0, inside.get()));
             for (int s = 0; s < submitters; s++) {
                 int base = s * each;

@@ -44,10 +44,10 @@ class HistoryFilesTest {
         files.append(step(1, 2));
         nowMs.addAndGet(HistoryFiles.ROTATION_MS);
         files.append(step(2, 3));
-        assertArrayEquals(new long[] {2, 1}, files.ancestors(id(3)));
+        assertArrayEquals(new long[] {2, 1}, files.ancestors(id(3), 10));
         nowMs.addAndGet(HistoryFiles.ROTATION_MS);
         files.append(List.of());
-        assertArrayEquals(new long[] {2}, files.ancestors(id(3)));
+        assertArrayEquals(new long[] {2}, files.ancestors(id(3), 10));
         nowMs.addAndGet(HistoryFiles.ROTATION_MS);
         files.append(List.of());
         assertFalse(files.isInUse());
@@ -61,18 +61,18 @@ class HistoryFilesTest {
         HistoryFiles restarted = files();
         restarted.append(step(1, 2));
         restarted.append(step(2, 3));
-        assertArrayEquals(new long[] {2, 1}, restarted.ancestors(id(3)));
-        assertArrayEquals(new long[] {}, restarted.ancestors(id(4)));
+        assertArrayEquals(new long[] {2, 1}, restarted.ancestors(id(3), 10));
+        assertArrayEquals(new long[] {}, restarted.ancestors(id(4), 10));
     }
 
     @Test
     void temporaryFilesHaveNoName() {
         HistoryFiles files = HistoryFiles.temporary(directory, nowMs::get);
         files.append(step(1, 2));
-        assertArrayEquals(new long[] {1}, files.ancestors(id(2)));
+        assertArrayEquals(new long[] {1}, files.ancestors(id(2), 10));
         assertArrayEquals(new String[0], directory.toFile().list());
         files.delete();
-        assertArrayEquals(new long[] {}, files.ancestors(id(2)));
+        assertArrayEquals(new long[] {}, files.ancestors(id(2), 10));
     }
 
     @Test

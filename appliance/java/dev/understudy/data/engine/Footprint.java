@@ -1,0 +1,113 @@
+package dev.understudy.data.engine;
+
+import dev.understudy.data.value.Atom;
+import dev.understudy.data.value.AtomSet;
+import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.DatumVersions;
+import dev.understudy.data.value.Interner;
+import java.util.Collection;
+import java.util.function.Consumer;
+
+/** Measures the heap that rows take. The results are upper bounds, because values may be shared in ways that are not seen here. */
+public final class Footprint {
+    /** What a table needs for each row, and again for each of its indexes. */
+    private static final int SLOT_BYTES = 24;
+    private static final int RECENT_VALUES = 1 << 14;
+
+    private final Datum[] recent = new Datum[RECENT_VALUES];
+    private final Consumer<Atom> atomCounter = this::discountIfRecent;
+    private long bytes;
+
+    private Footprint() {}
+
+    /** The size of a database, in which a value that many rows share counts once. Reads every row. */
+    public static long of(DatabaseSnapshot snapshot) {
+        Footprint footprint = new Footprint();
+        for (TableSnapshot table : snapshot.tables()) {
+            footprint.bytes += table.rowCount() * (1L + table.schema().indexes().size()) * SLOT_BYTES;
+            table.forEach(footprint::count);
+        }
+        return footprint.bytes;
+    }
+
+    private void count(Row row) {
+        bytes += row.ownBytes();
+        for (int i = 0; i < row.columnCount(); i++) {
+            Datum datum = row.get(i);
+            if (datum instanceof Atom atom) {
+                bytes += isRecent(atom) ? 0 : atom.footprintBytes();
+            } else if (datum instanceof AtomSet || !isRecent(datum)) {
+                bytes += datum.footprintBytes();
+                datum.forEachAtom(atomCounter);
+            }
+        }
+    }
+
+    private void discountIfRecent(Atom atom) {
+        bytes -= isRecent(atom) ? atom.footprintBytes() : 0;
+    }
+
+    /** Rows may share a large value too, but not after a restart, or on another server. */
+    private boolean isRecent(Datum datum) {
+        if (datum.footprintBytes() > Interner.DATUM_LIMIT_BYTES) {
+            return false;
+        }
+        int hash = datum.hashCode();
+        int place = (hash ^ hash >>> 16) & RECENT_VALUES - 1;
+        boolean isRecent = recent[place] == datum;
+        recent[place] = datum;
+        return isRecent;
+    }
+
+    /** Adds the difference between two versions of a row, either of which may be null. */
+    public static void add(DatumVersions.Difference difference, Row before, Row after) {
+        if (before == null) {
+            difference.add(0, after.footprintBytes(), after.atomCount());
+        } else if (after == null) {
+            difference.add(before.footprintBytes(), 0, before.atomCount());
+        } else {
+            difference.add(before.ownBytes(), after.ownBytes(), 0);
+            for (int i = 0; i < after.columnCount(); i++) {
+                if (after.differsIn(i, before)) {
+                    difference.add(before.get(i), after.get(i));
+                }
+            }
+        }
+    }
+
+    /** The memory that the earlier versions of changed rows take. */
+    public static long retainedBy(Collection<RowChange> rows) {
+        DatumVersions.Difference difference = new DatumVersions.Difference();
+        for (RowChange row : rows) {
+            if (row.before() != null) {
+                add(difference, row.before(), row.after());
+            }
+        }
+        return difference.removedBytes();
+    }
+
+    public static long retainedBy(Changes changes) {
+        long bytes = 0;
+        for (TableChanges table : changes.tables()) {
+            bytes += retainedBy(table.rows());
+        }
+        return bytes;
+    }
+
+    /** The memory that one snapshot of a table uses and another does not. Reads only the pages that differ. */
+    public static long onlyIn(TableSnapshot one, TableSnapshot other) {
+        DatumVersions.Difference difference = new DatumVersions.Difference();
+        for (int page = 0; page < one.pageCount() && one.pages() != other.pages(); page++) {
+            Row[] rows = one.page(page);
+            Row[] others = page < other.pageCount() ? other.page(page) : null;
+            for (int i = 0; rows != others && i < rows.length; i++) {
+                Row counterpart = others == null ? null : others[i];
+                difference.add(Integer.BYTES, 0, 0);
+                if (rows[i] != null && rows[i] != counterpart) {
+                    add(difference, rows[i], counterpart != null && counterpart.uuid() == rows[i].uuid() ? counterpart : null);
+                }
+            }
+        }
+        return difference.removedBytes();
+    }
+}

@@ -60,7 +60,7 @@ class ClientLoadTest {
             assertEquals(program + " 2", writer.get("client").asText() + " " + writer.get("transactions"));
             assertTrue(writer.get("cpu_us").asLong() > 0 && writer.get("received_bytes").asLong() > ROWS, writer::toString);
             String table = understudy(server, "clients", "--sort=conditions", "--limit=1").output();
-            assertTrue(table.matches("CONNECTION .*\nssl:127.0.0.1:\\d+ +client .* 0 +1 +0 B\nand 1 more\n"), table);
+            assertTrue(table.matches("CONNECTION .*\nssl:127.0.0.1:\\d+ +client .* 0 +1 +0 B +[0-9.]+ KiB\nand 1 more\n"), table);
             assertTrue(understudy(server, "top").output().contains(program));
             Program.Outcome refused = understudy(server, "clients", "--sort=mood").run();
             assertTrue(refused.status() == 2 && refused.err().contains("--sort=cpu|"), refused::toString);

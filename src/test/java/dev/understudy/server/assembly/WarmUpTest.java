@@ -75,7 +75,9 @@ class WarmUpTest {
     }
 
     private static List<String> traces(ServerProcess server, Path file) throws IOException {
-        return List.of(Files.readString(file), appctl(server, "memory/show").output(), appctl(server, "coverage/read-counter", "txn_commit").output());
+        // The budget's figures follow in the background.
+        String counts = appctl(server, "memory/show").output().replaceAll("-kB:\\d+", "");
+        return List.of(Files.readString(file), counts, appctl(server, "coverage/read-counter", "txn_commit").output());
     }
 
     private static long sockets(ServerProcess server) throws IOException {

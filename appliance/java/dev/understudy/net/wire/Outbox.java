@@ -8,8 +8,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The way of messages from whoever sends to the socket of one connection: when to hand over what waits, and when too much waits for
- * the other side to be asked for more. Any thread may add; all else happens on the loop.
+ * The outgoing messages of one connection. It decides when to flush them, and stops taking requests while the send backlog is large.
+ * Any thread may add; all else happens on the loop.
  */
 final class Outbox implements SendQueue.Owner {
     private static final int STALL_LOOK_MS = 15_000;

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the tasks of one database one at a time, in batches. The server's own tasks come first, in their order; clients take turns by cost.
- * A batch runs on the I/O loop of whoever brought
- * its first task, so that a small transaction needs no other thread; a task that is long, or turns out to be, moves the work to a thread
+ * A batch runs on the I/O loop that submitted its first task, so that a small transaction needs no other thread.
+ * A task that is long, or turns out to be, moves the work to a thread
  * of the database's own until nothing is left to do. A task that throws is logged and counts as done; those behind it run.
  * It is the same one when the database gets another schema, so that the order stays.
  *

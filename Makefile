@@ -28,6 +28,7 @@ help:
 	@echo "make bench-night MINUTES=480  build, then see whether the memory of a server grows under hours of mixed load"
 	@echo "make bench-failover  build, then measure pairs of servers through faults, as root (ROWS=, SERVERS=, ROUNDS=, SEED=)"
 	@echo "make bench-cluster  build, then measure clusters of three servers against Open vSwitch's (ROWS=, SERVERS=, ROUNDS=)"
+	@echo "make bench-distance MINUTES=10  as root: measure a pair and a cluster with 20 ms between hosts, and fail if the leader changes (DEPLOYMENT=)"
 	@echo "make lab    build, then run a Pacemaker cluster of three nodes on this machine, as root, to look at and to break"
 	@echo "make bench-pacemaker  build, then measure such clusters through incidents, ours beside OVN's agent, as root (ROWS=, SERVERS=, ROUNDS=, SEED=)"
 	@echo "make simulate SEED=1 SEEDS=1000    play so many failovers with random faults; without SEEDS one, told in full"
@@ -40,17 +41,17 @@ help:
 	@echo "make test-upgrade  as root: build earlier releases from git, then upgrade a cluster and a pair with a witness from them under writers"
 	@echo "make nemesis-reverts  as root: revert fixes one at a time, and check that the nemesis notices"
 	@echo "make release-check  as root: run every suite that CI does not, and print one table (SUITES=, MINUTES=20 for each random run, SEED=)"
-	@echo "make build  compile into target/ and train the ahead-of-time caches, without running tests"
+	@echo "make build  compile into target/ and make the class archives, without running tests"
 	@echo "make packages  build target/*.deb and target/*.rpm, with a Java runtime of their own"
-	@echo "make class-lists  note anew which classes the programs load, for the archives in the packages"
+	@echo "make class-lists  note anew which classes the programs load, for the class archives"
 	@echo "make man    write the man pages of docs/man, from the manuals in appliance/resources"
 	@echo "make clean  remove target/"
 
 run: tools target/understudy.jar
 	@exec appliance/bin/sample $(PORT)
 
-# Only the programs: no tests, and no ahead-of-time caches.
-# Do not touch the jar: the caches are valid only for its modification time.
+# Only the programs: no tests, and no class archives.
+# Do not touch the jar: the archives are valid only for its modification time.
 target/understudy.jar: pom.xml $(shell find appliance/java appliance/resources)
 	$(MVN) -B -q process-classes
 
@@ -97,7 +98,7 @@ CLIENT_TESTS = OvnTest,ResumeTest,VsctlTest,PythonIdlTest,PythonIndexTest,Failov
 test-newest: build target/newest-peer target/stable-peer
 	@src/test/bin/install-packages
 	$(WITH_SIGNALS) $(MVN) -B test -Dserver.jvm.options= -Dunderstudy.newest=target/newest-peer -Dunderstudy.differential.transactions=100000 \
-		-Dtest='dev/understudy/endtoend/commands/*Test,dev/understudy/endtoend/differential/*Test,CompatibilityTest,LibovsdbTest,ControllerRequestsTest,$(CLIENT_TESTS)'
+		-Dtest='dev/understudy/endtoend/commands/*Test,dev/understudy/endtoend/differential/*Test,CompatibilityTest,LibovsdbTest,TlsMatrixTest,ControllerRequestsTest,$(CLIENT_TESTS)'
 	$(MVN) -B test -Dserver.jvm.options= -Dunderstudy.newest=target/stable-peer -Dtest='$(CLIENT_TESTS)'
 	$(MVN) -B test -Dserver.jvm.options= -Dunderstudy.differential.transactions=100000 -Dtest=DifferentialTest
 
@@ -140,6 +141,10 @@ bench-cluster: build
 	@src/test/bin/install-packages
 	@exec src/test/bin/bench-cluster --rows=$(ROWS) --servers=$(SERVERS) --rounds=$(ROUNDS) $(BENCH)
 
+bench-distance: build
+	@src/test/bin/install-packages
+	@exec src/test/bin/bench-distance $(if $(filter file,$(origin MINUTES)),10,$(MINUTES)) $(DEPLOYMENT)
+
 lab: build
 	@src/test/bin/install-packages pacemaker
 	@exec src/test/bin/lab
@@ -163,7 +168,7 @@ drill: build
 nemesis: build
 	@src/test/bin/install-packages pacemaker
 	@exec src/test/bin/nemesis --seed=$(SEED) --minutes=$(if $(filter file,$(origin MINUTES)),$(if $(STEPS),0,120),$(MINUTES)) \
-		--deployment=$(DEPLOYMENT) --steps=$(STEPS) --actions=$(ACTIONS) --faults=$(FAULTS) --build=$(BUILD) --from=$(FROM)
+		--deployment=$(DEPLOYMENT) --steps=$(STEPS) --actions=$(ACTIONS) --faults=$(FAULTS) --maintenance=$(MAINTENANCE) --build=$(BUILD) --from=$(FROM)
 
 RELEASES = 4e3a6f4 47ce2de c25a4d6
 
@@ -173,7 +178,7 @@ test-upgrade: build $(RELEASES:%=target/release-%/target/understudy.jar)
 		src/test/bin/nemesis --seed=$(SEED) --from=target/release-$$release --deployment=cluster3,witness --round-seconds=0 || exit; \
 	done
 
-# Only the programs of an earlier release: no tests, and no ahead-of-time caches.
+# Only the programs of an earlier release: no tests, and no class archives.
 target/release-%/target/understudy.jar:
 	rm -rf target/release-$*
 	mkdir -p target/release-$*
@@ -193,16 +198,15 @@ build: tools target/built
 
 # Made anew when a file is newer than what was built last.
 target/built: pom.xml $(shell find appliance ocf src)
-	$(MVN) -B -q -DskipTests -Drehearsal.option= package
+	$(MVN) -B -q -DskipTests package
 	@touch $@
 
 packages: tools target/understudy.jar
 	$(MVN) -B -q -Ppackages exec:exec@stage exec:exec@deb exec:exec@rpm
 	@ls -l target/*.deb target/*.rpm
 
-# This removes the caches of the build.
 class-lists: build
-	@rm target/built
+	@rm -f target/built target/*.jsa
 	@exec $$(appliance/bin/find-java) appliance/rehearsal/Rehearsal.java . appliance/package/classes
 
 man: tools
@@ -226,4 +230,4 @@ simulate-cluster: build
 simulate-reverts: build
 	@exec src/test/bin/simulate-reverts
 
-.PHONY: help run test test-long lint test-all soak overload test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools
+.PHONY: help run test test-long lint test-all soak overload test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-distance bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools

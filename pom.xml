@@ -12,20 +12,20 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <java.release>25</java.release>
-    <rehearsal.skip>false</rehearsal.skip>
-    <!-- "make build" clears this to train the caches fully. -->
-    <rehearsal.option>--short</rehearsal.option>
     <!-- JVMs that run test classes side by side; at most 4 (Ports). Much of a test is waiting for servers. -->
     <forkCount>3</forkCount>
     <!-- docs/testing.md describes the tags. -->
     <excludedGroups>long,alone,release</excludedGroups>
-    <!-- For the programs that tests start. Most end within seconds, before compiling would pay. Not relocating the cache saves a tenth of a start. -->
-    <server.jvm.options>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0</server.jvm.options>
+    <!-- For the programs that tests start. Most end within seconds, before compiling would pay. Not relocating the archive saves a tenth of a start. -->
+    <server.jvm.options>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0</server.jvm.options>
     <!-- For the JVMs of the tests. Only long tests gain from the optimizing compiler. -->
     <test.jvm.options>-XX:TieredStopAtLevel=1</test.jvm.options>
     <!-- The time of every file in the jar and in the packages, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
     <netty.version>4.2.18.Final</netty.version>
+    <!-- The version that Netty's bill of materials names. -->
+    <zstd.version>1.6.0-3</zstd.version>
+    <tcnative.version>2.0.84.Final</tcnative.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jackson.version>2.22.4</jackson.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
@@ -62,6 +62,39 @@
       <version>${netty.version}</version>
       <classifier>linux-aarch_64</classifier>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <version>${tcnative.version}</version>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <!-- Its libraries for other systems. -->
+          <groupId>io.netty</groupId>
+          <artifactId>netty-tcnative-boringssl-static</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <version>${tcnative.version}</version>
+      <classifier>linux-aarch_64</classifier>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <!-- Its libraries for other systems. -->
+          <groupId>io.netty</groupId>
+          <artifactId>netty-tcnative-boringssl-static</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+      <version>${zstd.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -262,16 +295,17 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeGroupIds>io.netty</includeGroupIds>
-              <includes>META-INF/native/*.so</includes>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <includeGroupIds>io.netty,com.github.luben</includeGroupIds>
+              <includes>META-INF/native/*.so,linux/${os.arch}/*.so</includes>
+              <fileMappers>
+                <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>
+              </fileMappers>
+              <outputDirectory>${project.build.directory}/lib/META-INF/native</outputDirectory>
             </configuration>
           </execution>
         </executions>
       </plugin>
       <plugin>
-        <!-- Trains the ahead-of-time caches that the launchers use, by a short run of the programs themselves. Before the tests, whose many servers and tools
-             start in half the time then. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <version>3.6.4</version>
@@ -293,20 +327,14 @@
             </configuration>
           </execution>
           <execution>
-            <id>rehearsal</id>
+            <!-- Before the tests, whose many servers and tools then start in half the time. -->
+            <id>class-archives</id>
             <phase>process-test-classes</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${rehearsal.skip}</skip>
-              <!-- Whatever java comes first in PATH, and whichever runs Maven. -->
-              <executable>sh</executable>
-              <workingDirectory>${project.basedir}</workingDirectory>
-              <arguments>
-                <argument>-c</argument>
-                <argument>exec "$(appliance/bin/find-java)" -XX:TieredStopAtLevel=1 appliance/rehearsal/Rehearsal.java ${rehearsal.option} "$PWD"</argument>
-              </arguments>
+              <executable>${project.basedir}/appliance/package/link-classes</executable>
             </configuration>
           </execution>
         </executions>
@@ -331,7 +359,7 @@
 
   <profiles>
     <profile>
-      <!-- A test class that is named (-Dtest=NAME) runs however long it takes, and is worth no training. -->
+      <!-- A test class that is named (-Dtest=NAME) runs however long it takes. -->
       <id>one-test</id>
       <activation>
         <property>
@@ -339,7 +367,6 @@
         </property>
       </activation>
       <properties>
-        <rehearsal.skip>true</rehearsal.skip>
         <excludedGroups/>
         <test.jvm.options/>
       </properties>

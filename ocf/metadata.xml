@@ -95,6 +95,7 @@ no other. An address that another resource moves takes longer.</longdesc>
 <action name="notify" timeout="10s"/>
 <action name="reload-agent" timeout="10s"/>
 <action name="meta-data" timeout="5s"/>
-<action name="validate-all" timeout="10s"/>
+<action name="validate-all" depth="0" timeout="10s"/>
+<action name="validate-all" depth="10" timeout="10s"/>
 </actions>
 </resource-agent>

@@ -9,7 +9,6 @@
 #   UNDERSTUDY_JVM_OPTIONS  further options for the JVM, split at blanks, after ours
 #   TMPDIR                  where temporary files go
 #   UNDERSTUDY_OWN_CGROUP   "yes": no other server shares this one's control group (the service and container.sh set this)
-#   UNDERSTUDY_AOT_OUTPUT   record this run and write an ahead-of-time cache there (the build does this)
 #
 # What the JVM is told, as system properties:
 #   understudy.program      the name in messages: the last part of $0
@@ -59,7 +58,7 @@ find_java() {
     die "needs Java 25, not found in JAVA_HOME, /usr/lib/jvm or PATH: install temurin-25-jdk (https://adoptium.net/installation/linux/) or set UNDERSTUDY_JAVA"
 }
 
-# Sets build to the directory of what the build made (jars, native libraries, ahead-of-time caches), and jar. As a package everything
+# Sets build to the directory of what the build made (jars, native libraries, class archives), and jar. As a package everything
 # lies in one directory; in a checkout the build has a directory of its own.
 find_jar() {
     case $self in
@@ -103,19 +102,13 @@ link_names() {
 }
 
 # Sets detaching and monitoring to yes or no: whether the arguments ask for --detach and for --monitor (or an unambiguous
-# prefix of it), and not only for help or the version. And in_group and in_cluster: whether they name a group, and the file of a clustered database.
-# And is_large: whether they name a file of more than large_file_mib.
+# prefix of it), and not only for help or the version.
 read_daemon_options() {
-    detaching=no monitoring=no in_group=no in_cluster=no is_large=no
+    detaching=no monitoring=no
     for argument in "$@"; do
         case $argument in
             --) break ;;
             --de | --det | --deta | --detac | --detach) detaching=yes ;;
-            --group | --group=*) in_group=yes ;;
-            [!-]*)
-                [ ! -f "$argument" ] || ! IFS= read -r first < "$argument" || case $first in "OVSDB CLUSTER "*) in_cluster=yes ;; esac
-                [ ! -f "$argument" ] || [ -z "$(find -H "$argument" -size "+${large_file_mib}M" 2> /dev/null)" ] || is_large=yes
-                ;;
             --m | --mo | --mon | --moni | --monit | --monito | --monitor) monitoring=yes ;;
             -h | -V | --h | --he | --hel | --help | --vers | --versi | --versio | --version)
                 detaching=no monitoring=no
@@ -152,11 +145,10 @@ open_standard_streams() {
     [ -e /proc/self/fd/2 ] || exec 2> /dev/null
 }
 
-# Becomes the program on a JVM with the given options, or detaches it, or has it monitored. The cache is used when it was made from this jar;
-# the JVM checks by itself that it fits (its own version, our options), and is told to go on in silence if not.
-# usage: start CACHE_NAME MAIN_CLASS "JVM OPTIONS" ARGUMENT...
+# Becomes the program on a JVM with the given options, or detaches it, or has it monitored. The JVM ignores a class archive that does not fit.
+# usage: start ARCHIVE MAIN_CLASS "JVM OPTIONS" ARGUMENT...
 start() {
-    cache=$1 main_class=$2 options=$3
+    archive=$1.jsa main_class=$2 options=$3
     shift 3
     open_standard_streams
     find_java
@@ -166,20 +158,13 @@ start() {
     unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
     # Whatever the user's language: names of files are UTF-8, and messages of the system are those that scripts know.
     export LC_ALL=C.UTF-8
+    # On a large host the JVM would turn compressed pointers off, and so reject the archive. This limits the default heap to about 30 GB instead.
+    case ${UNDERSTUDY_JVM_OPTIONS:-} in *-Xm[sx]* | *HeapSize* | *RAMPercentage*) pointers= ;; *) pointers=-XX:+UseCompressedOops ;; esac
     # Split at blanks on purpose: options of ours and of the environment, none of which holds a path.
     # shellcheck disable=SC2086
-    set -- $options ${UNDERSTUDY_JVM_OPTIONS:-} -Dunderstudy.program="$program" -Dunderstudy.bin="$bin" -cp "$jar" "$main_class" "$@"
+    set -- $options $pointers ${UNDERSTUDY_JVM_OPTIONS:-} -Dunderstudy.program="$program" -Dunderstudy.bin="$bin" -cp "$jar" "$main_class" "$@"
     # shellcheck disable=SC3013 # Every sh of Linux knows -nt.
-    if [ -n "${UNDERSTUDY_AOT_OUTPUT:-}" ]; then
-        set -- -XX:AOTCacheOutput="$UNDERSTUDY_AOT_OUTPUT" "$@"
-    elif [ "$build/$cache" -nt "$jar" ]; then
-        set -- -XX:AOTCache="$build/$cache" -Xlog:aot=off "$@"
-    elif [ -d "$build/runtime" ]; then
-        # As a package there are archives that its installation has made: one for tools, one for servers, one for members of a group.
-        case $cache in server.aot) archive=server ;; member.aot | cluster.aot | witness.aot) archive=member ;; *) archive=tool ;; esac
-        [ -r "$build/$archive.jsa" ] || archive=server
-        set -- -XX:SharedArchiveFile="$build/$archive.jsa" -Xlog:cds=off -Xlog:aot=off -XX:+UseCompactObjectHeaders "$@"
-    fi
+    if [ -d "$build/runtime" ] || [ "$build/$archive" -nt "$jar" ]; then set -- -XX:AOTCache="$build/$archive" -Xlog:aot=off,cds=off "$@"; fi
     [ "$options" != "$server" ] || set -- -XX:OnOutOfMemoryError="'$bin/out-of-memory.sh' %p" "$@"
     set -- -Djava.library.path="$build/lib/META-INF/native" -XX:ErrorFile="${OVS_LOGDIR:-/var/log/openvswitch}/$program-crash-%p.log" "$@"
     [ ! -d "${TMPDIR:-}" ] || set -- -Djava.io.tmpdir="$TMPDIR" "$@"
@@ -190,51 +175,26 @@ start() {
     exec "$@"
 }
 
-# What every program has: the collector that starts fastest, no files for jstat, native calls.
-common="-XX:+UseSerialGC -XX:-UsePerfData --enable-native-access=ALL-UNNAMED"
-# For the choice of a TLS alert (JdkTls.java). An archive of classes is used only if link-classes gave the same option.
-common="$common --add-opens=java.base/sun.security.ssl=ALL-UNNAMED"
-# Keep machine code out of the ahead-of-time caches. The JVM would run it unchecked on a CPU that lacks instructions of the one that trained the cache.
-common="$common -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching"
+# docs/decisions/jvm-options.md says what each option is worth.
+#
+# A class archive fits only a JVM with the options that link-classes gave it.
+common="-XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED -XX:-UsePerfData --sun-misc-unsafe-memory-access=allow"
 
-# A tool ends soon: only the compiler that starts fastest, and answers to two questions for which the JDK and SLF4J would
-# otherwise search all jars. docs/decisions/jvm-options.md says what each is worth.
-tool="$common -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=70 -Dslf4j.provider=dev.understudy.base.vlog.VlogServiceProvider -Dslf4j.internal.verbosity=WARN -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"
+# A tool ends soon, so it gets the collector and the compiler that start fastest. The properties spare it a search of all jars.
+tool="$common -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=70 -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"
+tool="$tool -Dslf4j.provider=dev.understudy.base.vlog.VlogServiceProvider -Dslf4j.internal.verbosity=WARN"
 
-# A server. docs/decisions/jvm-options.md says what was measured. The heap starts small, whatever the size of the
-# database files, and may grow to a share of the machine, or of its container; a server that has no memory left ends
-# at once, so that whoever watches it can act.
-server="$common -XX:+UseCompactObjectHeaders -Xms64m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=15 -XX:-ShrinkHeapInSteps -XX:+ExitOnOutOfMemoryError --sun-misc-unsafe-memory-access=allow -Dio.netty.noUnsafe=false"
-# Less work for the compilers, which take as much processor time as the server in its first seconds; and no classes generated for a first call by reflection.
-server="$server -XX:InlineSmallCode=1000 -XX:LoopUnrollLimit=0 -Djdk.reflect.useNativeAccessorOnly=true"
-# Only the second compiler uses the processor's instructions for SHA-1, which the check of a file needs from the start.
-server="$server -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.SHA::implCompress,0.01"
-# With the profiles of a cache, the second compiler takes a method as soon as the first one's code reports, by default after 2^11 calls: too soon for a start.
-server="$server -XX:Tier2InvokeNotifyFreqLog=13 -XX:Tier2BackedgeNotifyFreqLog=16"
-# The C library keeps what buffers and compilers have freed, unless it is told to give that back.
-server="$server -XX:TrimNativeHeapInterval=5000"
-# By default a full collection comes when 21 MB of classes were loaded outside a cache, typically as the first TLS clients connect.
-server="$server -XX:MetaspaceSize=128m"
+# With a smaller initial heap, the objects of the class archive would not fit.
+witness="$tool -Xms16m -Xmx64m -XX:MaxDirectMemorySize=32m -XX:+ExitOnOutOfMemoryError"
 
-# A member of a cluster. Each write runs through so much code that compiling it with full inlining takes a processor for a minute.
-cluster="-XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"
-# Its code runs once for each entry, not for each write, so it goes to the second compiler sooner. Else that would delay writes for minutes.
-cluster="$cluster -XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier2BackedgeNotifyFreqLog=15 -XX:Tier4InvocationThreshold=2000 -XX:Tier4CompileThreshold=4000"
-# By default, what was not hot in the training of a cache waits 250 times as long to be profiled.
-cluster="$cluster -XX:Tier2ProfileDelayFactor=5"
-# What runs only at the start, or a few times a second, is not worth the first compiler's time so soon.
-cluster="$cluster -XX:Tier0InvokeNotifyFreqLog=9"
-# Most of what outlives one young collection is rows and history, which stay. Copying them only once shortens the pauses.
-cluster="$cluster -XX:MaxTenuringThreshold=0"
-# As for SHA-1: a snapshot has a checksum of this kind.
-cluster="$cluster -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.MD5::implCompress,0.01"
+# A server's heap starts small, and freed native memory goes back to the system. A server without memory ends at once, so that its supervisor can act.
+server="$common -Xms64m -XX:TrimNativeHeapInterval=5000 -XX:+ExitOnOutOfMemoryError"
+# With full inlining, the compiler takes a processor from the clients that arrive after a start or a failover.
+server="$server -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"
 
 # The heap's share of the memory. OVN's two servers usually share a host or a container, and both must fit, with what a JVM needs beside its heap.
 shared_heap_percent=35
 own_heap_percent=70
-young="-XX:NewSize=21m -XX:MaxNewSize=64m"
-# The databases and the memory budget fill up to four fifths of the heap, and must fit into the old generation.
-young_share=-XX:NewRatio=4
 
 # Whether this process's own control group has a memory limit. A container may see its group as the root.
 has_memory_limit() {
@@ -254,33 +214,23 @@ has_memory_limit() {
     return 1
 }
 
-# Adds the limits of the heap to the options of a server.
+# Adds the limits of the heap, and the collector, to the options of a server.
 limit_heap() {
     percent=$shared_heap_percent
     if [ "${UNDERSTUDY_OWN_CGROUP:-}" = yes ] && has_memory_limit; then percent=$own_heap_percent; fi
     server="$server -XX:MaxRAMPercentage=$percent"
     # Pauses, and the memory that garbage passes through, shall not grow with the database. Of a heap that the user has made small this would take too much.
-    case ${UNDERSTUDY_JVM_OPTIONS:-} in *-Xm* | *Size=* | *RAM*) server="$server $young_share" ;; *) server="$server $young" ;; esac
-}
-
-# From this size of a database file on, a full collection by Serial would stop the server for long enough to cause a failover.
-large_file_mib=400
-
-# Gives G1 to a server whose user asks for it, and to one with a large database unless its user has chosen or tuned a collector.
-choose_collector() {
+    case ${UNDERSTUDY_JVM_OPTIONS:-} in *-Xm* | *Size=* | *RAM*) ;; *) server="$server -XX:MaxNewSize=64m" ;; esac
     case ${UNDERSTUDY_JVM_OPTIONS:-} in
-        *+UseG1GC*) ;;
-        *+Use*GC* | *HeapFreeRatio*) return ;;
-        *) [ "$is_large" = yes ] || return 0 ;;
+        # The databases and the memory budget fill up to four fifths of the heap, and must fit into the old generation.
+        *+UseSerialGC* | *+UseParallelGC*) server="$server -XX:NewRatio=4" ;;
+        *+UseZGC* | *+UseShenandoahGC*) ;;
+        *) server="$server -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -XX:InitiatingHeapOccupancyPercent=70 -XX:GCTimeRatio=3 -Dunderstudy.g1=true" ;;
     esac
-    server="$server -XX:-UseSerialGC -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -Dunderstudy.g1=true"
-    # G1 would mark without a rest in a heap that is kept as tight as Serial's. The free part is not resident.
-    server="$server -XX:MinHeapFreeRatio=60 -XX:MaxHeapFreeRatio=70 -XX:InitiatingHeapOccupancyPercent=70"
-    young="-XX:NewSize=128m -XX:MaxNewSize=128m" young_share=
+    # G1 would mark without a rest in a tighter heap. The JVM refuses a minimum above the user's maximum.
+    case ${UNDERSTUDY_JVM_OPTIONS:-} in *HeapFreeRatio*) free=0 ;; *) free=60 ;; esac
+    server="$server -XX:MinHeapFreeRatio=$free"
 }
-
-# A witness: its heap holds next to nothing, and what it does it does in a moment. With -Xms8m the JVM does not start, as the package's archive has no room then.
-witness="$common -XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1 -Xms16m -Xmx64m -XX:MaxDirectMemorySize=32m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:+ExitOnOutOfMemoryError --sun-misc-unsafe-memory-access=allow -Dslf4j.provider=dev.understudy.base.vlog.VlogServiceProvider -Dslf4j.internal.verbosity=WARN"
 
 # logrotate's service forbids memory that is both writable and executable, and no JVM starts under that rule. Its scripts send vlog/reopen, so Perl takes over
 # that command. Returns if the JVM can start.
@@ -290,7 +240,7 @@ reopen_log_without_java() {
         exec perl "${self%/*}/reopen-log.pl" "$@"
 }
 
-# Starts a program. Those that mostly send control commands share the cache of ovs-appctl.
+# Starts a program.
 # usage: launch server|tool|client|appctl|witness|understudy ARGUMENT...
 launch() {
     function=$1
@@ -300,37 +250,28 @@ launch() {
         server)
             read_daemon_options "$@"
             silent=$detaching
-            # All that is in a cache is loaded at the start. A member of a cluster needs more classes than other servers, and one of a group more again.
-            cache=server.aot
-            [ "$in_cluster" = no ] || cache=cluster.aot server="$server $cluster"
-            [ "$in_group" = no ] || cache=member.aot
-            choose_collector
             limit_heap
-            start "$cache" dev.understudy.cli.server.ServerMain "$server" "$@"
+            start server dev.understudy.cli.server.ServerMain "$server" "$@"
             ;;
         witness)
             read_daemon_options "$@"
             silent=$detaching
-            start witness.aot dev.understudy.cli.witness.WitnessMain "$witness" "$@"
+            start server dev.understudy.cli.witness.WitnessMain "$witness" "$@"
             ;;
         client)
             read_daemon_options "$@"
             silent=no
-            cache=client.aot
-            # A run over TLS ends before compiling what was hot in the training would pay.
-            case "$*" in *ssl:*) cache=client-tls.aot tool="$tool -XX:-AOTReplayTraining" ;; esac
-            start "$cache" dev.understudy.cli.client.ClientMain "$tool" "$@"
+            start client dev.understudy.cli.client.ClientMain "$tool" "$@"
             ;;
         understudy)
-            # A restore reads a whole database, which is long enough for the second compiler.
-            [ "$1" != restore ] || tool="$tool -XX:TieredStopAtLevel=4"
-            start appctl.aot dev.understudy.cli.understudy.UnderstudyMain "$tool" "$@"
+            # These read a whole database, which is long enough for the second compiler.
+            case $1 in restore | verify) tool="$tool -XX:TieredStopAtLevel=4" ;; esac
+            start tool dev.understudy.cli.understudy.UnderstudyMain "$tool" "$@"
             ;;
-        # It reads the logs of clusters with what would otherwise make the JVM complain.
-        tool) start tool.aot dev.understudy.cli.tool.ToolMain "$tool --sun-misc-unsafe-memory-access=allow" "$@" ;;
+        tool) start tool dev.understudy.cli.tool.ToolMain "$tool" "$@" ;;
         appctl)
             case " $*" in *' vlog/reopen') reopen_log_without_java "$@" ;; esac
-            start appctl.aot dev.understudy.cli.appctl.AppctlMain "$tool -Xrs" "$@"
+            start tool dev.understudy.cli.appctl.AppctlMain "$tool -Xrs" "$@"
             ;;
     esac
 }
@@ -340,6 +281,6 @@ launch() {
 launch_class() {
     function=understudy class=$1 detaching=no monitoring=no
     shift
-    unset UNDERSTUDY_JVM_OPTIONS UNDERSTUDY_AOT_OUTPUT
-    start appctl.aot "dev.understudy.cli.$class" "$tool" "$@"
+    unset UNDERSTUDY_JVM_OPTIONS
+    start tool "dev.understudy.cli.$class" "$tool" "$@"
 }

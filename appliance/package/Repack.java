@@ -17,7 +17,7 @@ import java.util.zip.ZipOutputStream;
  * smaller, and the JVM need not inflate what it loads.
  */
 public final class Repack {
-    private static final Pattern LIBRARY = Pattern.compile("META-INF/native/.*");
+    private static final Pattern LIBRARY = Pattern.compile("META-INF/native/.*|.*/libzstd-jni.*");
 
     private Repack() {
     }

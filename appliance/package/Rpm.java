@@ -54,7 +54,7 @@ public final class Rpm {
         try (RpmBuilder rpm = new RpmBuilder("understudy", numbers, arguments[3], Path.of(arguments[1]), options)) {
             describe(rpm.getInformation());
             rpm.setHeaderCustomizer(header -> header.putInt(RpmTag.BUILDTIME, time));
-            for (String required : List.of("glibc", "zlib", "openssl-libs", "shadow-utils", "perl-interpreter")) {
+            for (String required : List.of("glibc", "zlib", "shadow-utils", "perl-interpreter")) {
                 rpm.addRequirement(required, "");
             }
             rpm.setPreInstallationScript(script("before-install"));
@@ -82,7 +82,7 @@ public final class Rpm {
                 The package brings its own Java runtime. The programs that have the names of
                 Open vSwitch's are in /usr/lib/understudy/bin.""");
         information.setGroup("System Environment/Daemons");
-        information.setLicense("Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND BSD-3-Clause AND MIT");
+        information.setLicense("Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND BSD-2-Clause AND BSD-3-Clause AND MIT");
         information.setBuildHost("localhost");
     }
 

@@ -8,8 +8,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocket;
 
 /** A connection that speaks just enough JSON-RPC: sends a request, and reads until its reply, passing over updates. */
 final class Client implements AutoCloseable {
@@ -30,12 +28,6 @@ final class Client implements AutoCloseable {
         SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         channel.connect(UnixDomainSocketAddress.of(socket));
         return new Client(channel, Channels.newInputStream(channel), Channels.newOutputStream(channel));
-    }
-
-    static Client overTls(SSLContext context, int port) throws IOException {
-        SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port);
-        socket.startHandshake();
-        return new Client(socket, socket.getInputStream(), socket.getOutputStream());
     }
 
     /** One transaction on the sample database that has to succeed; its operations are written with single quotes. */

@@ -9,17 +9,17 @@ import java.util.concurrent.TimeUnit;
 final class Daemon implements AutoCloseable {
     private final Stage stage;
     private final String name;
-    private final Path cache;
+    private final Path list;
     private ProcessHandle process;
 
     /**
      * @param name what its files on the stage begin with
-     * @param cache what to make of its run, or null
+     * @param list where to list the loaded classes, or null
      */
-    Daemon(Stage stage, String name, Path cache) {
+    Daemon(Stage stage, String name, Path list) {
         this.stage = stage;
         this.name = name;
-        this.cache = cache;
+        this.list = list;
     }
 
     String name() {
@@ -46,7 +46,7 @@ final class Daemon implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(program));
         command.addAll(arguments);
         command.addAll(List.of("--unixctl=" + control(), "--pidfile=" + pidfile(), "--log-file=" + stage.resolve(name + ".log"), "--detach"));
-        stage.run(cache, command.toArray(String[]::new));
+        stage.run(list, command.toArray(String[]::new));
         process = ProcessHandle.of(Long.parseLong(Files.readString(pidfile()).strip())).orElseThrow();
         // It is detached, so an interrupt of the build does not reach it.
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
@@ -59,13 +59,10 @@ final class Daemon implements AutoCloseable {
         }
     }
 
-    /** Has it exit, and waits for that and for its cache. */
+    /** Has it exit, and waits for that. */
     void exit() throws Exception {
         obeys("exit", "");
         process.onExit().get(Stage.STEP_LIMIT_SECONDS, TimeUnit.SECONDS);
-        if (cache != null) {
-            Stage.require(cache);
-        }
     }
 
     @Override

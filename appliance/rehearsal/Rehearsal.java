@@ -7,25 +7,14 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Trains the ahead-of-time caches that the launchers use (JEP 483, 514 and 515): runs the programs as a user would, on a
- * copy of the sample database, while the JVM records which classes they load and which methods become hot.
- * The build calls it: {@code java Rehearsal.java CHECKOUT}. It fails when a program does.
- *
- * <p>With a second argument, a directory, it makes no caches, but writes there which classes the programs loaded: for the packages, whose archives of
- * classes shall not depend on how one run went ({@code make class-lists}).
- *
- * <p>With {@code --short CHECKOUT} it quickly makes caches for the tests, unless the checkout has current ones.
- *
- * <p>With {@code --package DIRECTORY} it trains the package that is installed there.
+ * Runs the programs as a user would, on a copy of the sample database, and lists the classes that they load. The class archives are made from these lists.
+ * {@code make class-lists} calls it: {@code java Rehearsal.java CHECKOUT DIRECTORY}.
  */
 public final class Rehearsal {
     /** How many actors are in the file that the server loads, so that loading is part of what is learnt. */
@@ -35,22 +24,12 @@ public final class Rehearsal {
     private static final int ROWS_A_RECORD = 250;
 
     /** How often each kind of transaction is sent by one client. */
-    private static final int ROUNDS = 400;
+    private static final int ROUNDS = 20;
 
     /** How often the lead of a cluster is handed over. */
-    private static final int TERMS = 20;
+    private static final int TERMS = 2;
 
-    /**
-     * How many transactions each member of it is sent meanwhile, one after the other. That must be enough for the second compiler to take the code of a
-     * write: the JVM delays what it has not compiled in the training.
-     */
-    private static final int WRITES_A_TERM = 1_000;
-
-    /** After so long a term ends with fewer, so that a slow disk does not hold up the build. */
-    private static final long TERM_LIMIT_NS = TimeUnit.SECONDS.toNanos(2);
-
-    /** How many clients come one after another over TLS, each with a handshake of its own. */
-    private static final int TLS_CLIENTS = 4;
+    private static final int WRITES_A_TERM = 20;
 
     /** How many turns of a pair are repeated. On a busy machine its servers may take each other for dead, and change roles. */
     private static final int FAILED_TURNS_LIMIT = 3;
@@ -61,89 +40,58 @@ public final class Rehearsal {
     /** How the log names the port of the one remote that is not a unix socket. */
     private static final Pattern LISTENING = Pattern.compile("listening on port (\\d+)");
 
-    /** A short rehearsal divides its rows, rounds, terms and writes by this. */
-    private static final int SHORT_DIVISOR = 10;
-
     private final Stage stage;
-    private final int divisor;
 
-    private Rehearsal(Stage stage, int divisor) {
+    private Rehearsal(Stage stage) {
         this.stage = stage;
-        this.divisor = divisor;
     }
 
     public static void main(String[] arguments) throws Exception {
-        Stage.Yield yield = switch (arguments[0]) {
-            case "--package" -> Stage.Yield.PACKAGE_CACHES;
-            case "--short" -> Stage.Yield.TEST_CACHES;
-            default -> arguments.length == 1 ? Stage.Yield.CACHES : Stage.Yield.CLASS_LISTS;
-        };
-        try (Stage stage = new Stage(Path.of(arguments[arguments[0].startsWith("--") ? 1 : 0]).toAbsolutePath(), yield)) {
-            if (yield == Stage.Yield.TEST_CACHES) {
-                new Rehearsal(stage, SHORT_DIVISOR).forTests();
-                return;
-            }
-            Rehearsal rehearsal = new Rehearsal(stage, 1);
+        try (Stage stage = new Stage(Path.of(arguments[0]).toAbsolutePath())) {
+            Rehearsal rehearsal = new Rehearsal(stage);
             rehearsal.tool();
             rehearsal.server();
             rehearsal.group();
             rehearsal.cluster();
-            if (yield == Stage.Yield.CLASS_LISTS) {
-                Path lists = Path.of(arguments[1]);
-                ClassList.merge(stage.resolve(""), List.of("tool", "client", "client-tls", "appctl"), lists.resolve("tool.classes"));
-                ClassList.merge(stage.resolve(""), List.of("server"), lists.resolve("server.classes"));
-                ClassList.merge(stage.resolve(""), List.of("member", "cluster", "witness"), lists.resolve("member.classes"));
-            }
+            Path lists = Path.of(arguments[1]);
+            ClassList.merge(stage.resolve(""), List.of("tool", "client", "appctl", "understudy"), lists.resolve("tool.classes"));
+            ClassList.merge(stage.resolve(""), List.of("client", "client-tls"), lists.resolve("client.classes"));
+            ClassList.merge(stage.resolve(""), List.of("server", "member", "cluster", "witness"), lists.resolve("server.classes"));
         }
     }
 
-    /** Writing a cache takes one core, so two parts run at a time. */
-    private void forTests() throws Exception {
-        // Each thread ends with one of these.
-        if (stage.hasCurrentCache("witness") && stage.hasCurrentCache("cluster")) {
-            return;
+    /** Makes a CA and a certificate with the keys that ovs-pki would choose; returns the options that name them. */
+    private List<String> certificates() throws Exception {
+        String request = "openssl req -x509 -newkey rsa:2048 -nodes ";
+        if (new ProcessBuilder("sh", "-c", request + "-subj /CN=ca -keyout ca.key -out ca.pem && " + request
+                + "-subj /CN=host -addext subjectAltName=DNS:host -CA ca.pem -CAkey ca.key -keyout host.key -out host.pem")
+                .directory(stage.resolve("").toFile()).redirectError(ProcessBuilder.Redirect.DISCARD).start().waitFor() != 0) {
+            throw new IOException("openssl cannot make certificates");
         }
-        tool();
-        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
-            Future<Void> group = thread.submit(() -> {
-                group();
-                return null;
-            });
-            server();
-            cluster();
-            group.get();
-        }
+        return List.of("-p" + stage.resolve("host.key"), "-c" + stage.resolve("host.pem"), "-C" + stage.resolve("ca.pem"));
     }
 
     /** ovsdb-tool with what service scripts ask at each start; it reads a database and a schema. */
     private void tool() throws Exception {
-        Path cache = stage.newCache("tool");
-        stage.run(cache, "ovsdb-tool", "needs-conversion", stage.database().toString(), stage.schema().toString());
-        Stage.require(cache);
+        Path list = stage.list("tool");
+        stage.run(list, "ovsdb-tool", "needs-conversion", stage.database().toString(), stage.schema().toString());
     }
 
     /** A server by itself, which at last gets a backup and changes places with it. */
     private void server() throws Exception {
-        Certificate certificate = Certificate.make(stage.resolve(""));
-        try (Daemon server = new Daemon(stage, "server", stage.newCache("server")); Daemon backup = new Daemon(stage, "backup", null)) {
+        List<String> tls = certificates();
+        try (Daemon server = new Daemon(stage, "server", stage.list("server")); Daemon backup = new Daemon(stage, "backup", null)) {
             server.start("ovsdb-server", List.of(writeCompactedDatabase("server.db").toString(), "--remote=punix:" + server.socket(),
-                    "--remote=pssl:0:127.0.0.1", "--private-key=" + certificate.key(), "--certificate=" + certificate.certificate(),
-                    "--ca-cert=" + certificate.certificate()));
+                    "--remote=pssl:0:127.0.0.1", tls.get(0), tls.get(1), tls.get(2)));
             try (Client client = Client.overUnixSocket(server.socket()); Client watcher = Client.overUnixSocket(server.socket())) {
-                new Conversation(client).methods(watcher, ROUNDS / divisor);
+                new Conversation(client).methods(watcher, ROUNDS);
             }
             Matcher listening = LISTENING.matcher(server.log());
             if (!listening.find()) {
                 throw new IOException("the log does not say on which port the server listens: " + server.log());
             }
-            for (int i = 0; i < TLS_CLIENTS; i++) {
-                try (Client client = Client.overTls(certificate.context(), Integer.parseInt(listening.group(1)))) {
-                    client.call("monitor_cond_since", Conversation.EVERYTHING);
-                    client.transact("{'op':'mutate','table':'Role','where':[['name','==','Viola']],'mutations':[['lines','+=',1]]}");
-                }
-            }
             client(server);
-            clientOverTls(certificate, listening.group(1));
+            clientOverTls(tls, listening.group(1));
             appctl(server);
             backup.start("ovsdb-server", List.of(writeDatabase("backup.db").toString(), "--remote=punix:" + backup.socket(),
                     "--sync-from=unix:" + server.socket()));
@@ -154,11 +102,11 @@ public final class Rehearsal {
         }
     }
 
-    /** A server and a witness of a group that decides by vote, who have caches of their own: much is loaded for this that others do without. */
+    /** A server and a witness of a group that decides by vote. */
     private void group() throws Exception {
         Group group = new Group(stage, "witness", "member", "other");
-        try (Daemon witness = new Daemon(stage, "witness", stage.newCache("witness"));
-                Daemon member = new Daemon(stage, "member", stage.newCache("member")); Daemon other = new Daemon(stage, "other", null)) {
+        try (Daemon witness = new Daemon(stage, "witness", stage.list("witness"));
+                Daemon member = new Daemon(stage, "member", stage.list("member")); Daemon other = new Daemon(stage, "other", null)) {
             witness.start("understudy-witness", group.options("witness"));
             for (Daemon server : List.of(member, other)) {
                 List<String> arguments = new ArrayList<>(group.options(server.name()));
@@ -175,7 +123,7 @@ public final class Rehearsal {
 
     /** A cluster of two servers. */
     private void cluster() throws Exception {
-        try (Daemon founder = new Daemon(stage, "cluster", stage.newCache("cluster")); Daemon joiner = new Daemon(stage, "joiner", null)) {
+        try (Daemon founder = new Daemon(stage, "cluster", stage.list("cluster")); Daemon joiner = new Daemon(stage, "joiner", null)) {
             Path schema = Files.writeString(stage.resolve("ensemble.ovsschema"), Files.readString(stage.schema()).replaceFirst("Theatre", "Ensemble"));
             String address = "tcp:127.0.0.1:" + Group.freePorts();
             for (Daemon server : List.of(founder, joiner)) {
@@ -215,12 +163,11 @@ public final class Rehearsal {
         awaitEnsemble(other);
         try (Client first = Client.overUnixSocket(one.socket()); Client second = Client.overUnixSocket(other.socket())) {
             first.call("monitor_cond_since", "\"Ensemble\",\"since\",{\"Actor\":[{}]},\"00000000-0000-0000-0000-000000000000\"");
-            for (int term = 0; term < TERMS / divisor; term++) {
+            for (int term = 0; term < TERMS; term++) {
                 // Beside the writes: what becomes of those that are under way is what writers wait for.
                 FutureTask<Daemon> transfer = new FutureTask<>(() -> handOver(one, other, "cluster/transfer-leadership", "\"Ensemble\""));
                 Thread.startVirtualThread(transfer);
-                long deadline = System.nanoTime() + TERM_LIMIT_NS;
-                for (int write = 0; write < WRITES_A_TERM / divisor && System.nanoTime() < deadline || !transfer.isDone(); write++) {
+                for (int write = 0; write < WRITES_A_TERM || !transfer.isDone(); write++) {
                     first.send("transact", insert("Chorus " + term + "." + write));
                     second.send("transact", insert("Crowd " + term + "." + write));
                     first.awaitSuccess();
@@ -241,7 +188,7 @@ public final class Rehearsal {
         for (int turn = 0; turn < 2 + failures; turn++) {
             try (Client client = Client.overUnixSocket(handOver(one, other, "understudy/switchover", "").socket())) {
                 Conversation conversation = new Conversation(client);
-                for (int round = 0; round < ROUNDS / divisor; round++) {
+                for (int round = 0; round < ROUNDS; round++) {
                     conversation.transactions("Stand-in " + turn + "." + round);
                 }
             } catch (IOException e) {
@@ -266,26 +213,23 @@ public final class Rehearsal {
 
     /** ovsdb-client with a command that does much of what others do: it chooses the database, reads its schema, and prints tables. */
     private void client(Daemon server) throws Exception {
-        Path cache = stage.newCache("client");
-        stage.run(cache, "ovsdb-client", "--timeout=60", "dump", "unix:" + server.socket());
-        Stage.require(cache);
+        Path list = stage.list("client");
+        stage.run(list, "ovsdb-client", "--timeout=60", "dump", "unix:" + server.socket());
     }
 
-    /** ovsdb-client as a probe runs it every few seconds. It has a cache of its own, because the native calls for TLS would slow down every other start. */
-    private void clientOverTls(Certificate certificate, String port) throws Exception {
-        Path cache = stage.newCache("client-tls");
-        stage.run(cache, "ovsdb-client", "--timeout=60", "-p", certificate.key().toString(), "-c", certificate.certificate().toString(),
-                "-C", certificate.certificate().toString(), "query", "ssl:127.0.0.1:" + port,
+    /** ovsdb-client as a probe runs it every few seconds. */
+    private void clientOverTls(List<String> tls, String port) throws Exception {
+        Path list = stage.list("client-tls");
+        stage.run(list, "ovsdb-client", "--timeout=60", tls.get(0), tls.get(1), tls.get(2), "query", "ssl:127.0.0.1:" + port,
                 "[\"_Server\",{\"op\":\"select\",\"table\":\"Database\",\"where\":[],\"columns\":[\"name\",\"leader\"]}]");
-        Stage.require(cache);
     }
 
     /** ovs-appctl with what its users give it: a pidfile, so that the search for its owner is learnt too, and a limit of time. */
     private void appctl(Daemon server) throws Exception {
-        Path cache = stage.newCache("appctl");
+        Path list = stage.list("appctl");
         Files.createSymbolicLink(stage.resolve("server." + Files.readString(server.pidfile()).strip() + ".ctl"), server.control());
-        stage.run(cache, "ovs-appctl", "-T", "60", "-t", "server", "list-commands");
-        Stage.require(cache);
+        stage.run(list, "ovs-appctl", "-T", "60", "-t", "server", "list-commands");
+        stage.run(stage.list("understudy"), "understudy", "status", "-t", "server");
     }
 
     private static void control(Daemon server) throws Exception {
@@ -311,7 +255,7 @@ public final class Rehearsal {
     private Path appendActors(Path database, int first) throws Exception {
         MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
         StringBuilder records = new StringBuilder();
-        for (int from = first; from < first + LOADED_ROWS / divisor; from += ROWS_A_RECORD) {
+        for (int from = first; from < first + LOADED_ROWS; from += ROWS_A_RECORD) {
             StringBuilder rows = new StringBuilder();
             for (int i = from; i < from + ROWS_A_RECORD; i++) {
                 rows.append(i == from ? "" : ",").append(("'%08x-0000-4000-8000-000000000000':{'name':'Walk-on %d','languages':['set',['en','l%d']],"

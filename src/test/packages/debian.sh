@@ -5,7 +5,7 @@ schema=/packages/theatre.ovsschema
 PATH=/usr/lib/understudy/bin:$PATH
 if command -v java; then exit 1; fi
 
-UNDERSTUDY_TRAIN=yes dpkg -i "$package"
+dpkg -i "$package"
 id understudy
 [ "$(stat -c '%U:%G %a' /var/lib/understudy /var/log/understudy)" = "$(printf 'understudy:understudy 750\nunderstudy:understudy 750')" ]
 [ -z "$(systemctl list-units --plain --no-legend 'understudy@*')" ]
@@ -28,7 +28,7 @@ process=$(systemctl show -P MainPID understudy@theatre)
 readlink "/proc/$process/exe" | grep '/usr/lib/understudy/runtime/bin/java$'
 [ "$(pidof ovsdb-server)" = "$process" ]
 grep -z -x -- -Xmx200m "/proc/$process/cmdline"
-grep -m 1 /usr/lib/understudy/server.aot "/proc/$process/maps"
+grep -m 1 /usr/lib/understudy/server.jsa "/proc/$process/maps"
 [ "$(ovsdb-client list-dbs tcp:127.0.0.1:641)" = "$(printf 'Theatre\n_Server')" ]
 ovsdb-client transact unix:/run/understudy/theatre.sock '["Theatre", {"op": "insert", "table": "Actor", "row": {"name": "Before the upgrade"}}]'
 ovs-appctl -t /run/understudy/theatre."$process".ctl version
@@ -39,7 +39,10 @@ systemctl show -P StatusText understudy@theatre | grep clients
 # Its log is reopened after a rotation, under the rule of logrotate's service that keeps a JVM from starting.
 printf '%s\n' '[Service]' Type=oneshot MemoryDenyWriteExecute=true 'ExecStart=/usr/sbin/logrotate --force /etc/logrotate.d/understudy' \
     > /etc/systemd/system/rotate.service
+touch -d '20 days ago' /var/log/understudy/theatre-crash-1.log.1
+touch /var/log/understudy/theatre-crash-2.log.1
 systemctl start rotate
+[ "$(echo /var/log/understudy/*-crash-*)" = /var/log/understudy/theatre-crash-2.log.1 ]
 [ -e /var/log/understudy/theatre.log.1 ]
 readlink "/proc/$process"/fd/* | grep '/theatre.log$'
 
@@ -73,6 +76,22 @@ dpkg -i "$package" 2>&1 | grep "process $process .* still runs the version befor
 [ "$(systemctl show -P MainPID understudy@theatre)" = "$process" ]
 rm -r /run/systemd/system/understudy@theatre.service.d
 
+# policy-rc.d can forbid the restart and the stop.
+printf '#!/bin/sh\nexit 101\n' > /usr/sbin/policy-rc.d
+chmod +x /usr/sbin/policy-rc.d
+dpkg -r understudy
+dpkg -i "$package"
+[ "$(systemctl show -P MainPID understudy@theatre)" = "$process" ]
+rm /usr/sbin/policy-rc.d
+
+# A server that cannot start is retried without limit, and runs once the fault has passed.
+[ "$(systemctl show -P StartLimitIntervalUSec understudy@theatre)" = 0 ]
+systemctl stop understudy@theatre
+mv /var/lib/understudy/theatre.db /theatre.db
+if systemctl start understudy@theatre; then exit 1; fi
+mv /theatre.db /var/lib/understudy
+until systemctl is-active understudy@theatre; do sleep 0.2; done
+
 # One that hangs is started again by the watchdog. The limit is shortened for this.
 mkdir -p /run/systemd/system/understudy@.service.d
 printf '[Service]\nWatchdogSec=2\nTimeoutAbortSec=1\n' > /run/systemd/system/understudy@.service.d/short.conf
@@ -87,7 +106,7 @@ ovsdb-client dump tcp:127.0.0.1:641 Theatre Actor name | grep 'Before the upgrad
 
 # Removed, it is stopped and keeps everything; installed again, it is as it was; purged, nothing is left.
 dpkg -r understudy
-if ovsdb-client list-dbs tcp:127.0.0.1:641; then exit 1; fi
+if systemctl is-active understudy@theatre; then exit 1; fi
 [ -e /var/lib/understudy/theatre.db ]
 [ -e /etc/understudy/theatre.conf ]
 dpkg -i "$package"

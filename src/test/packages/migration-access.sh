@@ -12,23 +12,30 @@ check_access() {
 
 as_ovn openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=theatre -keyout key.pem -out cert.pem 2> /dev/null
 as_ovn ovsdb-tool create db.db /packages/theatre.ovsschema
-as_ovn ovsdb-server db.db --remote=punix:/run/theirs/db.sock --remote=pssl:6641 --unixctl=/run/theirs/db.ctl --detach --no-chdir \
-    --private-key key.pem -c /run/theirs/cert.pem --ca-cert=cert.pem
+as_ovn ovsdb-tool transact db.db '["Theatre", {"op": "insert", "table": "Actor", "row": {"name": "cert.pem"}}]'
+# It loads the relative TLS files from here, and then moves to "/".
+as_ovn env OVS_RUNDIR=/run/theirs ovsdb-server db.db --remote=punix:db.sock --remote=pssl:6641 --unixctl=/run/theirs/db.ctl --detach \
+    --private-key key.pem -c /run/theirs/cert.pem --ca-cert=db:Theatre,Actor,name
 
+mv key.pem moved.pem
+understudy migrate theatre --control=/run/theirs/db.ctl 2>&1 | grep 'there is no /run/theirs/key.pem'
+mv moved.pem key.pem
 understudy migrate theatre --control=/run/theirs/db.ctl 2>&1 | grep 'cannot read /run/theirs/key.pem'
 [ ! -e /etc/understudy/theatre.conf ]
 check_access
 chgrp understudy key.pem && chmod 640 key.pem
+understudy migrate theatre --control=/run/theirs/db.ctl 2>&1 | grep 'relative name cert.pem'
+ovsdb-client transact unix:/run/theirs/db.sock '["Theatre", {"op": "update", "table": "Actor", "where": [], "row": {"name": "/run/theirs/cert.pem"}}]'
 
 # Two dumps that fail are not two equal databases.
 client=/usr/lib/understudy/bin/ovsdb-client
 cp -p $client /tmp/client
-sed -i '1a case " $* " in *" dump "*) exit 1 ;; esac' $client
+sed -i '1a case " $* " in *" dump "*" Theatre ") exit 1 ;; esac' $client
 understudy migrate theatre --control=/run/theirs/db.ctl 2>&1 | grep 'cannot read the database'
 mv /tmp/client $client
 check_access
 
-understudy migrate theatre --control=/run/theirs/db.ctl
+(cd / && understudy migrate theatre --control=/run/theirs/db.ctl)
 ovs-appctl -t /run/theirs/db.ctl exit
 check_access
 systemctl restart understudy@theatre

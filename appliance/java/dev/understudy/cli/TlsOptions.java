@@ -15,6 +15,7 @@ public final class TlsOptions {
     private String ciphers;
     private String ciphersuites;
     private String serverName;
+    private String crl;
 
     /** All options of TLS. */
     public List<Option> options() {
@@ -24,6 +25,7 @@ public final class TlsOptions {
                 Option.required("private-key", 'p', value -> privateKey = value),
                 Option.required("certificate", 'c', value -> certificate = value),
                 Option.required("ca-cert", 'C', value -> setCaCert(value, false)),
+                Option.required("crl", this::setCrl).yielding(),
                 Option.required("ssl-protocols", value -> protocols = value),
                 Option.required("ssl-ciphers", value -> ciphers = value),
                 Option.required("ssl-ciphersuites", value -> ciphersuites = value),
@@ -33,6 +35,18 @@ public final class TlsOptions {
     private void setCaCert(String name, boolean learn) {
         caCert = name;
         bootstrap = learn;
+    }
+
+    private void setCrl(String name) {
+        if (name.isEmpty() || name.startsWith("db:")) {
+            throw new FatalException("--crl needs the name of a file");
+        }
+        crl = name;
+    }
+
+    /** The file of certificate revocation lists, or null. */
+    public String crl() {
+        return crl;
     }
 
     /** The private key, or null. */
@@ -82,7 +96,7 @@ public final class TlsOptions {
 
     /** What the options say to a program that reads its files once, relative to where it was started. */
     public TlsSettings settings() {
-        return new TlsSettings(path(privateKey), path(certificate), trust(), path(peerCaCert), protocols, ciphers, ciphersuites, serverName, null);
+        return new TlsSettings(path(privateKey), path(certificate), trust(), path(peerCaCert), protocols, ciphers, ciphersuites, serverName, null, path(crl));
     }
 
     private TlsSettings.Trust trust() {

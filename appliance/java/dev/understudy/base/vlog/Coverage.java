@@ -27,9 +27,7 @@ public final class Coverage {
 
         /** Counts several events. */
         public void add(long events) {
-            if (!WarmUpThreads.isHere()) {
-                total.add(events);
-            }
+            total.add(events);
         }
 
         /** How many events there have been since the program started. */

@@ -14,9 +14,12 @@ import java.nio.file.attribute.PosixFilePermissions;
  * interrupted.
  */
 final class LogFile implements LogSink {
+    private static final long ROTATION_CHECK_MS = 60_000;
+
     private final Path path;
     private final Object identity;
     private final FileOutputStream out;
+    private long checkedMs;
 
     private LogFile(Path path, Object identity, FileOutputStream out) {
         this.path = path;
@@ -45,6 +48,27 @@ final class LogFile implements LogSink {
             return identity.equals(identity(path));
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    /**
+     * Returns the file for the next line. Rotation scripts miss a control socket outside their run directory, such as that of a server under Pacemaker,
+     * which would then fill a deleted file. This file stays in use until a new one can be opened.
+     */
+    LogFile followRotation(long dateMs) {
+        if (Math.abs(dateMs - checkedMs) < ROTATION_CHECK_MS) {
+            return this;
+        }
+        checkedMs = dateMs;
+        if (isCurrent()) {
+            return this;
+        }
+        try {
+            LogFile next = open(path);
+            close();
+            return next;
+        } catch (IOException e) {
+            return this;
         }
     }
 

@@ -29,7 +29,7 @@ public final class LogModule {
 
     /** Says whether any open destination takes lines of this level. */
     public boolean isEnabled(Level level) {
-        return threshold.takes(level) && !WarmUpThreads.isHere();
+        return threshold.takes(level);
     }
 
     void countLine(Level level) {

@@ -311,7 +311,10 @@ public final class Vlog {
         switch (destination) {
             case SYSLOG -> writeSyslog(event);
             case CONSOLE -> console.write(format(destination, event));
-            case FILE -> logFile.write(format(destination, event));
+            case FILE -> {
+                logFile = logFile.followRotation(wallMillis.getAsLong());
+                logFile.write(format(destination, event));
+            }
         }
     }
 

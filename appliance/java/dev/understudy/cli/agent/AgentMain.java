@@ -6,6 +6,7 @@ import dev.understudy.cli.FatalException;
 import dev.understudy.cli.ProgramExit;
 import dev.understudy.cli.ProgramRunner;
 import dev.understudy.cli.TextFiles;
+import dev.understudy.pair.register.PacemakerValues.Fencing;
 import dev.understudy.pair.register.ProgramRegisters;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ public final class AgentMain {
 
     private int run(String action, String ranking) {
         switch (action) {
-            case "validate" -> parameters.validate(node, pacemaker::members);
+            case "validate" -> validate(parameters.isNodeCheckRequested());
             case "prepare" -> prepare();
             case "reload" -> reload();
             case "scores" -> publishScores(ranking);
@@ -68,9 +69,16 @@ public final class AgentMain {
         return 0;
     }
 
+    private void validate(boolean includesNode) {
+        parameters.validate();
+        if (includesNode) {
+            parameters.validateNode(node, pacemaker.members());
+        }
+    }
+
     /** Creates everything that a server needs to start. */
     private void prepare() {
-        parameters.validate(node, pacemaker::members);
+        validate(true);
         List<String> databases = parameters.words("databases");
         for (int i = 0; i < databases.size(); i++) {
             Path database = Path.of(databases.get(i));
@@ -82,7 +90,7 @@ public final class AgentMain {
         TextFiles.write(directory.resolve("configuration"), List.of(parameters.configuration()));
         TextFiles.write(directory.resolve("group"), List.of(pacemaker.group()));
         rememberConfiguration();
-        if (pacemaker.fencing() == Pacemaker.Fencing.OFF) {
+        if (pacemaker.fencing() == Fencing.OFF) {
             System.out.println("fencing is off (fencing-enabled, or stonith-enabled): of two nodes, none goes on without the other");
         }
     }

@@ -1,5 +1,7 @@
 package dev.understudy.cli.agent;
 
+import dev.understudy.pair.register.PacemakerValues;
+import dev.understudy.pair.register.PacemakerValues.Fencing;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,11 +14,8 @@ import java.util.stream.Collectors;
 
 /** What the agent reads from Pacemaker and corosync, and sets there, through their command-line tools. A tool that fails counts as an empty answer. */
 final class Pacemaker {
-    /** The newer name takes precedence. */
-    private static final List<String> FENCING_PROPERTIES = List.of("fencing-enabled", "stonith-enabled");
     private static final Pattern NODE_KEY = Pattern.compile("(nodelist\\.node\\.\\d+)\\.(name|ring0_addr) \\S+ = (.*)");
-
-    enum Fencing { ON, OFF, UNKNOWN }
+    private static final Pattern NODE_VALUE = Pattern.compile("host=\"([^\"]*)\" value=\"([^\"]*)\"");
 
     private final Parameters parameters;
     private final String resource;
@@ -53,13 +52,8 @@ final class Pacemaker {
     }
 
     Fencing fencing() {
-        for (String property : FENCING_PROPERTIES) {
-            String value = run("crm_attribute", "--type=crm_config", "--name=" + property, "--query", "--quiet", "--default=unset");
-            if (!value.equals("unset")) {
-                return value.isEmpty() ? Fencing.UNKNOWN : Parameters.isTrue(value) ? Fencing.ON : Fencing.OFF;
-            }
-        }
-        return Fencing.ON;
+        return PacemakerValues.fencing(
+                property -> run("crm_attribute", "--type=crm_config", "--name=" + property, "--query", "--quiet", "--default=" + PacemakerValues.UNSET));
     }
 
     /** Whether an active server may still be running on a node that this one cannot reach. */
@@ -74,14 +68,17 @@ final class Pacemaker {
 
     /** Whether an operator has allowed this node's promotion, whatever its copy lacks. */
     boolean isForced(String node) {
-        return run("attrd_updater", forceAttribute(), "--node=" + node, "--query").contains("value=\"yes\"");
+        return !nodesWithTrue(run("attrd_updater", forceAttribute(), "--node=" + node, "--query")).isEmpty();
     }
 
     void clearForced(Set<String> nodes) {
         // With this variable, --all means only this node.
         String values = run("env", "-u", "OCF_RESKEY_CRM_meta_on_node", "attrd_updater", forceAttribute(), "--query", "--all");
-        nodes.stream().filter(node -> values.contains("host=\"" + node + "\" value=\"yes\""))
-                .forEach(node -> run("attrd_updater", forceAttribute(), "--node=" + node, "--delete"));
+        nodesWithTrue(values).stream().filter(nodes::contains).forEach(node -> run("attrd_updater", forceAttribute(), "--node=" + node, "--delete"));
+    }
+
+    private static List<String> nodesWithTrue(String values) {
+        return NODE_VALUE.matcher(values).results().filter(match -> PacemakerValues.isTrue(match.group(2))).map(match -> match.group(1)).toList();
     }
 
     private String forceAttribute() {

@@ -6,13 +6,12 @@ import static dev.understudy.cli.agent.OcfException.Status.INSTALLED;
 import static dev.understudy.cli.agent.OcfException.Status.PERM;
 
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.pair.register.PacemakerValues;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -22,8 +21,8 @@ final class Parameters {
     private static final int PORT_MAX = 65_535;
     private static final int LAG_MAX_RECORDS = 999_999_999;
     private static final Pattern ADDRESS = Pattern.compile("((?:\\d+\\.){3}\\d+|.*:.*)/(\\d{1,3})");
-    /** As ocf_is_true. */
-    private static final Set<String> TRUE = Set.of("yes", "true", "1", "YES", "TRUE", "True", "ja", "on", "ON");
+    /** From this OCF_CHECK_LEVEL on, validate-all examines the node too. */
+    private static final int NODE_CHECK_LEVEL = 10;
 
     private final Map<String, String> environment;
 
@@ -39,8 +38,9 @@ final class Parameters {
         return Stream.of(get(name).split("\\s+")).filter(word -> !word.isEmpty()).toList();
     }
 
-    static boolean isTrue(String value) {
-        return TRUE.contains(value);
+    boolean isNodeCheckRequested() {
+        String level = environment.getOrDefault("OCF_CHECK_LEVEL", "");
+        return level.matches("\\d{1,9}") && Integer.parseInt(level) >= NODE_CHECK_LEVEL;
     }
 
     boolean isAsync() {
@@ -65,14 +65,13 @@ final class Parameters {
         return json.endObject().endObject().endObject().toString();
     }
 
-    /** @throws OcfException for the first invalid parameter. Faults of the whole resource come before those of this node. */
-    void validate(String node, Supplier<Map<String, String>> members) {
+    /** @throws OcfException for a parameter that is invalid on any node. Pacemaker then stops the resource everywhere, so this must not examine the node. */
+    void validate() {
         CONFIGURED.unless(!words("databases").isEmpty(), "databases is not set: which database files shall be served?");
         CONFIGURED.unless(!get("databases").matches("(?s).*[\"\\\\].*"), "databases: a name cannot have quotation marks or backslashes");
         CONFIGURED.unless(!get("remotes").matches("(?s).*[\"\\\\].*"), "remotes: none can have quotation marks or backslashes");
         for (String database : words("databases")) {
             CONFIGURED.unless(database.startsWith("/"), "databases: " + database + " is no absolute path");
-            CONFIGURED.unless(!Files.isDirectory(Path.of(database)), "databases: " + database + " is a directory");
         }
         validatePorts();
         words("members").forEach(member -> CONFIGURED.unless(member.matches(".+=.+"), "members: " + member + " is not NAME=ADDRESS"));
@@ -85,8 +84,7 @@ final class Parameters {
         }
         CONFIGURED.unless(get("log_level").matches("emer|err|warn|info|dbg"), "log_level: " + get("log_level") + " is neither emer, err, warn, info nor dbg");
         CONFIGURED.unless(get("CRM_meta_promoted_max").matches("1?"), "promoted-max must be 1: one server is active");
-        CONFIGURED.unless(!isTrue(get("CRM_meta_globally_unique")), "globally-unique must be false: a node has one server");
-        validateNode(node, members.get());
+        CONFIGURED.unless(!PacemakerValues.isTrue(get("CRM_meta_globally_unique")), "globally-unique must be false: a node has one server");
     }
 
     private void validatePorts() {
@@ -111,7 +109,9 @@ final class Parameters {
         }
     }
 
-    private void validateNode(String node, Map<String, String> members) {
+    /** @throws OcfException for a fault that rules out only this node */
+    void validateNode(String node, Map<String, String> members) {
+        words("databases").forEach(database -> ARGS.unless(!Files.isDirectory(Path.of(database)), "databases: " + database + " is a directory"));
         ARGS.unless(members.containsKey(node), "members: this node, " + node + ", is not among the members: " + String.join(" ", members.keySet()));
         ARGS.unless(get("interface").isEmpty() || Files.exists(Path.of("/sys/class/net", get("interface"))),
                 "interface: there is no interface " + get("interface") + " on this node");

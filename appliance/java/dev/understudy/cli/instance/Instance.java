@@ -1,18 +1,21 @@
 package dev.understudy.cli.instance;
 
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cluster.file.ClusterHeader;
 import dev.understudy.cluster.file.MemberSummary;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.group.GroupException;
 import dev.understudy.net.group.MemberAddress;
+import dev.understudy.pair.vote.VoteDirectory;
+import dev.understudy.pair.vote.VoteSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A server or a witness that a file in /etc/understudy describes.
@@ -50,6 +53,13 @@ public record Instance(String name, String kind, List<String> arguments, List<St
         return arguments.stream().filter(argument -> argument.startsWith(start)).map(argument -> argument.substring(start.length())).findFirst().orElse(null);
     }
 
+    /** The directory of its votes, which need not exist; empty if it is in no group. */
+    public Optional<Path> votes(DefaultDirectories directories) {
+        return Optional.ofNullable(option("vote-directory")).map(Path::of).or(() -> databases().stream().filter(_ -> kind.equals(WITNESS)).findFirst())
+                .or(() -> member().map(own -> new VoteDirectory(own, members(), databases(), directories.instancesData()).find()))
+                .map(directory -> directory.toAbsolutePath().normalize());
+    }
+
     /** The TCP ports on which it listens when it runs, as far as its options and its databases say. */
     public SortedSet<Integer> ports() {
         SortedSet<Integer> ports = new TreeSet<>();
@@ -59,7 +69,7 @@ public record Instance(String name, String kind, List<String> arguments, List<St
                 ports.add(Integer.valueOf(listening.group(1) == null ? listening.group(2) : listening.group(1)));
             }
         }
-        ports.addAll(groupPorts(option("group"), option("server-name")));
+        member().ifPresent(own -> ports.addAll(List.of(own.port(), own.port() + VoteSettings.PORT_OFFSET)));
         if (!kind.equals(WITNESS)) {
             databases().stream().map(Instance::membership).filter(member -> member != null).map(member -> CLUSTER_PORT.matcher(member.localAddress()))
                     .filter(Matcher::matches).forEach(address -> ports.add(Integer.valueOf(address.group(1))));
@@ -67,11 +77,14 @@ public record Instance(String name, String kind, List<String> arguments, List<St
         return ports;
     }
 
-    /** The ports that one of a group listens on: for the others, and for voters. */
-    private static List<Integer> groupPorts(String group, String server) {
+    /** Its own entry in its group. */
+    public Optional<MemberAddress> member() {
+        return members().stream().filter(member -> member.name().equals(option("server-name"))).findFirst();
+    }
+
+    private List<MemberAddress> members() {
         try {
-            return group == null ? List.of() : MemberAddress.parse(group).stream().filter(member -> member.name().equals(server)).map(MemberAddress::port)
-                    .flatMap(port -> Stream.of(port, port + 1)).toList();
+            return option("group") == null ? List.of() : MemberAddress.parse(option("group"));
         } catch (GroupException e) {
             return List.of();
         }

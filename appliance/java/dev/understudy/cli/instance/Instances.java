@@ -73,6 +73,21 @@ public final class Instances {
         return new Instance(name, kind, arguments, jvmOptions);
     }
 
+    /** All instances but one, without those whose files cannot be parsed. */
+    public List<Instance> others(String name) {
+        List<Instance> others = new ArrayList<>();
+        for (String other : names()) {
+            try {
+                if (!other.equals(name)) {
+                    others.add(read(other));
+                }
+            } catch (FatalException e) {
+                // Its start reports that.
+            }
+        }
+        return others;
+    }
+
     /** The process of one, or 0 when it does not run. */
     public long process(String name) {
         return Posix.lockOwner(directories.instancesRun().resolve(name + ".pid"));

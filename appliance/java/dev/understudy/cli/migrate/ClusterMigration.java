@@ -50,7 +50,7 @@ final class ClusterMigration {
             throw new FatalException("the old server has other databases than " + database);
         }
         remotes = source.ask("ovsdb-server/list-remotes").stream().filter(remote -> !remote.endsWith(SOURCE_SUFFIX)).toList();
-        sockets = new SocketHandover(target, remotes);
+        sockets = isToInstance ? SocketHandover.from(target, other, remotes) : new SocketHandover(target, remotes);
     }
 
     static void toInstance(Target target, Path control) {

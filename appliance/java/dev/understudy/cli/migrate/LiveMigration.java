@@ -33,7 +33,7 @@ final class LiveMigration {
         target.checkUnused();
         String database = soleDatabase();
         List<String> remotes = old.ask("ovsdb-server/list-remotes");
-        SocketHandover sockets = new SocketHandover(target, remotes);
+        SocketHandover sockets = SocketHandover.from(target, old, remotes);
         old.ask("ovsdb-server/add-remote", "punix:" + privateSocket);
         target.attempt(() -> {
             follow(database, sockets.otherRemoteOptions());

@@ -35,6 +35,13 @@ final class SocketHandover {
                 .orElse(null);
     }
 
+    /** Takes the remotes as the old server lists them, where a socket's name may be relative to its run directory. */
+    static SocketHandover from(Target target, ControlClient old, List<String> remotes) {
+        OtherProcess process = new OtherProcess(old);
+        return new SocketHandover(target,
+                remotes.stream().map(remote -> remote.startsWith(PREFIX) ? PREFIX + process.socket(remote.substring(PREFIX.length())) : remote).toList());
+    }
+
     private Stream<Path> sockets() {
         return remotes.stream().filter(remote -> remote.startsWith(PREFIX)).map(remote -> Path.of(remote.substring(PREFIX.length())));
     }

@@ -2,12 +2,9 @@ package dev.understudy.cli.migrate;
 
 import dev.understudy.cli.ControlClient;
 import dev.understudy.cli.FatalException;
-import dev.understudy.cli.Posix;
 import dev.understudy.cli.TextFiles;
 import dev.understudy.cli.instance.TlsArguments;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,16 +29,10 @@ final class TlsHandover {
 
     /** Adds the other server's TLS options to the instance file, where it lacks them. Returns whether it added any. */
     boolean adopt() {
-        Path process = process();
+        OtherProcess process = new OtherProcess(other);
         Map<String, String> options = optionsOf(process);
         options.keySet().removeAll(TlsArguments.find(target.arguments()).keySet());
-        options.forEach((name, value) -> {
-            String file = file(name, value);
-            if (file != null && Files.exists(Path.of(process + "/root" + file)) && !canInstanceRead(Path.of(file))) {
-                throw new FatalException("clients need --" + name + "=" + value + ", but the service cannot read " + file
-                        + ": let the user understudy read it, outside /home, /root and /tmp");
-            }
-        });
+        options.replaceAll((name, value) -> inherit(process, name, value));
         if (!options.isEmpty()) {
             // The file's last line may have no line end.
             TextFiles.append(target.configuration, Stream.concat(Stream.of(""), TlsArguments.words(options).stream()).toList());
@@ -52,28 +43,35 @@ final class TlsHandover {
     /** Fails if the instance has a key and the other server has none. */
     void require() {
         Map<String, String> options = TlsArguments.find(target.arguments());
-        if (options.containsKey("private-key") && file("private-key", options.get("private-key")) != null && !optionsOf(process()).containsKey("private-key")) {
+        if (options.containsKey("private-key") && file("private-key", options.get("private-key")) != null
+                && !optionsOf(new OtherProcess(other)).containsKey("private-key")) {
             throw new FatalException("clients may use TLS, so start the server at " + other.target() + " with: "
                     + String.join(" ", TlsArguments.words(options)));
         }
     }
 
-    private Path process() {
-        return Path.of("/proc", Long.toString(Posix.listener(Path.of(other.target()))));
+    /** Returns the option's value for the instance, which runs in "/". Fails if the instance could not use the same file. */
+    private String inherit(OtherProcess process, String name, String value) {
+        String given = file(name, value);
+        if (given == null) {
+            return value;
+        }
+        Path file = process.tlsFile(given);
+        boolean isInDatabase = value.startsWith("db:");
+        String problem = "clients need --" + name + "=" + value + ", but ";
+        if (!given.startsWith("/") && isInDatabase) {
+            throw new FatalException(problem + "that column has the relative name " + given + ": store an absolute path there");
+        } else if (!given.startsWith("/") && !process.sees(file) && !name.equals("bootstrap-ca-cert")) {
+            throw new FatalException(problem + "there is no " + file + ": copy the file there, or restart the other server with an absolute path");
+        } else if (process.sees(file) && !canInstanceRead(file)) {
+            throw new FatalException(problem + "the service cannot read " + file + ": let the user understudy read it, outside /home, /root and /tmp");
+        }
+        return isInDatabase ? value : file.toString();
     }
 
-    /** With absolute paths. */
-    private Map<String, String> optionsOf(Path process) {
-        try {
-            String commandLine = new String(Files.readAllBytes(process.resolve("cmdline")), StandardCharsets.UTF_8);
-            Path directory = Files.readSymbolicLink(process.resolve("cwd"));
-            // "-cp" is an option of the JVM.
-            Map<String, String> options = TlsArguments.find(Stream.of(commandLine.split("\0")).filter(word -> !word.equals("-cp")).toList());
-            options.replaceAll((name, value) -> isFile(name, value) && !value.startsWith("db:") ? directory.resolve(value).toString() : value);
-            return options;
-        } catch (IOException e) {
-            throw new FatalException("cannot find the process behind " + other.target() + ", whose TLS options are needed", e);
-        }
+    private static Map<String, String> optionsOf(OtherProcess process) {
+        // "-cp" is an option of the JVM.
+        return TlsArguments.find(process.arguments().stream().filter(word -> !word.equals("-cp")).toList());
     }
 
     private static boolean isFile(String name, String value) {
@@ -87,7 +85,8 @@ final class TlsHandover {
         }
         List<String> command = target.clientCommand("--no-leader-only", "--format=list", "--data=bare", "--no-headings", "dump", databaseRemote);
         command.addAll(List.of(value.substring("db:".length()).split(",")));
-        return target.programs.ask(command).stream().filter(line -> line.startsWith("/")).findFirst().orElse(null);
+        // The first line is the table's caption.
+        return target.programs.ask(command).stream().skip(1).filter(line -> !line.isBlank() && isFile(name, line)).findFirst().orElse(null);
     }
 
     private boolean canInstanceRead(Path file) {

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the memory of the process near what lives in it. The Serial collector enlarges the old generation for as long as it may instead of collecting it, so a
  * database whose rows change all day would take most of the machine's memory. This asks for a full collection when the heap has doubled, and after peaks.
  * A full collection stops the server, so there is none in the first minute, when clients come back, unless the heap doubles.
- * G1, which large databases get, collects beside the server. It reserves far more than it touches, so there the heap's size is what is in use.
+ * G1, the default, collects beside the server. It reserves far more than it touches, so there the heap's size is what is in use.
  */
 final class HeapKeeper {
     /** How often the heap is looked at, in milliseconds. */

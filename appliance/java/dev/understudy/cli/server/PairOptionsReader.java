@@ -20,7 +20,6 @@ import dev.understudy.serve.configuration.PairModel;
 import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.SyncSettings;
 import dev.understudy.serve.role.CommitPolicy;
-import dev.understudy.store.disk.FilePaths;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -29,7 +28,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /** The options of a server about other servers that have the same databases. */
 final class PairOptionsReader {
@@ -48,6 +46,7 @@ final class PairOptionsReader {
     private String secret;
     private String voters;
     private String voteDirectory;
+    private VoteDirectory defaultVotes;
     private String registerProgram;
     private String groupRemote;
     private String serverCertificates;
@@ -178,7 +177,7 @@ final class PairOptionsReader {
     FailoverSettings failover(UnaryOperator<String> lasting, Supplier<List<Path>> files) {
         GroupSettings group = group(lasting);
         return new FailoverSettings(name(), mode, group, voters(group), groupRemote(), policy(), model,
-                voteDirectory(lasting, files), registerProgram(lasting));
+                voteDirectory(group, lasting, files), registerProgram(lasting));
     }
 
     /** The names that certificates of servers carry, or null. */
@@ -217,7 +216,7 @@ final class PairOptionsReader {
         return program.toString();
     }
 
-    private Path voteDirectory(UnaryOperator<String> lasting, Supplier<List<Path>> files) {
+    private Path voteDirectory(GroupSettings group, UnaryOperator<String> lasting, Supplier<List<Path>> files) {
         if (mode != FailoverMode.VOTE) {
             if (voteDirectory != null) {
                 throw wrong("--vote-directory", voteDirectory, "there is no --failover=vote");
@@ -227,9 +226,13 @@ final class PairOptionsReader {
         if (voteDirectory != null) {
             return Path.of(lasting.apply(voteDirectory));
         }
-        // Earlier releases kept it in the default directory of databases.
-        return VoteDirectory.choose(name(), Stream.concat(files.get().stream().map(file -> FilePaths.directory(FilePaths.followLinks(file.toAbsolutePath()))),
-                Stream.of(directories.database())).toList());
+        defaultVotes = new VoteDirectory(group.own(), group.members(), files.get(), directories.database());
+        return defaultVotes.find();
+    }
+
+    /** After {@link #failover}: null unless the server votes in its default directory. */
+    VoteDirectory defaultVotes() {
+        return defaultVotes;
     }
 
     private CommitPolicy policy() {

@@ -3,6 +3,7 @@ package dev.understudy.cli.server;
 import dev.understudy.cli.DaemonOptions;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.HttpOptions;
 import dev.understudy.cli.LocalManuals;
 import dev.understudy.cli.LogOptions;
 import dev.understudy.cli.Option;
@@ -10,9 +11,7 @@ import dev.understudy.cli.OptionParser;
 import dev.understudy.cli.TapeOptions;
 import dev.understudy.cli.TlsOptions;
 import dev.understudy.net.group.GroupException;
-import dev.understudy.net.group.Secret;
-import dev.understudy.net.rpc.Credentials;
-import dev.understudy.net.rpc.SecretKeys;
+import dev.understudy.net.group.SecretFiles;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.Configuration;
 import dev.understudy.serve.configuration.Configuration.NamedDatabase;
@@ -46,7 +45,6 @@ final class ServerCommandLine {
     private boolean noDatabases;
     private boolean columnDiff = true;
     private boolean dataConversion = true;
-    private boolean warmsUp = true;
     private boolean repairsItself = true;
     private String configurationFile;
     private final PairOptionsReader pair;
@@ -79,8 +77,8 @@ final class ServerCommandLine {
         }
         ConfigurationFile file = file(operands);
         return new ServerSettings(configuration, file, controlSocket(), daemon, run, tlsNames(), durability, columnDiff, dataConversion, tape.ofServer(),
-                pair.failover(daemon::lasting, () -> databaseFiles(configuration, file)), http.settings(tls, daemon::lasting), clusterSecret(), warmsUp,
-                repairsItself, archive.settings(daemon::lasting));
+                pair.failover(daemon::lasting, () -> databaseFiles(configuration, file)), http.settings(tls, daemon::lasting), clusterSecret(),
+                repairsItself, archive.settings(daemon::lasting), pair.defaultVotes());
     }
 
     /** The database files that the server starts with, sorted by name. */
@@ -114,7 +112,8 @@ final class ServerCommandLine {
                         Option.required("config-file", value -> configurationFile = value),
                         Option.required("cluster-secret", value -> clusterSecret = value).yielding(),
                         Option.required("durability", value -> durability = durability(value)).yielding(),
-                        Option.flag("no-warm-up", () -> warmsUp = false).yielding(),
+                        // Earlier releases had a warm-up to turn off.
+                        Option.flag("no-warm-up", () -> { }).yielding(),
                         Option.flag("no-self-repair", () -> repairsItself = false).yielding()))
                 .flatMap(List::stream).toList();
     }
@@ -180,12 +179,12 @@ final class ServerCommandLine {
 
     private TlsNames tlsNames() {
         return new TlsNames(tls.privateKey(), tls.certificate(), tls.caCert(), tls.bootstrap(), tls.peerCaCert(), tls.protocols(), tls.ciphers(),
-                tls.ciphersuites(), tls.serverName(), pair.serverCertificates(tls));
+                tls.ciphersuites(), tls.serverName(), pair.serverCertificates(tls), tls.crl());
     }
 
-    private Credentials clusterSecret() {
+    private SecretFiles clusterSecret() {
         try {
-            return clusterSecret == null ? null : SecretKeys.of(Secret.words(Path.of(clusterSecret)), "members");
+            return clusterSecret == null ? null : new SecretFiles(Path.of(clusterSecret));
         } catch (GroupException e) {
             throw new FatalException("--cluster-secret: " + e.getMessage());
         }

@@ -21,9 +21,10 @@ public final class ServerMain {
      * @param ready what to run when it serves, for somebody who starts it in this process and handles its signals; otherwise null
      */
     static ServerProgram program(Runnable ready) {
+        ProcessLaunch.avoidRuntimeHelper();
         String program = System.getProperty("understudy.program", "ovsdb-server");
         return new ServerProgram(program, System.getenv(), (settings, directories) -> new Server(new ServerOptions(
-                directories.run(), settings.durability(), settings.tls(), settings.columnDiff(), IO_LOOPS, settings.tape(), settings.failover(),
+                directories.run(), settings.durability(), settings.tls(), settings.columnDiff(), IO_LOOPS, settings.tape(), settings.claimVotes(),
                 settings.clusterSecret(), settings.repairsItself(), settings.archive())), ready);
     }
 }

@@ -30,6 +30,7 @@ import dev.understudy.server.control.FileCommands;
 import dev.understudy.server.control.GeneralCommands;
 import dev.understudy.server.control.LogCommands;
 import dev.understudy.server.control.MemoryReport;
+import dev.understudy.server.control.ReadinessCommands;
 import dev.understudy.server.control.RemoteCommands;
 import dev.understudy.server.control.ReplyOptions;
 import dev.understudy.server.control.Version;
@@ -100,6 +101,7 @@ final class ServerProgram {
         CommandTable commands = commands(program, server, configurator, settings, rates, daemon::end, resolver(settings.daemon()));
         ServiceManager manager = teardown.add(ServiceManager.of(daemon.directories()));
         commands.wrap("ovsdb-server/reload", reload -> (options, arguments) -> manager.reloading(() -> reload.run(options, arguments)));
+        server.watchReadiness();
         daemon.listen(settings.unixctl(), commands, settings.tape());
         if (http != null) {
             http.started(() -> commands.run(new ReplyOptions(), "understudy/status", List.of("--json")).text());
@@ -120,9 +122,6 @@ final class ServerProgram {
         }
         HeapKeeper.start(server);
         MemoryReport.start(server);
-        if (settings.warmsUp()) {
-            server.warmUpWhileWaiting();
-        }
         if (child == null) {
             LOG.info("{}", Version.line(program));
         }
@@ -204,11 +203,9 @@ final class ServerProgram {
         commands.add(new Command("understudy/figures", "", 0, 0, (options, arguments) -> CommandReply.text(OverviewJson.json(server))));
         commands.add(new Command("understudy/clients", ClientList.USAGE, 0, 3,
                 (options, arguments) -> CommandReply.text(ClientList.answer(server.observation().sessions(), arguments))));
-        commands.add(new Command("understudy/warm-up", "", 0, 0, (options, arguments) -> {
-            server.warmUp();
-            return CommandReply.empty();
-        }));
+        commands.add(new Command("understudy/warm-up", "", 0, 0, (options, arguments) -> CommandReply.empty()));
         ClusterCommands.register(commands, server);
+        ReadinessCommands.register(commands, () -> server.check(), () -> server.resetVotes());
         AuditCommands.register(commands, () -> server.audits());
         ConfigurationCommands.register(commands, server, configurator, settings.configurationFile(), resolver);
         if (!settings.columnDiff()) {

@@ -1,8 +1,12 @@
 package dev.understudy.cli.server;
 
 import dev.understudy.base.replay.Tape;
+import dev.understudy.base.vlog.Vlog;
 import dev.understudy.cli.DaemonOptions;
-import dev.understudy.net.rpc.Credentials;
+import dev.understudy.cli.DefaultDirectories;
+import dev.understudy.cli.LogOptions;
+import dev.understudy.net.group.SecretFiles;
+import dev.understudy.pair.vote.VoteDirectory;
 import dev.understudy.serve.configuration.ArchiveSettings;
 import dev.understudy.serve.configuration.Configuration;
 import dev.understudy.serve.configuration.ConfigurationFile;
@@ -11,6 +15,7 @@ import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.configuration.TlsNames;
 import dev.understudy.server.http.HttpSettings;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * What the command line of a server says, with defaults filled in.
@@ -28,11 +33,21 @@ import java.nio.file.Path;
  * @param failover what holds for all databases that other servers have copies of
  * @param http where health and figures are told over HTTP, or null for nowhere
  * @param clusterSecret by which the members of its clusters know each other, or null
- * @param warmsUp whether it warms up while it waits to take over
  * @param repairsItself whether it replaces damaged files with a copy from the other servers
  * @param archive null if transactions are not archived
+ * @param votes finds the default directory of the votes; null if an option names one, or the server does not vote
  */
-record ServerSettings(Configuration configuration, ConfigurationFile configurationFile, Path unixctl, DaemonOptions daemon, String run, TlsNames tls,
-        Durability durability, boolean columnDiff, boolean dataConversion, Tape tape, FailoverSettings failover, HttpSettings http, Credentials clusterSecret,
-        boolean warmsUp, boolean repairsItself, ArchiveSettings archive) {
+public record ServerSettings(Configuration configuration, ConfigurationFile configurationFile, Path unixctl, DaemonOptions daemon, String run, TlsNames tls,
+        Durability durability, boolean columnDiff, boolean dataConversion, Tape tape, FailoverSettings failover, HttpSettings http, SecretFiles clusterSecret,
+        boolean repairsItself, ArchiveSettings archive, VoteDirectory votes) {
+    /** Reads a command line without starting a server. */
+    public static ServerSettings read(String program, DefaultDirectories directories, List<String> arguments) {
+        return new ServerCommandLine(program, directories, new LogOptions(Vlog.system(), directories, program)).read(arguments);
+    }
+
+    /** Takes possession of the directory of the votes. Call once the process has its final user. */
+    FailoverSettings claimVotes() {
+        return votes == null ? failover : new FailoverSettings(failover.serverName(), failover.mode(), failover.group(), failover.voters(), failover.remote(),
+                failover.policy(), failover.model(), votes.claim(), failover.registerProgram());
+    }
 }

@@ -1,22 +1,17 @@
 package dev.understudy.cli.understudy;
 
 import dev.understudy.cli.FatalException;
-import dev.understudy.cli.instance.Instances;
+import dev.understudy.cli.instance.Instance;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Which TCP ports of this machine a new instance may have: those that no other has, whether it runs or not, and on which nobody listens. */
 final class FreePorts {
     private final Map<Integer, String> owners = new HashMap<>();
 
-    FreePorts(Instances instances) {
-        for (String name : instances.names()) {
-            try {
-                instances.read(name).ports().forEach(port -> reserve(port, name));
-            } catch (FatalException e) {
-                // Something is wrong with its file, as its start will say; it has no port before that is mended.
-            }
-        }
+    FreePorts(List<Instance> others) {
+        others.forEach(other -> other.ports().forEach(port -> reserve(port, other.name())));
     }
 
     /** From now on a port is that of an instance. */

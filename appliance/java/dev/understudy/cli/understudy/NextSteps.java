@@ -14,7 +14,7 @@ final class NextSteps {
 
     NextSteps(String instance) {
         this.instance = instance;
-        lines.addAll(List.of("",
+        lines.addAll(List.of("", "Check it:             understudy check -t " + instance,
                 "Start it:             systemctl enable --now understudy@" + instance,
                 "See how it is doing:  understudy status -t " + instance));
     }
@@ -36,7 +36,7 @@ final class NextSteps {
                 "On the servers, each with its own name:",
                 "  understudy setup INSTANCE --schema=FILE --listen=PORT --server-name=NAME --group=" + members + " --group-secret=" + secret,
                 "On a witness:",
-                "  understudy setup witness --witness --server-name=NAME --group=" + members + " --group-secret=" + secret,
+                "  understudy setup " + instance + " --witness --server-name=NAME --group=" + members + " --group-secret=" + secret,
                 "The first time, all of them have to be started before one is active."));
     }
 

@@ -90,7 +90,7 @@ final class RemoveCommand {
     /** Ends the service for good, and whoever runs the instance without one. */
     private void stop(String name) {
         if (Files.isDirectory(Path.of("/run/systemd/system"))) {
-            programs.ask(List.of("systemctl", "disable", "--now", "--quiet", "understudy@" + name));
+            programs.ask(List.of("systemctl", "disable", "--now", "--quiet", "understudy@" + name, "understudy-backup@" + name + ".timer"));
         }
         ProcessHandle.of(instances.process(name)).ifPresent(process -> {
             process.destroy();
@@ -114,10 +114,12 @@ final class RemoveCommand {
                     other -> other.equals(file) || other.matches("\\." + Pattern.quote(file) + "\\.(member|keys|history|history\\.old)")
                             || other.startsWith(file) && BELONGING.matcher(other.substring(file.length())).matches()));
         }
-        String server = instance.option("server-name");
-        if (server != null && instance.option("group") != null) {
-            Stream.concat(Stream.of(directories.instancesData()), instance.databases().stream().map(database -> database.toAbsolutePath().getParent()))
-                    .distinct().forEach(directory -> data.addAll(files(directory, other -> other.equals(server + ".vote"))));
+        // A directory that --vote-directory names can hold other files too.
+        instance.votes(directories).filter(votes -> Files.exists(votes) && votes.toString().endsWith(".vote") && !data.contains(votes)).ifPresent(data::add);
+        // Two instances can name the same files, by mistake or by an earlier release's defaults.
+        for (Instance other : purges ? instances.others(instance.name()) : List.<Instance>of()) {
+            Stream.concat(other.votes(directories).stream(), other.databases().stream())
+                    .forEach(used -> data.removeIf(file -> used.toAbsolutePath().normalize().startsWith(file.normalize())));
         }
         data.addAll(files(directories.instancesLog(), other -> other.matches(Pattern.quote(instance.name() + ".log") + "(\\.\\d+(\\.gz)?)?")));
         return data;

@@ -57,6 +57,8 @@ final class ServerCommands {
     List<Subcommand> tasks() {
         return List.of(
                 asking("status", "[--check] [--json] [DB]", 1, "check", "json"),
+                new Subcommand(new Command("check", "[--json]", 0, 0, _ -> check()), List.of("target", "timeout", "json")),
+                asking("reset-votes", "", 0),
                 asking("history", "[DB]", 1),
                 asking("clients", "[--sort=KEY] [--limit=N] [--json]", 0, "sort", "limit", "json"),
                 asking("promote", "[--force] [DB]", 1, "force"),
@@ -86,6 +88,21 @@ final class ServerCommands {
         return call(server(), method, arguments);
     }
 
+    /** Without a target, takes the only instance that serves a database. */
+    void chooseByDatabase(String database) {
+        timeout.start();
+        List<String> serving = servers().size() == 1 ? List.of() : servers().stream().filter(server -> serves(server, database)).toList();
+        target = serving.size() == 1 ? serving.getFirst() : target;
+    }
+
+    private boolean serves(String server, String database) {
+        try {
+            return answer(server, "ovsdb-server/list-dbs").lines().anyMatch(database::equals);
+        } catch (FatalException stopped) {
+            return false;
+        }
+    }
+
     private Option flag(String name) {
         return Option.flag(name, () -> flags.add("--" + name));
     }
@@ -101,6 +118,29 @@ final class ServerCommands {
         boolean isOverview = name.equals("status") && arguments.isEmpty() && !flags.contains(JSON);
         List<String> servers = isOverview ? servers() : List.of();
         return servers.size() > 1 ? statusOfAll(servers) : ask(server(), "understudy/" + name, words);
+    }
+
+    /** Checks the server that was named, or all of this machine. With {@code --json}, prints one object for each. */
+    private int check() {
+        timeout.start();
+        boolean isJson = flags.contains(JSON);
+        List<String> servers = servers();
+        int worst = 0;
+        for (String server : servers) {
+            String[] wordAndReport = check(server, isJson).split("\n", 2);
+            print((servers.size() > 1 && !isJson ? "instance " + server + "\n" : "") + wordAndReport[1]);
+            worst = Math.max(worst, status(server, wordAndReport[0]));
+        }
+        return worst;
+    }
+
+    private String check(String server, boolean isJson) {
+        try {
+            instances.checkStarted(server);
+        } catch (FatalException stopped) {
+            return new StoppedInstanceCheck(instances.read(server), directories).run(stopped.getMessage()).reply(isJson);
+        }
+        return isJson ? answer(server, "understudy/check", JSON) : answer(server, "understudy/check");
     }
 
     /** The server that was named; else all of this machine, the one that was started by hand before the instances. */

@@ -11,11 +11,15 @@ import dev.understudy.cli.instance.Instances;
 import dev.understudy.cli.instance.ServiceAccount;
 import dev.understudy.net.group.GroupException;
 import dev.understudy.net.group.MemberAddress;
+import dev.understudy.pair.vote.VoteSettings;
+import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.disk.IoErrors;
+import dev.understudy.store.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -71,7 +75,7 @@ final class SetupCommand {
     private int run(List<String> arguments) {
         account = new ServiceAccount(programs);
         name = dialog.ask("What is the instance called", arguments.isEmpty() ? null : arguments.getFirst(), offeredName(), this::readName);
-        ports = new FreePorts(instances);
+        ports = new FreePorts(instances.others(name));
         if (Files.exists(instances.description(name))) {
             renew();
             return 0;
@@ -121,7 +125,7 @@ final class SetupCommand {
             plan.single(name);
         }
         plan.make(account);
-        System.out.println("Start it:  systemctl reset-failed understudy@" + name + "; systemctl start understudy@" + name);
+        System.out.println("Start it:  systemctl start understudy@" + name);
     }
 
     private InitialDatabase plan(Path database) {
@@ -140,7 +144,7 @@ final class SetupCommand {
         if (model == DeploymentModel.WITNESS) {
             lines.add(Instance.WITNESS);
             readTls(lines);
-            lines.addAll(group(steps));
+            lines.addAll(group(steps, ""));
             write(lines);
             steps.print();
             return;
@@ -170,7 +174,7 @@ final class SetupCommand {
             }
             case PAIR -> lines.addAll(pair(scheme, port, steps));
             case GROUP -> {
-                lines.addAll(group(steps));
+                lines.addAll(group(steps, "--vote-directory="));
                 lines.addAll(List.of("--sync-from=group", "--failover=vote"));
             }
             case CLUSTER -> {
@@ -214,6 +218,7 @@ final class SetupCommand {
         files.put("private-key", tls.privateKey());
         files.put("certificate", tls.certificate());
         files.put("ca-cert", tls.caCert());
+        files.put("crl", tls.crl());
         files.values().removeIf(Objects::isNull);
         return files;
     }
@@ -223,7 +228,7 @@ final class SetupCommand {
         Map<String, String> files = tlsFiles();
         if (files.isEmpty()) {
             return "tcp";
-        } else if (files.size() < 3) {
+        } else if (!files.keySet().containsAll(List.of("private-key", "certificate", "ca-cert"))) {
             throw new FatalException("TLS takes all three of --private-key, --certificate and --ca-cert");
         }
         files.forEach((option, file) -> lines.add("--" + option + "=" + readable(file)));
@@ -272,7 +277,8 @@ final class SetupCommand {
         return text.equals("yes");
     }
 
-    private List<String> group(NextSteps steps) {
+    /** @param votesPrefix what precedes the directory of the votes in the instance file */
+    private List<String> group(NextSteps steps, String votesPrefix) {
         List<MemberAddress> members = dialog.ask("All members, this one too, such as a=HOST-A:7800,b=HOST-B:7800,w=HOST-W:7800", given.get("group"), "",
                 SetupCommand::readGroup);
         List<String> names = members.stream().map(MemberAddress::name).toList();
@@ -290,7 +296,15 @@ final class SetupCommand {
                 this::readSecret);
         String group = String.join(",", members.stream().map(MemberAddress::toString).toList());
         steps.group(group, secret);
-        return List.of("--server-name=" + own, "--group=" + group, "--group-secret=" + secret);
+        List<String> lines = new ArrayList<>(List.of("--server-name=" + own, "--group=" + group, "--group-secret=" + secret));
+        int port = members.get(names.indexOf(own)).port();
+        ports.check(port);
+        ports.check(port + VoteSettings.PORT_OFFSET);
+        // The other instance may not have marked its directory yet.
+        if (instances.others(name).stream().anyMatch(other -> other.member().filter(member -> member.name().equals(own)).isPresent())) {
+            lines.add(votesPrefix + directories.instancesData().resolve(own + "@" + port + ".vote"));
+        }
+        return lines;
     }
 
     private static List<MemberAddress> readGroup(String text) {
@@ -318,10 +332,11 @@ final class SetupCommand {
         Path file = instances.description(name);
         Path next = file.resolveSibling(file.getFileName() + ".new");
         try {
-            Files.write(next, lines);
+            Files.write(next, lines, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
             // The server, which runs as its own user, reads it.
             Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rw-r--r--"));
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            new LocalDisk().syncDirectory(FilePaths.directory(file));
         } catch (IOException e) {
             throw new FatalException(file + ": cannot be written: " + IoErrors.reason(e));
         }

@@ -8,8 +8,13 @@ import dev.understudy.cli.Terminal;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.serve.timeline.Request;
+import dev.understudy.serve.timeline.TimeText;
 import dev.understudy.serve.timeline.Timeline;
+import dev.understudy.serve.verify.Check;
+import dev.understudy.store.archive.Archive;
+import dev.understudy.store.archive.ArchiveBackup;
 import dev.understudy.store.archive.ArchiveException;
+import dev.understudy.store.archive.ArchiveReplay;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -20,15 +25,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
-/** The commands log, show, diff, undo, restore and verify. A server carries them out, unless they need only an archive. */
+/** The commands log, show, diff, undo, restore, backup and verify. A server carries them out, unless they need only an archive. */
 final class TimelineCommands {
-    private static final List<String> VALUES = List.of("since", "until", "table", "client", "to", "db", "archive", "output");
+    private static final List<String> VALUES = List.of("since", "until", "table", "client", "to", "db", "archive", "output", "row", "exclude", "plan");
     private static final int PROGRESS_PERIOD_MS = 700;
     private static final int STANDARD_ERROR = 2;
     private static final String CLEAR_LINE = "\r\033[K";
@@ -38,7 +45,10 @@ final class TimelineCommands {
     private final BufferedReader in;
     private final PrintStream out;
     private final Map<String, String> given = new LinkedHashMap<>();
+    /** The options for the server, in their order. */
+    private final List<String> passed = new ArrayList<>();
     private boolean isConfirmed;
+    private boolean prunes;
 
     TimelineCommands(String program, ServerCommands servers, BufferedReader in, PrintStream out) {
         this.program = program;
@@ -48,8 +58,16 @@ final class TimelineCommands {
     }
 
     List<Option> options() {
-        return Stream.concat(VALUES.stream().map(name -> Option.required(name, value -> given.put(name, value))),
-                Stream.of(Option.flag("yes", () -> isConfirmed = true))).map(Option::yielding).toList();
+        return Stream.concat(VALUES.stream().map(name -> Option.required(name, value -> give(name, value))),
+                Stream.of(Option.flag("yes", () -> isConfirmed = true), Option.flag("keep-later", () -> passed.add("--keep-later")),
+                        Option.flag("prune", () -> prunes = true))).map(Option::yielding).toList();
+    }
+
+    private void give(String name, String value) {
+        given.put(name, value);
+        if (!name.equals("archive") && !name.equals("output")) {
+            passed.add("--" + name + "=" + value);
+        }
     }
 
     List<Subcommand> tasks() {
@@ -64,7 +82,10 @@ final class TimelineCommands {
             });
             tasks.add(new Subcommand(new Command(kind.word(), kind.usage(), 0, Command.ANY, words -> refusable(() -> run(kind, words))), options));
         }
-        tasks.add(new Subcommand(new Command("verify", "[--json] [DB]", 0, 1, words -> refusable(() -> verify(words))), List.of("target", "timeout", "json")));
+        tasks.add(new Subcommand(new Command("verify", "[--json] [DB|--archive=DIRECTORY]", 0, 1, words -> refusable(() -> verify(words))),
+                List.of("target", "timeout", "json", "archive")));
+        tasks.add(new Subcommand(new Command("backup", "DIRECTORY [--prune]", 1, 1, words -> refusable(() -> backUp(words.getFirst()))),
+                List.of("target", "timeout", "db", "archive", "prune")));
         return tasks;
     }
 
@@ -72,7 +93,7 @@ final class TimelineCommands {
         try {
             return command.getAsInt();
         } catch (ArchiveException e) {
-            System.err.println(program + ": " + e.getMessage());
+            warn(e.getMessage());
             return ServerCommands.REFUSED;
         } catch (OvsdbException e) {
             throw new FatalException(e.getMessage(), e);
@@ -82,14 +103,14 @@ final class TimelineCommands {
     }
 
     private int run(Request.Kind kind, List<String> operands) {
-        String archive = given.remove("archive");
-        String output = given.remove("output");
+        String archive = given.get("archive");
+        String output = given.get("output");
         List<String> arguments = new ArrayList<>(servers.flags());
         boolean isDryRun = arguments.remove("--dry-run");
         if (isDryRun && (isConfirmed || output != null)) {
             throw new FatalException("--dry-run does not go with " + (isConfirmed ? "--yes" : "--output"));
         }
-        given.forEach((name, value) -> arguments.add("--" + name + "=" + value));
+        arguments.addAll(passed);
         // The confirmed command must mean the same transactions as the one that was shown.
         arguments.addAll(List.of("--zone=" + ZoneId.systemDefault(), "--now=" + System.currentTimeMillis(),
                 "--user=" + Objects.requireNonNullElse(System.getenv("SUDO_USER"), System.getProperty("user.name"))));
@@ -97,7 +118,11 @@ final class TimelineCommands {
         Request request = new Request(kind, arguments);
         if (archive != null || output != null) {
             ProgressBar.enable();
-            Timeline timeline = Timeline.of(Path.of(archive != null ? archive : archiveOfServer(request.option("db"))));
+            Source source = source();
+            if (source.lag != null && request.option("to").equals("now")) {
+                throw new ArchiveException("nothing was written; to restore as far as the archive goes, add --archive=" + source.directory);
+            }
+            Timeline timeline = archive != null ? Timeline.of(source.directory) : Timeline.of(source.directory, source.lag);
             String answer = output == null ? timeline.answer(request) : timeline.restore(request, Path.of(output));
             ProgressBar.end();
             out.print(answer);
@@ -106,14 +131,27 @@ final class TimelineCommands {
         return kind.writes() && !isDryRun ? change(kind, arguments) : print(ask(kind.word(), arguments));
     }
 
-    private String archiveOfServer(String database) {
-        List<String> lines = ask("archive", database == null ? List.of() : List.of(database)).lines().toList();
-        lines.stream().skip(1).forEach(lag -> System.err.println(program + ": " + lag));
-        return lines.getFirst();
+    /** @param lag why its server says that it is not up to date; or null */
+    private record Source(Path directory, String lag) {}
+
+    private Source source() {
+        if (given.containsKey("archive")) {
+            Path directory = Path.of(given.get("archive"));
+            Optional.ofNullable(given.get("db")).ifPresent(name -> Timeline.of(directory).requireDatabase(name));
+            return new Source(directory, null);
+        }
+        List<String> lines = ask("archive", Stream.ofNullable(given.get("db")).toList()).lines().toList();
+        lines.stream().skip(1).forEach(this::warn);
+        return new Source(Path.of(lines.getFirst()), lines.size() > 1 ? lines.get(1) : null);
+    }
+
+    private void warn(String text) {
+        System.err.println(program + ": " + text);
     }
 
     private int change(Request.Kind kind, List<String> arguments) {
-        if (!isConfirmed) {
+        List<String> confirmed = Stream.concat(arguments.stream(), Stream.of("--yes")).toList();
+        while (!isConfirmed) {
             String plan = ask(kind.word(), arguments);
             print(plan);
             if (plan.endsWith("-- " + Timeline.NOTHING_TO_CHANGE + "\n")) {
@@ -121,9 +159,55 @@ final class TimelineCommands {
             } else if (arguments.contains("--json") || !confirms()) {
                 throw new FatalException("nothing was changed; answer yes, or add --yes");
             }
+            // A server of an earlier release prints no fingerprint.
+            Stream<String> fingerprint = plan.lines().filter(line -> line.startsWith("-- " + Timeline.CONFIRMATION))
+                    .map(line -> line.substring(line.lastIndexOf(' ') + 1));
+            try {
+                return print(ask(kind.word(), Stream.concat(confirmed.stream(), fingerprint).toList()).lines().toList().getLast() + "\n");
+            } catch (ArchiveException e) {
+                if (!e.getMessage().equals(Timeline.PLAN_CHANGED)) {
+                    throw e;
+                }
+                warn("clients have changed the database, so here is the new plan; if that repeats, stop them, or use --row or --keep-later");
+            }
         }
-        String answer = ask(kind.word(), Stream.concat(Stream.of("--yes"), arguments.stream()).toList());
-        return print(isConfirmed ? answer : answer.lines().toList().getLast() + "\n");
+        return print(ask(kind.word(), confirmed));
+    }
+
+    private int backUp(String directory) {
+        if (directory.isEmpty()) {
+            throw new FatalException("backup: the directory is missing");
+        }
+        Source source = source();
+        ArchiveBackup.Result result = ArchiveBackup.run(source.directory, Path.of(directory), prunes);
+        result.faults().stream().distinct().forEach(fault -> warn("the backup is incomplete: " + fault));
+        Optional.ofNullable(result.setAside()).ifPresent(earlier -> warn("the archive no longer reaches back to the last backup, which is now in " + earlier));
+        if (!result.faults().isEmpty()) {
+            return ServerCommands.FAILED;
+        }
+        print("copied " + result.copiedBytes() + " bytes; " + directory + " holds " + describeEnd(Path.of(directory)) + "\n");
+        return source.lag == null ? 0 : ServerCommands.DEGRADED;
+    }
+
+    private static String describeEnd(Path archive) {
+        return Timeline.of(archive).describeEnd(new TimeText(ZoneId.systemDefault(), System.currentTimeMillis()));
+    }
+
+    private static List<Check> verifyArchive(Path directory) {
+        List<String> faults = new ArrayList<>();
+        ProgressBar.enable();
+        try {
+            Archive archive = Archive.open(directory);
+            faults.addAll(archive.check().values());
+            if (faults.isEmpty()) {
+                return List.of(new Check("archive", Check.Outcome.SAME, "restores " + ArchiveReplay.run(archive) + " rows: " + describeEnd(directory)));
+            }
+        } catch (ArchiveException e) {
+            faults.add(e.getMessage());
+        } finally {
+            ProgressBar.end();
+        }
+        return faults.stream().map(fault -> new Check("archive", Check.Outcome.DIFFERENT, "is not whole: " + fault)).toList();
     }
 
     private boolean confirms() {
@@ -140,7 +224,12 @@ final class TimelineCommands {
     }
 
     private int verify(List<String> operands) {
-        String answer = ask("verify", Stream.concat(servers.flags().stream(), operands.stream()).toList());
+        String archive = given.get("archive");
+        if (archive != null && !operands.isEmpty()) {
+            throw new FatalException("verify takes a database or --archive, but not both");
+        }
+        String answer = archive == null ? ask("verify", Stream.concat(servers.flags().stream(), operands.stream()).toList())
+                : Check.report(new TreeMap<>(Map.of(archive, verifyArchive(Path.of(archive)))), servers.flags().contains("--json"));
         print(answer);
         String result = answer.substring(answer.lastIndexOf("result"));
         return result.contains("different") ? ServerCommands.FAILED : result.contains("unknown") ? ServerCommands.DEGRADED : 0;
@@ -154,6 +243,7 @@ final class TimelineCommands {
 
     /** Shows the server's progress while it waits, if a person watches. */
     private String ask(String command, List<String> arguments) {
+        Optional.ofNullable(given.get("db")).ifPresent(servers::chooseByDatabase);
         CompletableFuture<JsonRpcMessage> answer = CompletableFuture.supplyAsync(() -> servers.call("understudy/" + command, arguments),
                 task -> Thread.ofPlatform().daemon().start(task));
         try {

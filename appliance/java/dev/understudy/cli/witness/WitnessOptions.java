@@ -3,6 +3,7 @@ package dev.understudy.cli.witness;
 import dev.understudy.cli.DaemonOptions;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.HttpOptions;
 import dev.understudy.cli.LocalManuals;
 import dev.understudy.cli.LogOptions;
 import dev.understudy.cli.Option;
@@ -28,6 +29,7 @@ final class WitnessOptions {
     private final LogOptions logging;
     private final DaemonOptions daemon;
     private final TlsOptions tls = new TlsOptions();
+    private final HttpOptions http = new HttpOptions();
     private String name;
     private String members;
     private String secret;
@@ -52,6 +54,7 @@ final class WitnessOptions {
                 Option.flag("no-self-repair", () -> repairsItself = false).yielding()));
         options.addAll(daemon.options());
         options.addAll(logging.options());
+        options.addAll(http.options());
         tls.options().forEach(option -> options.add(option.yielding()));
         options.add(Option.answer("help", 'h', () -> LocalManuals.of(MANUAL, program, directories)));
         options.add(Option.answer("version", 'V', () -> Version.lines(program)));
@@ -69,10 +72,10 @@ final class WitnessOptions {
         demand("--group-secret", secret, "by which members know each other");
         GroupSettings group = group();
         Electorate electorate = electorate(group);
-        Path directory = operands.isEmpty() ? directories.database().resolve(name + ".vote") : Path.of(operands.getFirst());
+        Path directory = operands.isEmpty() ? null : Path.of(operands.getFirst()).toAbsolutePath();
         Path control = "none".equals(unixctl) ? null
                 : directories.run().resolve(unixctl == null ? program + "." + ProcessHandle.current().pid() + ".ctl" : unixctl).toAbsolutePath();
-        return new WitnessSettings(group, electorate, directory.toAbsolutePath(), daemon, control, repairsItself, tls.settings());
+        return new WitnessSettings(group, electorate, directory, daemon, control, repairsItself, tls.settings(), http.settings(tls, daemon::lasting));
     }
 
     private static void demand(String option, String value, String what) {

@@ -1,17 +1,26 @@
 package dev.understudy.cli.witness;
 
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.net.group.DatabaseReport;
 import dev.understudy.net.group.GroupView;
 import dev.understudy.net.group.Health;
 import dev.understudy.net.group.Member;
 import dev.understudy.net.group.Presence;
 import dev.understudy.pair.vote.VoteStatus;
+import dev.understudy.pair.vote.Voter;
+import dev.understudy.serve.configuration.CommitPolicies;
+import dev.understudy.serve.configuration.FailoverMode;
+import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.health.HealthJudgement;
+import dev.understudy.serve.health.Resilience;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.server.control.CommandException;
 import dev.understudy.server.control.CommandReply;
 import dev.understudy.server.control.ReplyOptions;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,8 +36,10 @@ final class WitnessStatus {
 
     private final GroupView group;
     private final Supplier<VoteStatus> votes;
+    private final Supplier<List<Finding>> readiness;
 
-    WitnessStatus(GroupView group, Supplier<VoteStatus> votes) {
+    WitnessStatus(GroupView group, Supplier<VoteStatus> votes, Supplier<List<Finding>> readiness) {
+        this.readiness = readiness;
         this.group = group;
         this.votes = votes;
     }
@@ -40,21 +51,44 @@ final class WitnessStatus {
             }
         }
         VoteStatus vote = votes.get();
-        byte[] json = json(vote);
+        HealthJudgement judgement = judgement(vote);
+        byte[] json = json(vote, judgement);
         if (arguments.isEmpty()) {
-            return new CommandReply(text(vote), json, () -> { });
+            return new CommandReply(text(vote, judgement), json, () -> { });
         }
-        String report = arguments.contains(JSON) ? new String(json, StandardCharsets.UTF_8) : text(vote);
-        return CommandReply.text(arguments.contains(CHECK) ? health(vote).word() + "\n" + report : report);
+        String report = arguments.contains(JSON) ? new String(json, StandardCharsets.UTF_8) : text(vote, judgement);
+        return CommandReply.text(arguments.contains(CHECK) ? judgement.health().word() + "\n" + report : report);
+    }
+
+    HealthJudgement judgement() {
+        return judgement(votes.get());
     }
 
     /** How well this witness does the one thing that it is for. When a voter is missing, the next that goes may leave too few. */
-    private Health health(VoteStatus vote) {
-        return switch (vote.state()) {
-            case LEADING, VOTING -> missing(vote).isEmpty() && vote.trouble() == null ? Health.GOOD : Health.DEGRADED;
-            case JOINING -> Health.DEGRADED;
-            case SEEKING, FAILED, ASKING -> Health.BROKEN;
-        };
+    private HealthJudgement judgement(VoteStatus vote) {
+        List<Finding> findings = new ArrayList<>();
+        boolean isVoting = vote.state() == VoteStatus.State.LEADING || vote.state() == VoteStatus.State.VOTING;
+        if (!isVoting) {
+            findings.add(new Finding("role", vote.state() == VoteStatus.State.JOINING ? Health.DEGRADED : Health.BROKEN, "vote " + words(vote), ""));
+        }
+        if (!missing(vote).isEmpty()) {
+            findings.add(new Finding("voters", Health.DEGRADED, "no word from " + String.join(", ", missing(vote)), ""));
+        }
+        if (vote.trouble() != null) {
+            findings.add(new Finding("voter", Health.DEGRADED, vote.trouble().reason(), vote.trouble().remedy()));
+        }
+        findings.addAll(readiness.get());
+        return HealthJudgement.of(isVoting, findings, resilience(vote));
+    }
+
+    /** That of the weakest database, by the servers' reports. */
+    private Resilience resilience(VoteStatus vote) {
+        return group.members().stream().filter(member -> member.presence() == Presence.PRESENT).flatMap(member -> member.publication().databases().stream()
+                .filter(report -> report.role() != DatabaseReport.Role.REPLICA).map(report -> report.health() != Health.GOOD
+                        ? new Resilience(false, report.database() + " is " + report.health().word() + " on " + member.name() + ": " + report.state())
+                        : Resilience.ofPair(FailoverMode.VOTE, CommitPolicies.parse(report.policy(), null),
+                                vote.registers().getOrDefault(report.database(), Register.NONE), vote.voters().stream().map(Voter::name).toList())))
+                .min(Comparator.comparing(Resilience::isReady)).orElse(Resilience.NONE);
     }
 
     private List<String> missing(VoteStatus vote) {
@@ -62,14 +96,15 @@ final class WitnessStatus {
                 .map(Member::name).toList();
     }
 
-    private String text(VoteStatus vote) {
+    private String text(VoteStatus vote, HealthJudgement judgement) {
         StringBuilder out = new StringBuilder();
         out.append("witness: ").append(group.self()).append('\n');
         out.append("vote: ").append(words(vote)).append('\n');
-        out.append("health: ").append(health(vote).word());
+        out.append("health: ").append(judgement.health().word());
         out.append(missing(vote).isEmpty() ? "" : ", without the vote of " + String.join(", ", missing(vote)));
         out.append(vote.trouble() == null ? "" : ": " + vote.trouble().reason() + "; " + vote.trouble().remedy()).append('\n');
-        out.append("members:\n");
+        readiness.get().forEach(finding -> out.append(finding.lines()));
+        out.append(judgement.resilience().line()).append("members:\n");
         for (Member member : group.members()) {
             row(out, member.name(), presence(member) + (votes(vote, member) ? ", votes" : ""));
         }
@@ -108,9 +143,9 @@ final class WitnessStatus {
         return register.inSync().stream().map(ServerId::name).collect(Collectors.joining(" "));
     }
 
-    private byte[] json(VoteStatus vote) {
+    private byte[] json(VoteStatus vote, HealthJudgement judgement) {
         JsonWriter out = new JsonWriter().beginObject();
-        out.name("name").value(group.self()).name("role").value("witness").name("health").value(health(vote).word());
+        out.name("name").value(group.self()).name("role").value("witness").name("health").value(judgement.health().word());
         out.name("vote").value(vote.state().name().toLowerCase(Locale.ROOT)).name("leader").value(vote.leader() == null ? "" : vote.leader());
         out.name("term").value(vote.term());
         out.name("members").beginObject();
@@ -126,6 +161,8 @@ final class WitnessStatus {
             register.inSync().forEach(server -> out.value(server.name()));
             out.endArray().endObject();
         }
-        return out.endObject().endObject().toByteArray();
+        Finding.write(out.endObject(), judgement.findings());
+        judgement.resilience().write(out);
+        return out.endObject().toByteArray();
     }
 }

@@ -405,6 +405,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
                 yield CompletableFuture.completedFuture(ClusterMessage.YES);
             }
             case VERIFY -> served().answerVerification(ClusterMessage.raw(reader));
+            case PROFILE -> CompletableFuture.completedFuture(means.profile().apply(self.database()).encode().getBytes(StandardCharsets.UTF_8));
             case STANDING -> membership.standing(ClusterMessage.words(reader));
             case JOIN, REMOVE, LISTEN, MOVE -> membership.asked(message, reader, text);
             case null -> CompletableFuture.completedFuture(ClusterMessage.NO);

@@ -73,7 +73,8 @@ final class ClusterLocks {
 
     /** Another member, as the leader sees it. */
     private final class Other {
-        private final String server;
+        /** Its id, which changes if it repairs itself. */
+        private volatile String server;
         private final Map<Long, Remote> clients = new ConcurrentHashMap<>();
         private long lastReport;
         private long heardAtMs;
@@ -287,6 +288,7 @@ final class ClusterLocks {
             return ClusterMessage.NO;
         }
         other.lastReport = number;
+        other.server = server;
         other.heardAtMs = cluster.nowMs();
         enter(other, report);
         other.lastRequest = ClusterMessage.extra(report.text(), LAST_REQUEST, other.clients.keySet().stream().reduce(other.lastRequest, Math::max));

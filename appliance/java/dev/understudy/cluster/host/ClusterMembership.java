@@ -239,8 +239,7 @@ final class ClusterMembership implements AutoCloseable {
 
     private MemberSettings settings(UuidAtom cluster) {
         String address = self.address();
-        Credentials credentials = address.startsWith("unix:") ? null
-                : address.startsWith("ssl:") && means.secret() == null ? means.credentials().apply(file.keys()) : means.secret();
+        Credentials credentials = means.secret() == null ? means.credentials().apply(file.keys()) : means.secret();
         return new MemberSettings(LogKind.DATABASE, cluster, self.id(), address, means.runDirectory(), FilePaths.directory(file.path()), file, hasJoined,
                 isAlone() ? Map.of(self.id(), address) : Map.of(), file.electionTimerMs(), credentials, means.network());
     }

@@ -28,6 +28,9 @@ enum ClusterMessage {
     HOLDERS("holders"),
     /** Another member compares its contents with those here. Earlier releases answer {@link #NO}. */
     VERIFY("verify"),
+
+    /** Another member probes this one, and gets its profile. Earlier releases answer {@link #NO}. */
+    PROFILE("profile"),
     /** A server wants to be a member; answered by {@link #YES} when that is under way, or by why it cannot be. */
     JOIN("join"),
     /** A member is to be removed; answered as {@link #JOIN}. */

@@ -2,6 +2,7 @@ package dev.understudy.cluster.host;
 
 import dev.understudy.net.rpc.Credentials;
 import dev.understudy.net.rpc.Network;
+import dev.understudy.serve.readiness.Profile;
 import dev.understudy.serve.transact.Execution;
 import dev.understudy.store.disk.Disk;
 import dev.understudy.store.disk.FileLocks;
@@ -22,8 +23,9 @@ import java.util.function.Function;
  * @param background where something may wait for other members or for the disk
  * @param onCompacted called after each compaction, on any thread
  * @param onLeft told the name of a database whose cluster this server is no member of any more
+ * @param profile what this server tells the members that probe it, given the name of their database
  */
 public record ClusterResources(FileLocks locks, Path runDirectory, Function<String, Execution.Means> execution,
         Function<Path, Credentials> credentials, Credentials secret, boolean repairsItself, boolean namesClients, Executor background,
         Runnable onCompacted, Consumer<String> onLeft,
-        Network network, Disk disk) {}
+        Network network, Disk disk, Function<String, Profile> profile) {}

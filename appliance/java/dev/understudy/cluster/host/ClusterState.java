@@ -1,5 +1,6 @@
 package dev.understudy.cluster.host;
 
+import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberStatus;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.role.DatabaseStatus;
@@ -24,6 +25,11 @@ import java.util.List;
  */
 public record ClusterState(String name, UuidAtom clusterId, UuidAtom serverId, String address, MemberCondition condition, List<String> remotes, String obstacle,
         long electionTimerMs, long nextElectionTimerMs, int disconnections, MemberStatus member, Path path, long sizeBytes) {
+    /** The short names of the members that vote. */
+    public List<String> voters() {
+        return member.members().stream().filter(MemberStatus.Peer::votes).map(peer -> Member.shortName(peer.id())).toList();
+    }
+
     /** The same in the words in which all databases are told of that other servers have, too. */
     public DatabaseStatus overview() {
         return ClusterOverview.of(this);

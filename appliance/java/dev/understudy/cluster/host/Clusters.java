@@ -6,6 +6,7 @@ import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberStatus;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.role.RoleChange;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.DatabaseOwner;
@@ -120,6 +121,10 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
     public Path file(String name) {
         ClusterHost host = hosts.get(name);
         return host == null ? null : host.path();
+    }
+
+    public List<Probe> probes() {
+        return hosts.values().stream().flatMap(host -> MemberProbes.of(host).stream()).toList();
     }
 
     public Copies copies(String name) {

@@ -50,7 +50,8 @@ final class IncomingTransactions {
 
     /** One start of one member. */
     private static final class Origin {
-        private final String member;
+        /** Its id, which changes if it repairs itself. */
+        private volatile String member;
         private final boolean repeats;
         private final Map<Long, PendingTransaction> open = new HashMap<>();
         private final Map<Long, Lane> lanes = new HashMap<>();
@@ -202,11 +203,12 @@ final class IncomingTransactions {
             origins.values().stream().filter(earlier -> earlier.member.equals(batch.from())).forEach(this::cancelAll);
             origins.put(batch.origin(), new Origin(batch.from(), ClusterMessage.extra(message.text(), ForwardedBatch.REPEATS, 0) != 0));
         }
-        takeAll(origins.get(batch.origin()), batch.origin(), batch.transactions());
+        takeAll(origins.get(batch.origin()), batch);
         return true;
     }
 
-    private void takeAll(Origin origin, String name, JsonReader all) {
+    private void takeAll(Origin origin, ForwardedBatch batch) {
+        JsonReader all = batch.transactions();
         all.beginArray();
         while (all.nextElement()) {
             all.beginArray();
@@ -225,7 +227,8 @@ final class IncomingTransactions {
             all.nextElement();
             if (serial > origin.last) {
                 origin.last = serial;
-                submit(origin, name, identity, request, startNs);
+                origin.member = batch.from();
+                submit(origin, batch.origin(), identity, request, startNs);
             }
         }
     }

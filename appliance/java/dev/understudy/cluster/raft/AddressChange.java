@@ -58,12 +58,16 @@ public final class AddressChange {
         ClusterHeader header = member.header();
         SortedMap<UuidAtom, String> servers = new TreeMap<>(((ClusterHeader.Member) header.origin()).servers());
         servers.put(header.serverId(), header.localAddress());
+        Map<UuidAtom, String> before = Map.copyOf(servers);
         servers.putAll(addresses);
         String own = servers.get(header.serverId());
+        // A list that an earlier release has written names no methods, so a member assumes its own for all the others.
+        boolean keepsMethods = before.keySet().stream().allMatch(id -> new Address(before.get(id)).method().equals(new Address(servers.get(id)).method()));
         Set<String> targets = new HashSet<>();
         for (String address : servers.values()) {
-            if (!address.startsWith(own.substring(0, own.indexOf(':')))) {
-                throw new OvsdbException(ErrorTag.OVSDB_ERROR, own + " and " + address + " differ in their method, but all members must use the same one");
+            if (!keepsMethods && !address.startsWith(new Address(own).method())) {
+                throw new OvsdbException(ErrorTag.OVSDB_ERROR, own + " and " + address + " differ in their method; change it for all members "
+                        + "at once, or let one member leave and join again");
             } else if (!targets.add(new Address(address).target())) {
                 throw new OvsdbException(ErrorTag.OVSDB_ERROR, "two members would have the address " + address);
             }
@@ -118,7 +122,7 @@ public final class AddressChange {
         RaftConfigurationProto.Builder members = entry.getConfigurationEntry().toBuilder();
         Stream.of(members.getPeersBuilderList(), members.getListenersBuilderList(), members.getOldPeersBuilderList(), members.getOldListenersBuilderList())
                 .flatMap(List::stream).forEach(peer -> Optional.ofNullable(addresses.get(UuidAtom.parse(peer.getId().toStringUtf8())))
-                        .ifPresent(address -> peer.setAddress(new Address(address).target())));
+                        .ifPresent(address -> MemberSet.setAddress(peer, new Address(address))));
         return entry.toBuilder().setConfigurationEntry(members).build();
     }
 }

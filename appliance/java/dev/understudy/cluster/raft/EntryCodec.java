@@ -51,7 +51,7 @@ final class EntryCodec {
         RaftConfigurationProto members = entry.getConfigurationEntry();
         SortedMap<UuidAtom, String> servers = new TreeMap<>();
         Stream.of(members.getPeersList(), members.getListenersList(), members.getOldPeersList(), members.getOldListenersList()).flatMap(List::stream)
-                .forEach(peer -> servers.put(UuidAtom.parse(peer.getId().toStringUtf8()), own.sibling(peer.getAddress())));
+                .forEach(peer -> servers.put(UuidAtom.parse(peer.getId().toStringUtf8()), MemberSet.addressOf(peer, own)));
         return servers;
     }
 

@@ -20,7 +20,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
  * skip. A later release may append to it.
  *
  * @param sender the sender's id; empty for a server that does not act as a member
- * @param address where the sender listens, as the log writes it
+ * @param address where the sender listens
  * @param run differs with each start of the sender
  * @param ticket what the recipient's {@link MessageGate} has given that run
  */

@@ -1,6 +1,5 @@
 package dev.understudy.cluster.raft;
 
-import dev.understudy.base.vlog.WarmUpThreads;
 import dev.understudy.net.rpc.Call;
 import dev.understudy.net.socket.OwnFiles;
 import java.io.IOException;
@@ -59,14 +58,9 @@ public enum FailureTest {
         }
     }
 
-    /** None is meant for an {@link ElectionWarmUp}. */
-    private static FailureTest engaged() {
-        return engaged == CLEAR || WarmUpThreads.isHere() ? CLEAR : engaged;
-    }
-
     /** This is when it happens, if it is engaged. A crash does not return. */
     public void strike() {
-        if (engaged() != this) {
+        if (engaged != this) {
             return;
         }
         LOG.info("failure test: {}", this);
@@ -85,7 +79,7 @@ public enum FailureTest {
 
     /** Before a member says something to another one. */
     static void speaks(Call call) throws IOException {
-        FailureTest test = engaged();
+        FailureTest test = engaged;
         boolean isElection = call == Call.VOTE || call == Call.ELECTION;
         if (test == STOP_RAFT_RPC || isElection && (test == DONT_SEND_VOTE_REQUEST || test == DELAY_ELECTION && isEarly())) {
             hold(test, call);
@@ -97,7 +91,7 @@ public enum FailureTest {
         if (call == Call.SNAPSHOT) {
             CRASH_BEFORE_SENDING_INSTALL_SNAPSHOT_REPLY.strike();
         }
-        if (engaged() == STOP_RAFT_RPC && call != Call.MESSAGE && call != Call.CLUSTER) {
+        if (engaged == STOP_RAFT_RPC && call != Call.MESSAGE && call != Call.CLUSTER) {
             hold(STOP_RAFT_RPC, call);
         }
     }

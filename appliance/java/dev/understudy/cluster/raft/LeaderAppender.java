@@ -11,6 +11,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -33,6 +34,8 @@ import org.slf4j.LoggerFactory;
  * Sends the leader's log to one member, one message at a time, on a thread of its own. What the messages say, and what their answers commit, Ratis decides.
  */
 final class LeaderAppender extends LogAppenderBase {
+    private static final int HEARTBEATS_PER_TIMER = 5;
+
     /** How long the leader says nothing, however long the election timer is: a member that comes back waits for a word. */
     private static final int SILENCE_LIMIT_MS = 1_000;
     /** For how long the news of a commit waits for the next entry, which would carry it for nothing. */
@@ -52,6 +55,8 @@ final class LeaderAppender extends LogAppenderBase {
     private static final Logger RAFT_LOG = LoggerFactory.getLogger("raft");
 
     private final RatisTransport transport;
+    /** Not the timeouts of Ratis, which grow during a transfer. */
+    private final LongSupplier electionTimerMs;
     private final RatisLeader leader;
     private final MemberLog log;
     private final CatchUps catchUps;
@@ -76,6 +81,7 @@ final class LeaderAppender extends LogAppenderBase {
 
     LeaderAppender(RaftServer.Division division, LeaderState state, FollowerInfo follower, Member member) {
         super(division, state, follower);
+        this.electionTimerMs = member::electionTimerMs;
         this.transport = member.transport();
         this.leader = member.asLeader();
         this.log = member.log();
@@ -99,7 +105,7 @@ final class LeaderAppender extends LogAppenderBase {
 
     @Override
     public long getHeartbeatWaitTimeMs() {
-        return Math.min(getServer().properties().minRpcTimeoutMs() / 2, SILENCE_LIMIT_MS) - getFollower().getLastRpcSendTime().elapsedTimeMs();
+        return Math.min(electionTimerMs.getAsLong() / HEARTBEATS_PER_TIMER, SILENCE_LIMIT_MS) - getFollower().getLastRpcSendTime().elapsedTimeMs();
     }
 
     /** Ratis' own signal is lost when it comes just before the wait. */

@@ -229,7 +229,7 @@ public final class Member implements AutoCloseable {
         return obstacles;
     }
 
-    MemberSettings settings() {
+    public MemberSettings settings() {
         return settings;
     }
 
@@ -413,7 +413,7 @@ public final class Member implements AutoCloseable {
 
     /** Calls another member at an address that the list does not have yet, for as long as that works. */
     public void tryAddress(String member, String address) {
-        transport.moved(member, new Address(address).target());
+        transport.moved(member, address);
     }
 
     /** Clients of another member wait for what is committed next, so it is to hear of that at once. */
@@ -513,8 +513,15 @@ public final class Member implements AutoCloseable {
     public void transfer(String next, long limitMs) throws IOException {
         hurryAll();
         LockSupport.parkNanos(CATCH_UP_NS);
-        RaftClientReply reply = proposer.handingOver(() -> server.transferLeadership(
-                new TransferLeadershipRequest(client, self, group, calls.incrementAndGet(), RaftPeerId.valueOf(next), limitMs)));
+        // The successor is silent while it syncs its vote and its first entry. If this member stood for election meanwhile, its faster disk would always win.
+        applyTimer(limitMs);
+        RaftClientReply reply;
+        try {
+            reply = proposer.handingOver(() -> server.transferLeadership(
+                    new TransferLeadershipRequest(client, self, group, calls.incrementAndGet(), RaftPeerId.valueOf(next), limitMs)));
+        } finally {
+            applyTimer(0);
+        }
         if (!reply.isSuccess()) {
             throw new IOException(reply.getException() == null ? "refused" : reply.getException().getMessage(), reply.getException());
         }

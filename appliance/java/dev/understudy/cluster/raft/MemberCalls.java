@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 
 /** Sends the requests of one run of a server, each in its {@link Envelope}. Thread-safe; a call blocks until it is answered or has timed out. */
@@ -17,25 +18,25 @@ final class MemberCalls implements AutoCloseable {
     /** The second attempt has the ticket, unless the recipient has restarted in between. */
     private static final int LIMIT_ATTEMPTS = 3;
 
+    /** A server that refuses every call must not cost a TLS handshake for each. */
+    private static final long RECONNECT_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final MemberSettings settings;
     private final String sender;
-    private final String ownTarget;
     private final long run = new RandomUuids().nextLow();
     private final Map<String, Network.Peer> peers = new ConcurrentHashMap<>();
     private final Map<String, Long> tickets = new ConcurrentHashMap<>();
+    private final Map<String, Long> reconnectedNs = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
     /** @param isMember whether the recipients are to drop the requests of this server's earlier runs from now on */
     MemberCalls(MemberSettings settings, boolean isMember) {
         this.settings = settings;
         this.sender = isMember ? settings.self() : "";
-        this.ownTarget = new Address(settings.address()).target();
     }
 
-    /** @param target an address as the log writes it */
     Network.Peer peer(String target) {
-        Network.Peer peer = peers.computeIfAbsent(target, _ -> settings.network().peer(new Address(new Address(settings.address()).sibling(target)),
-                settings.runDirectory(), settings.credentials()));
+        Network.Peer peer = peers.computeIfAbsent(target, _ -> settings.peer(new Address(target)));
         if (isClosed) {
             peer.close();
         }
@@ -47,7 +48,8 @@ final class MemberCalls implements AutoCloseable {
         Network.Peer peer = peer(target);
         try {
             for (int attempt = 0; attempt < LIMIT_ATTEMPTS; attempt++) {
-                byte[] answer = peer.call(call, new Envelope(sender, ownTarget, run, tickets.getOrDefault(target, 0L), subject).seal(request), meanwhile);
+                Envelope envelope = new Envelope(sender, settings.address(), run, tickets.getOrDefault(target, 0L), subject);
+                byte[] answer = peer.call(call, envelope.seal(request), meanwhile);
                 OptionalLong ticket = Envelope.ticketIn(answer);
                 if (ticket.isEmpty()) {
                     return answer;
@@ -57,7 +59,10 @@ final class MemberCalls implements AutoCloseable {
             throw new RefusedCallException("another process uses the id of server " + Member.shortName(sender));
         } catch (RefusedCallException e) {
             // The address may have led to another server when the connections were made.
-            peer.closeIdle();
+            long nowNs = System.nanoTime();
+            if (reconnectedNs.merge(target, nowNs, (lastNs, _) -> nowNs - lastNs < RECONNECT_PAUSE_NS ? lastNs : nowNs) == nowNs) {
+                peer.closeIdle();
+            }
             throw e;
         }
     }

@@ -59,7 +59,7 @@ public final class MemberClient implements AutoCloseable {
 
     /** @param id empty for any server at the address */
     private byte[] call(String id, String address, Call call, MessageLite request) throws IOException {
-        return connections.call(new Address(address).target(), call, new Envelope.Subject(id, Envelope.ANY_TERM, null), request, () -> { });
+        return connections.call(address, call, new Envelope.Subject(id, Envelope.ANY_TERM, null), request, () -> { });
     }
 
     private RaftRpcRequestProto.Builder header(String target) {
@@ -72,7 +72,7 @@ public final class MemberClient implements AutoCloseable {
             return cluster("", address, header(address));
         } finally {
             // If it is the wrong cluster, the address may lead to the right one next time.
-            connections.peer(new Address(address).target()).closeIdle();
+            connections.peer(address).closeIdle();
         }
     }
 
@@ -95,7 +95,12 @@ public final class MemberClient implements AutoCloseable {
 
     /** Sends a message to the member of a database's cluster, and returns its answer. */
     public byte[] ask(String address, byte[] message) throws IOException {
-        return MemberMessages.answer(call("", address, Call.MESSAGE, MemberMessages.request(header(address), message)));
+        return ask("", address, message);
+    }
+
+    /** The same for one particular member. Any other server at the address refuses. */
+    public byte[] ask(String id, String address, byte[] message) throws IOException {
+        return MemberMessages.answer(call(id, address, Call.MESSAGE, MemberMessages.request(header(address), message)));
     }
 
     /** Has a voter put a command into the log, if it leads. */
@@ -133,7 +138,7 @@ public final class MemberClient implements AutoCloseable {
                 .addAllPeers(ProtoUtils.toRaftPeerProtos(MemberSet.peers(next.voters()))).build();
         // Each request is a run of its own, so that a late request to remove this voter cannot follow the one that adds it.
         try (MemberCalls run = new MemberCalls(settings, true)) {
-            return RaftClientReplyProto.parseFrom(run.call(new Address(address).target(), Call.CONFIGURATION,
+            return RaftClientReplyProto.parseFrom(run.call(address, Call.CONFIGURATION,
                     new Envelope.Subject(leader.leader, leader.term, null), request, () -> { })).getRpcReply().getSuccess();
         }
     }

@@ -9,7 +9,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.util.ProtoUtils;
 
 /**
  * The members of a cluster, as one entry of its log names them. Both maps hold addresses by id.
@@ -41,7 +43,7 @@ public record MemberSet(SortedMap<String, String> voters, SortedMap<String, Stri
 
     /** Whether a member is listed with an address, in any spelling. */
     public boolean isAt(String id, String address) {
-        return address(id) != null && isSameAddress(address(id), address);
+        return address(id) != null && isSameAddress(address(id), address) && new Address(address(id)).isSsl() == new Address(address).isSsl();
     }
 
     public boolean differsOnlyInAddresses(MemberSet other) {
@@ -76,13 +78,22 @@ public record MemberSet(SortedMap<String, String> voters, SortedMap<String, Stri
 
     private static SortedMap<String, String> addresses(Collection<RaftPeer> peers, Address own) {
         SortedMap<String, String> addresses = new TreeMap<>();
-        peers.forEach(peer -> addresses.put(peer.getId().toString(), own.sibling(peer.getAddress())));
+        peers.forEach(peer -> addresses.put(peer.getId().toString(), addressOf(peer.getRaftPeerProto(), own)));
         return addresses;
     }
 
     /** The form in which Ratis takes members. */
     static List<RaftPeer> peers(Map<String, String> addresses) {
-        return addresses.entrySet().stream()
-                .map(member -> RaftPeer.newBuilder().setId(member.getKey()).setAddress(new Address(member.getValue()).target()).build()).toList();
+        return addresses.entrySet().stream().map(member -> ProtoUtils.toRaftPeer(setAddress(
+                RaftPeer.newBuilder().setId(member.getKey()).build().getRaftPeerProto().toBuilder(), new Address(member.getValue())).build())).toList();
+    }
+
+    /** Members may differ in their method. It goes into a field that no release uses otherwise. */
+    static RaftPeerProto.Builder setAddress(RaftPeerProto.Builder peer, Address address) {
+        return peer.setAddress(address.target()).setDataStreamAddress(address.method());
+    }
+
+    static String addressOf(RaftPeerProto peer, Address own) {
+        return own.sibling(peer.getDataStreamAddress(), peer.getAddress());
     }
 }

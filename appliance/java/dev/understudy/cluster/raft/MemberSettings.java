@@ -50,6 +50,15 @@ public record MemberSettings(LogKind kind, UuidAtom cluster, String self, String
     }
 
     Network.Listener listener(Responder responder) {
-        return network.listener(new Address(address), runDirectory, credentials, responder);
+        return network.listener(new Address(address), runDirectory, credentialsAt(new Address(address)), responder);
+    }
+
+    Network.Peer peer(Address other) {
+        return network.peer(other, runDirectory, credentialsAt(other));
+    }
+
+    /** Null if connections to an address use no TLS. */
+    public Credentials credentialsAt(Address listener) {
+        return credentials == null ? null : credentials.at(listener);
     }
 }

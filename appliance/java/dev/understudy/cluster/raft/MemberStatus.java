@@ -100,7 +100,7 @@ public record MemberStatus(String role, long term, String leader, String vote, l
                 }
                 int place = followers.indexOf(id);
                 long end = info.isLeader() && id.equals(member.settings().self()) ? division.getRaftLog().getNextIndex() : -1;
-                peers.add(new Peer(id, own.sibling(peer.getAddress()), kind == RaftPeerRole.FOLLOWER,
+                peers.add(new Peer(id, MemberSet.addressOf(peer.getRaftPeerProto(), own), kind == RaftPeerRole.FOLLOWER,
                         place < 0 || place >= next.length ? end : next[place], place < 0 || place >= match.length ? Math.max(-1, end - 1) : match[place], -1,
                         silent.getOrDefault(id, -1L), true));
             }

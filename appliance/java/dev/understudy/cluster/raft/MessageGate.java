@@ -2,7 +2,6 @@ package dev.understudy.cluster.raft;
 
 import dev.understudy.cluster.file.LogMark;
 import dev.understudy.data.engine.UuidSource;
-import dev.understudy.net.rpc.Address;
 import dev.understudy.net.rpc.Call;
 import dev.understudy.net.rpc.Responder;
 import dev.understudy.serve.transact.RandomUuids;
@@ -145,7 +144,7 @@ final class MessageGate implements Responder {
         String reason = "the logs of servers " + Member.shortName(member.settings().self()) + " and " + Member.shortName(envelope.sender())
                 + " contradict each other: one of them ran on an old file, or on one that Open vSwitch has rewritten";
         member.obstacles().failed(member.settings().self(), reason);
-        listener.contradictedBy(new Address(member.settings().address()).sibling(envelope.address()));
+        listener.contradictedBy(envelope.address());
         return new IOException(reason);
     }
 

@@ -122,7 +122,7 @@ final class RatisStateMachine extends BaseStateMachine {
     public void notifyConfigurationChanged(long entryTerm, long index, RaftConfigurationProto configuration) {
         SortedMap<String, String> members = new TreeMap<>();
         Stream.concat(configuration.getPeersList().stream(), configuration.getListenersList().stream())
-                .forEach(peer -> members.put(peer.getId().toStringUtf8(), new Address(settings.address()).sibling(peer.getAddress())));
+                .forEach(peer -> members.put(peer.getId().toStringUtf8(), MemberSet.addressOf(peer, new Address(settings.address()))));
         listener.membersChanged(members);
     }
 

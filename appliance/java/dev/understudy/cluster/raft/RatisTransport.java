@@ -115,7 +115,7 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
         Map<String, String> configured = settings.kind() == LogKind.REGISTERS ? settings.founders() : Map.of();
         for (RaftPeer peer : peers) {
             String address = configured.get(peer.getId().toString());
-            String target = address == null ? peer.getAddress() : new Address(address).target();
+            String target = address == null ? MemberSet.addressOf(peer.getRaftPeerProto(), new Address(settings.address())) : address;
             if (!target.equals(listed.put(peer.getId(), target))) {
                 targets.put(peer.getId(), target);
             }

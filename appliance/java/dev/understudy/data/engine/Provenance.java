@@ -13,6 +13,11 @@ public record Provenance(long dateMs, String client, String comment) {
     /** The comment of the change by which a server takes back what it had shown as committed. */
     public static final String ROLLBACK = "took back the transactions that the database no longer has";
 
+    /** Whether the date says when the change took effect. That of a rollback says only when this server learned of it. */
+    public boolean isDated() {
+        return dateMs > 0 && !isRollback();
+    }
+
     public boolean isRollback() {
         return client.isEmpty() && comment.equals(ROLLBACK);
     }

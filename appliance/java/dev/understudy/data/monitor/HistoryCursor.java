@@ -20,7 +20,7 @@ public final class HistoryCursor {
      * @param parent the id before it
      * @param provenance null if it stands for transactions that this server has missed
      */
-    public record Step(UuidAtom parent, UuidAtom id, Provenance provenance, Changes changes) {}
+    public record Step(UuidAtom parent, UuidAtom id, Provenance provenance, Changes changes, long sequence) {}
 
     /**
      * The transactions up to a commit.
@@ -32,6 +32,10 @@ public final class HistoryCursor {
         /** The id after them. */
         public UuidAtom end() {
             return list.isEmpty() ? start : list.getLast().id();
+        }
+
+        public Steps first(int count) {
+            return count == list.size() ? this : new Steps(start, list.subList(0, count), list.get(count).sequence() - 1);
         }
     }
 
@@ -52,7 +56,7 @@ public final class HistoryCursor {
         for (Commit at = first; at.sequence() < upTo.sequence(); at = at.next()) {
             Commit next = at.next();
             if (next.isPersistent()) {
-                steps.add(new Step(at.lastPersistentId(), next.id(), next.provenance(), next.changes()));
+                steps.add(new Step(at.lastPersistentId(), next.id(), next.provenance(), next.changes(), next.sequence()));
             }
         }
         return new Steps(first.lastPersistentId(), steps, upTo.sequence());

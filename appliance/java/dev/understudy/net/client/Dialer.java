@@ -4,7 +4,6 @@ import dev.understudy.base.replay.Tape;
 import dev.understudy.net.socket.MalformedRemoteException;
 import dev.understudy.net.socket.Remote;
 import dev.understudy.net.socket.UnixPath;
-import dev.understudy.net.tls.OpenSslSession;
 import dev.understudy.net.tls.TlsContext;
 import dev.understudy.net.tls.TlsSettings;
 import java.io.IOException;
@@ -65,36 +64,12 @@ public final class Dialer {
     }
 
     private ByteStream portStream(Remote remote, Remote.PortPlace place) throws IOException {
-        ByteStream quick = remote.transport() == Remote.Transport.TLS && OpenSslSession.covers(tls) ? openSslStream(remote, place) : null;
-        if (quick != null) {
-            return quick;
-        }
         TlsContext context = context(remote);
         IOException failure = null;
         for (InetAddress address : InetAddress.getAllByName(place.host())) {
             try {
                 SocketChannel channel = SocketChannel.open(new InetSocketAddress(address, place.port()));
                 return secured(context, remote, channel, place.host());
-            } catch (IOException e) {
-                failure = e;
-            }
-        }
-        throw failure;
-    }
-
-    /**
-     * Null when the JDK has to make the connection. That includes a server whose certificate OpenSSL refuses: the JDK judges certificates for the servers
-     * too, so a client accepts the same ones as they do, and reports the same reasons.
-     */
-    private ByteStream openSslStream(Remote remote, Remote.PortPlace place) throws IOException {
-        IOException failure = null;
-        for (InetAddress address : InetAddress.getAllByName(place.host())) {
-            OpenSslSession session = OpenSslSession.open(tls, place.host());
-            if (session == null) {
-                return null;
-            }
-            try {
-                return OpenSslStream.connect(session, remote.text(), new InetSocketAddress(address, place.port()));
             } catch (IOException e) {
                 failure = e;
             }

@@ -13,10 +13,11 @@ import java.io.IOException;
  * @param incarnation which run of it this is
  * @param isSuspected what it says to a question: whether it cannot reach the member asked about
  * @param refusal why it will have nothing to do with the other, or empty
+ * @param profile its settings and faults, if they were requested; else empty
  */
-record GreetingAnswer(String name, Incarnation incarnation, boolean isSuspected, String refusal) {
+record GreetingAnswer(String name, Incarnation incarnation, boolean isSuspected, String refusal, String profile) {
     /** No answer is longer. */
-    static final int LIMIT_BYTES = 8_192;
+    static final int LIMIT_BYTES = 60_000;
 
     boolean isRefusal() {
         return !refusal.isEmpty();
@@ -30,6 +31,7 @@ record GreetingAnswer(String name, Incarnation incarnation, boolean isSuspected,
             out.writeLong(incarnation.low());
             out.writeBoolean(isSuspected);
             out.writeUTF(refusal);
+            out.writeUTF(profile);
         } catch (IOException impossible) {
             throw new AssertionError(impossible);
         }
@@ -38,6 +40,7 @@ record GreetingAnswer(String name, Incarnation incarnation, boolean isSuspected,
 
     static GreetingAnswer decode(byte[] bytes) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-        return new GreetingAnswer(in.readUTF(), new Incarnation(in.readLong(), in.readLong()), in.readBoolean(), in.readUTF());
+        return new GreetingAnswer(in.readUTF(), new Incarnation(in.readLong(), in.readLong()), in.readBoolean(), in.readUTF(),
+                in.available() > 0 ? in.readUTF() : "");
     }
 }

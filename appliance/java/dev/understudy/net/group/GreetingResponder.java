@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,17 +28,17 @@ final class GreetingResponder {
         this.complaints = complaints;
     }
 
-    GreetingAnswer answer(Greeting greeting, InetSocketAddress from) {
+    GreetingAnswer answer(Greeting greeting, InetSocketAddress from, Supplier<String> profile) {
         String refusal = refusal(greeting);
         if (!refusal.isEmpty()) {
             complaints.about("refused " + greeting.name(), "the server " + greeting.name() + " at " + from.getAddress().getHostAddress()
                     + " is refused: " + refusal);
-            return new GreetingAnswer(settings.name(), self, false, refusal);
+            return new GreetingAnswer(settings.name(), self, false, refusal, "");
         }
         complaints.settle("refused " + greeting.name());
         compareLists(greeting);
         boolean isSuspected = greeting.purpose() == Greeting.Purpose.QUESTION && suspicion.test(greeting.subject());
-        return new GreetingAnswer(settings.name(), self, isSuspected, "");
+        return new GreetingAnswer(settings.name(), self, isSuspected, "", greeting.subject().equals(Greeting.PROFILE) ? profile.get() : "");
     }
 
     private String refusal(Greeting greeting) {

@@ -1,9 +1,12 @@
 package dev.understudy.net.group;
 
+import dev.understudy.net.socket.HostNames;
+import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsContext;
+import dev.understudy.net.tls.TlsEngines;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -12,6 +15,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's membership. {@link #open} binds the port, so that a server whose address is wrong or taken does not start; everything else happens
- * behind its back. What is known is changed by one thread; what may wait for the network runs on threads of its own.
+ * This server's membership. {@link #open} binds the port, so that a server whose port is taken does not start. It waits for an address that
+ * is not up yet in the background. What is known is changed by one thread; what may wait for the network runs on threads of its own.
  */
 public final class Group implements GroupView, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("group");
@@ -42,22 +46,23 @@ public final class Group implements GroupView, AutoCloseable {
     private static final int PUBLISH_PAUSE_MS = 50;
     /** How often it is looked who has fallen silent. */
     private static final int LISTEN_EVERY_MS = 300;
-    /** How often the names of hosts are resolved again. */
-    private static final int RESOLVE_EVERY_S = 30;
+    /** How often names are resolved while a member is missing, and the own address is tried while it is not up. */
+    private static final int RESOLVE_EVERY_MS = 1_000;
 
     private static final String FOLLOWS = "understudy replication";
 
     private final GroupSettings settings;
+    private final SecretFiles secretFiles;
     private final Secret secret;
+    private final Handshake handshake;
+    private final RepeatedWarnings complaints = new RepeatedWarnings();
     private final Supplier<Publication> source;
     private final Incarnation self;
-    private final HostAddresses places = new HostAddresses();
+    private final GroupAddresses addresses;
     private final ScheduledThreadPoolExecutor worker;
     private final Roster roster;
     private final Links links;
-    private final GroupPort door;
     private final LivenessProbe probe;
-    private final InetSocketAddress own;
     private final Set<Incarnation> asked = ConcurrentHashMap.newKeySet();
     /** When runs answered last that were asked, by {@link System#nanoTime}. */
     private final Map<Incarnation, Long> answered = new HashMap<>();
@@ -66,24 +71,29 @@ public final class Group implements GroupView, AutoCloseable {
     private final AtomicBoolean isPublishPlanned = new AtomicBoolean();
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile JGroupsChannel channel;
+    private volatile Supplier<String> profile = () -> "";
+
+    /** Null until this member listens. */
+    private volatile GroupPort door;
+
+    /** Why this member cannot take part; or null. */
+    private volatile String obstacle;
     private Publication published = Publication.NONE;
 
-    private Group(GroupSettings settings, Supplier<TlsContext> tls, Supplier<Publication> source) throws GroupException {
+    private Group(GroupSettings settings, Supplier<TlsEngines> tls, Supplier<Publication> source) throws GroupException {
         this.settings = settings;
         this.source = source;
         this.self = Incarnation.of(settings.name(), new SecureRandom());
-        this.secret = Secret.read(settings.secret());
-        Handshake handshake = new Handshake(secret, tls);
-        RepeatedWarnings complaints = new RepeatedWarnings();
+        this.secretFiles = new SecretFiles(settings.secret());
+        this.secret = new Secret(secretFiles::secrets);
+        this.handshake = new Handshake(secret, tls == null ? ownKey() : tls);
+        this.addresses = new GroupAddresses(settings, complaints);
         this.roster = new Roster(settings, self, System::currentTimeMillis);
-        this.own = ownPlace();
         this.worker = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name("group").daemon().factory());
         worker.setRemoveOnCancelPolicy(true);
         Greeting greeting = new Greeting(Greeting.Purpose.CHANNEL, settings.name(), self, settings.list(), "");
         this.links = new Links(handshake, greeting, worker, complaints, run -> ask(run, Suspicion.Cause.CLOSED));
-        this.probe = new LivenessProbe(links, places, own.getAddress(), greeting);
-        GreetingResponder reception = new GreetingResponder(settings, self, links, this::suspects, complaints);
-        this.door = door(handshake, reception, complaints);
+        this.probe = new LivenessProbe(links, addresses::own, greeting);
     }
 
     /**
@@ -91,17 +101,36 @@ public final class Group implements GroupView, AutoCloseable {
      *
      * @param tls what connections between members are encrypted with besides proving the secret, asked at each connection; null for a key of our own
      * @param source tells what to publish, at least each second, on a thread of the group's: must not wait
-     * @throws GroupException when the secret cannot be used, or this server's own address cannot be listened on
+     * @throws GroupException when the secret cannot be used, or this server's port is taken
      */
-    public static Group open(GroupSettings settings, Supplier<TlsContext> tls, Supplier<Publication> source) throws GroupException {
-        Group group = new Group(settings, tls == null ? ownKey() : tls, source);
-        Thread.ofPlatform().name("group-start").daemon().start(group::begin);
+    public static Group open(GroupSettings settings, Supplier<TlsEngines> tls, Supplier<Publication> source) throws GroupException {
+        Group group = new Group(settings, tls, source);
+        try {
+            group.listen();
+        } catch (IOException e) {
+            if (!HostNames.isNotUp(e)) {
+                group.close();
+                throw new GroupException(group.obstacle);
+            }
+        }
+        Thread.ofPlatform().name("group-names").daemon().start(group::begin);
         return group;
     }
 
+    /** For a member that is not running: it can {@link #inquire}, but neither listens nor joins. */
+    public static Group outside(GroupSettings settings, Supplier<TlsEngines> tls) throws GroupException {
+        return new Group(settings, tls, () -> Publication.NONE);
+    }
+
+    /** For {@link #open}, where certificates may come and go: presents the server's if it has one, and relies on the secret alone. */
+    public static Supplier<TlsEngines> optionalCertificates(Tls tls) {
+        Supplier<TlsEngines> ownKey = ownKey();
+        return () -> Optional.ofNullable(tls.loaded()).map(TlsContext::trustingAnyone).orElseGet(ownKey);
+    }
+
     /** Made by the first thread that needs it, since that takes a moment. */
-    private static Supplier<TlsContext> ownKey() {
-        CompletableFuture<TlsContext> made = new CompletableFuture<>();
+    private static Supplier<TlsEngines> ownKey() {
+        CompletableFuture<TlsEngines> made = new CompletableFuture<>();
         AtomicBoolean isBegun = new AtomicBoolean();
         return () -> {
             if (isBegun.compareAndSet(false, true)) {
@@ -111,25 +140,41 @@ public final class Group implements GroupView, AutoCloseable {
         };
     }
 
-    private InetSocketAddress ownPlace() throws GroupException {
+    private void listen() throws IOException {
         try {
-            return places.of(settings.own());
-        } catch (UnknownHostException unknown) {
-            throw new GroupException("the host of " + settings.own() + " is unknown");
+            GreetingResponder reception = new GreetingResponder(settings, self, links, this::suspects, complaints);
+            door = new GroupPort(addresses.listening(), handshake, (greeting, socket) -> answer(reception, greeting, socket), worker, complaints);
+            addresses.bound(door.getInetAddress());
+            obstacle = null;
+        } catch (IOException e) {
+            obstacle = "cannot listen on " + settings.own() + ": " + e.getMessage();
+            throw e;
         }
     }
 
-    private GroupPort door(Handshake handshake, GreetingResponder reception, RepeatedWarnings complaints) throws GroupException {
-        try {
-            return new GroupPort(own, handshake, (greeting, from) -> answer(reception, greeting, from), worker, complaints);
-        } catch (IOException problem) {
-            worker.shutdownNow();
-            throw new GroupException("cannot listen on " + settings.own() + ": " + problem.getMessage());
+    private void awaitAddress() throws InterruptedException {
+        while (door == null && !isClosed.get()) {
+            try {
+                listen();
+            } catch (IOException e) {
+                complaints.about("address", obstacle + "; trying until it works");
+                Thread.sleep(RESOLVE_EVERY_MS);
+            }
+        }
+        if (door != null) {
+            door.open(links);
+        }
+        while (addresses.own() == null && !isClosed.get()) {
+            // The others may be waiting for a first connection too.
+            addresses.others();
+            settings.others().forEach(member -> probe.reach(member, Links.HANDSHAKE_LIMIT_MS));
+            Thread.sleep(addresses.own() == null ? RESOLVE_EVERY_MS : 0);
         }
     }
 
-    private GreetingAnswer answer(GreetingResponder reception, Greeting greeting, InetSocketAddress from) {
-        GreetingAnswer answer = reception.answer(greeting, from);
+    private GreetingAnswer answer(GreetingResponder reception, Greeting greeting, Socket socket) {
+        addresses.reachedAt(socket.getLocalAddress());
+        GreetingAnswer answer = reception.answer(greeting, (InetSocketAddress) socket.getRemoteSocketAddress(), profile);
         if (greeting.isGoodbye() && !answer.isRefusal()) {
             later(() -> roster.left(greeting.incarnation()));
         }
@@ -138,36 +183,55 @@ public final class Group implements GroupView, AutoCloseable {
 
     private void begin() {
         try {
-            door.open(links);
-            List<InetSocketAddress> others = new ArrayList<>();
-            for (MemberAddress member : settings.members()) {
-                if (!member.equals(settings.own())) {
-                    others.add(placeOf(member));
-                }
+            awaitAddress();
+            if (isClosed.get()) {
+                return;
             }
-            JGroupsChannel made = new JGroupsChannel(self, settings.name(), own, others, new MemberSockets(door, links), new Ear(),
+            InetSocketAddress own = new InetSocketAddress(addresses.own(), settings.own().port());
+            JGroupsChannel made = new JGroupsChannel(self, settings.name(), own, new MemberSockets(door, links), new Ear(),
                     run -> ask(run, Suspicion.Cause.SILENT), run -> later(() -> roster.heard(run)));
             channel = made;
+            made.setOthers(addresses.others());
             made.join();
             worker.scheduleWithFixedDelay(() -> tick(false), 0, PUBLISH_EVERY_MS, TimeUnit.MILLISECONDS);
             worker.scheduleWithFixedDelay(() -> tick(true), REPEAT_EVERY_MS, REPEAT_EVERY_MS, TimeUnit.MILLISECONDS);
             worker.scheduleWithFixedDelay(this::listenForSilence, LISTEN_EVERY_MS, LISTEN_EVERY_MS, TimeUnit.MILLISECONDS);
-            worker.scheduleWithFixedDelay(this::resolveAgain, RESOLVE_EVERY_S, RESOLVE_EVERY_S, TimeUnit.SECONDS);
+            while (!isClosed.get()) {
+                if (members().stream().anyMatch(member -> member.presence() != Presence.PRESENT)) {
+                    made.setOthers(addresses.others());
+                }
+                Thread.sleep(RESOLVE_EVERY_MS);
+            }
         } catch (Exception problem) {
             if (!isClosed.get()) {
-                LOG.error("this server cannot join its group: {}", problem.getMessage());
+                obstacle = "this server cannot join its group: " + problem.getMessage();
+                LOG.error("{}", obstacle);
                 LOG.debug("it failed here", problem);
             }
         }
     }
 
-    private InetSocketAddress placeOf(MemberAddress member) {
-        try {
-            return places.of(member);
-        } catch (UnknownHostException unknown) {
-            LOG.warn("the host of member {} is unknown", member);
-            return InetSocketAddress.createUnresolved(member.host(), member.port());
-        }
+    /** Why this member cannot take part; or null. */
+    public String obstacle() {
+        return obstacle;
+    }
+
+    public GroupSettings settings() {
+        return settings;
+    }
+
+    public SecretFiles secretFiles() {
+        return secretFiles;
+    }
+
+    /** Sets what other members get from {@link #inquire}. The supplier must not block. */
+    public void setProfile(Supplier<String> supplier) {
+        profile = supplier;
+    }
+
+    /** Resolves a member's name, opens a new connection, and returns its profile, which is empty for an earlier release. Blocks. */
+    public String inquire(MemberAddress member) throws IOException {
+        return probe.inquire(member);
     }
 
     /** Takes what JGroups tells to the group's own thread; of what a member says only the last counts, unless it says goodbye. */
@@ -235,10 +299,6 @@ public final class Group implements GroupView, AutoCloseable {
         }
     }
 
-    private void resolveAgain() {
-        Thread.ofVirtual().name("group-names").start(() -> settings.members().forEach(places::renew));
-    }
-
     /** Says that there is something new to publish; it goes out soon. Any thread may call; never waits. */
     public void publish() {
         if (isPublishPlanned.compareAndSet(false, true)) {
@@ -268,7 +328,7 @@ public final class Group implements GroupView, AutoCloseable {
             return;
         }
         long noticed = System.nanoTime();
-        Thread.ofVirtual().name("group-probe").start(() -> {
+        Thread.ofPlatform().daemon().name("group-probe").start(() -> {
             try {
                 MemberAddress member = memberOf(run);
                 LivenessProbe.Outcome outcome = member == null ? new LivenessProbe.Outcome.NobodyThere() : probe.reach(member, PROBE_LIMIT_MS);
@@ -319,6 +379,12 @@ public final class Group implements GroupView, AutoCloseable {
         return HexFormat.of().formatHex(secret.proof(FOLLOWS, challenge.getBytes(StandardCharsets.UTF_8), text.getBytes(StandardCharsets.UTF_8)));
     }
 
+    /** Checks another member's {@link #proof}. */
+    public boolean accepts(String proof, String challenge, String text) {
+        return proof.matches("\\p{XDigit}{" + 2 * Secret.PROOF_BYTES + "}")
+                && secret.accepts(HexFormat.of().parseHex(proof), FOLLOWS, challenge.getBytes(StandardCharsets.UTF_8), text.getBytes(StandardCharsets.UTF_8));
+    }
+
     @Override
     public String self() {
         return settings.name();
@@ -353,7 +419,7 @@ public final class Group implements GroupView, AutoCloseable {
             if (!member.name().equals(subject)) {
                 CompletableFuture<Void> done = new CompletableFuture<>();
                 open.add(done);
-                Thread.ofVirtual().name("group-question").start(() -> {
+                Thread.ofPlatform().daemon().name("group-question").start(() -> {
                     try {
                         askOne(member, subject, limitMs, answers);
                     } finally {
@@ -397,9 +463,12 @@ public final class Group implements GroupView, AutoCloseable {
             Thread.currentThread().interrupt();
         }
         worker.shutdownNow();
+        secretFiles.close();
         links.close();
         try {
-            door.close();
+            if (door != null) {
+                door.close();
+            }
         } catch (IOException gone) {
             LOG.debug("{}", gone.toString());
         }

@@ -35,7 +35,7 @@ final class GroupPort extends ServerSocket {
     private static final long ACCEPT_RETRY_MS = 100;
 
     private final Handshake handshake;
-    private final BiFunction<Greeting, InetSocketAddress, GreetingAnswer> reception;
+    private final BiFunction<Greeting, Socket, GreetingAnswer> reception;
     private final ScheduledExecutorService timer;
     private final RepeatedWarnings complaints;
     private final BlockingQueue<LinkSocket> admitted = new LinkedBlockingQueue<>(ADMITTED_LIMIT);
@@ -48,14 +48,19 @@ final class GroupPort extends ServerSocket {
      *
      * @param reception answers a member, on a thread that may wait
      */
-    GroupPort(InetSocketAddress own, Handshake handshake, BiFunction<Greeting, InetSocketAddress, GreetingAnswer> reception, ScheduledExecutorService timer,
+    GroupPort(InetSocketAddress own, Handshake handshake, BiFunction<Greeting, Socket, GreetingAnswer> reception, ScheduledExecutorService timer,
             RepeatedWarnings complaints) throws IOException {
         this.handshake = handshake;
         this.reception = reception;
         this.timer = timer;
         this.complaints = complaints;
         setReuseAddress(true);
-        bind(own, BACKLOG);
+        try {
+            bind(own, BACKLOG);
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
     }
 
     /** Begins to answer. */
@@ -72,7 +77,8 @@ final class GroupPort extends ServerSocket {
                     Links.closeQuietly(socket);
                     continue;
                 }
-                Thread.ofVirtual().name("group-reception").start(() -> {
+                // A handshake on a virtual thread would keep its carrier from the heartbeats.
+                Thread.ofPlatform().daemon().name("group-reception").start(() -> {
                     try {
                         admit(socket);
                     } finally {
@@ -131,7 +137,7 @@ final class GroupPort extends ServerSocket {
             GreetingAnswer[] answer = new GreetingAnswer[1];
             var secured = handshake.accept(socket, said -> {
                 greeting[0] = said;
-                answer[0] = reception.apply(said, from);
+                answer[0] = reception.apply(said, socket);
                 return answer[0];
             });
             deadline.cancel(false);

@@ -38,6 +38,10 @@ public record GroupSettings(String name, List<MemberAddress> members, Path secre
         return members.stream().map(MemberAddress::toString).collect(Collectors.joining(","));
     }
 
+    public List<MemberAddress> others() {
+        return members.stream().filter(member -> !member.name().equals(name)).toList();
+    }
+
     /** This server's own entry. */
     public MemberAddress own() {
         return members.stream().filter(member -> member.name().equals(name)).findFirst().orElseThrow();

@@ -1,12 +1,12 @@
 package dev.understudy.net.group;
 
-import dev.understudy.net.tls.TlsContext;
+import dev.understudy.net.tls.TlsEngines;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
-import java.security.MessageDigest;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.ExtendedSSLSession;
@@ -16,7 +16,7 @@ import javax.net.ssl.SSLSocket;
  * How every connection between members begins. First TLS: with the server's own certificates when it has some, else with a key made for this process
  * that proves nothing. Then both sides prove that they know the group's secret: with a MAC over keying material that only the two ends of this
  * TLS session can compute (RFC 5705, RFC 8446 section 7.5). Somebody in the middle has two sessions with different material, so a proof
- * cannot be passed on, nor used again. The side that connected proves first; who cannot learns nothing but that the connection is closed.
+ * cannot be passed on, nor used again. The side that connected proves first; a wrong proof gets an empty answer.
  * Nothing that arrives before the proof is looked at beyond its length.
  */
 final class Handshake {
@@ -26,9 +26,9 @@ final class Handshake {
     private static final String ANSWERS = "understudy group answer";
 
     private final Secret secret;
-    private final Supplier<TlsContext> tls;
+    private final Supplier<TlsEngines> tls;
 
-    Handshake(Secret secret, Supplier<TlsContext> tls) {
+    Handshake(Secret secret, Supplier<TlsEngines> tls) {
         this.secret = secret;
         this.tls = tls;
     }
@@ -48,39 +48,41 @@ final class Handshake {
 
     /** As the side that connected. Blocks until it is done; whoever closes the socket ends it. */
     Opened dial(Socket socket, Greeting greeting) throws IOException {
-        SSLSocket secured = context().socket(socket, socket.getInetAddress().getHostAddress());
-        byte[] binding = shake(secured);
+        SSLSocket secured = engines().handshake(socket, socket.getInetAddress().getHostAddress());
+        byte[] binding = binding(secured);
         DataOutputStream out = new DataOutputStream(secured.getOutputStream());
         write(out, greeting.encode(), GREETS, binding);
         byte[] text;
         try {
             text = read(new DataInputStream(secured.getInputStream()), GreetingAnswer.LIMIT_BYTES, ANSWERS, binding);
         } catch (EOFException closed) {
-            throw new StrangerException("does not accept this server's proof: its secret is another");
+            throw new IOException("closed the connection without an answer", closed);
         }
         return new Opened(secured, GreetingAnswer.decode(text));
     }
 
     /** As the side that was connected to; {@code answering} is asked only when the other side has proved that it is a member. */
     SSLSocket accept(Socket socket, Function<Greeting, GreetingAnswer> answering) throws IOException {
-        SSLSocket secured = context().socket(socket, null);
-        byte[] binding = shake(secured);
-        byte[] text = read(new DataInputStream(secured.getInputStream()), Greeting.LIMIT_BYTES, GREETS, binding);
+        SSLSocket secured = engines().handshake(socket, null);
+        byte[] binding = binding(secured);
+        byte[] text;
+        try {
+            text = read(new DataInputStream(secured.getInputStream()), Greeting.LIMIT_BYTES, GREETS, binding);
+        } catch (StrangerException e) {
+            // Lets the other side tell a wrong secret from a broken connection.
+            secured.getOutputStream().write(new byte[Short.BYTES + Secret.PROOF_BYTES]);
+            throw e;
+        }
         GreetingAnswer answer = answering.apply(Greeting.decode(text));
         write(new DataOutputStream(secured.getOutputStream()), answer.encode(), ANSWERS, binding);
         return secured;
     }
 
-    private TlsContext context() throws IOException {
-        TlsContext context = tls.get();
-        if (context == null) {
-            throw new IOException("the TLS files cannot be used");
-        }
-        return context;
+    private TlsEngines engines() throws IOException {
+        return Optional.ofNullable(tls.get()).orElseThrow(() -> new IOException("the TLS files cannot be used"));
     }
 
-    private static byte[] shake(SSLSocket socket) throws IOException {
-        socket.startHandshake();
+    private static byte[] binding(SSLSocket socket) throws IOException {
         return ((ExtendedSSLSession) socket.getSession()).exportKeyingMaterialData(EXPORTER_LABEL, null, BINDING_BYTES);
     }
 
@@ -101,9 +103,10 @@ final class Handshake {
             throw new StrangerException("speaks no language of ours");
         }
         byte[] text = in.readNBytes(length);
-        byte[] proof = in.readNBytes(Secret.PROOF_BYTES);
-        if (!MessageDigest.isEqual(proof, secret.proof(label, binding, text))) {
-            throw new StrangerException("does not know the secret");
+        byte[] proof = new byte[Secret.PROOF_BYTES];
+        in.readFully(proof);
+        if (!secret.accepts(proof, label, binding, text)) {
+            throw new StrangerException(length == 0 ? "does not accept this server's secret" : "does not know the secret");
         }
         return text;
     }

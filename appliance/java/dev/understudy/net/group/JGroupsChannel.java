@@ -46,6 +46,7 @@ final class JGroupsChannel {
     private static final int THREADS_MAX = 64;
 
     private final JChannel channel;
+    private final TCPPING discovery = new TCPPING();
     private final SuspicionProtocol verification;
 
     /** What the channel tells, on threads of JGroups. */
@@ -61,9 +62,8 @@ final class JGroupsChannel {
      * Builds the stack; nothing is sent before {@link #join}.
      *
      * @param own where this member listens
-     * @param others where the other members listen, resolved or not
      */
-    JGroupsChannel(Incarnation self, String name, InetSocketAddress own, List<InetSocketAddress> others, MemberSockets sockets, Ear ear,
+    JGroupsChannel(Incarnation self, String name, InetSocketAddress own, MemberSockets sockets, Ear ear,
             Consumer<Incarnation> onSilence, Consumer<Incarnation> onHeard) throws Exception {
         LogFactory.setCustomLogFactory(new JGroupsLog.Factory());
         DeserializationGuard.enforce();
@@ -83,7 +83,7 @@ final class JGroupsChannel {
         heartbeats.setInterval(HEARTBEAT_MS).setTimeout(SILENCE_LIMIT_MS);
         channel = new JChannel(
                 transport,
-                new TCPPING().<TCPPING>setInitialHosts(others).<TCPPING>setPortRange(0).numDiscoveryRuns(JOIN_REQUESTS),
+                discovery.<TCPPING>setInitialHosts(List.of(own)).<TCPPING>setPortRange(0).numDiscoveryRuns(JOIN_REQUESTS),
                 new MERGE3().setMinInterval(MERGE_MIN_MS).setMaxInterval(MERGE_MAX_MS),
                 heartbeats,
                 verification,
@@ -115,6 +115,11 @@ final class JGroupsChannel {
             runs.add(SuspicionProtocol.incarnation(address));
         }
         return runs;
+    }
+
+    /** Sets the addresses at which joins and merges look for other members. */
+    void setOthers(List<InetSocketAddress> others) {
+        discovery.setInitialHosts(others);
     }
 
     /** Looks for the others, or is the first. Waits. */

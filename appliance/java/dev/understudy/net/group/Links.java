@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
@@ -67,13 +68,17 @@ final class Links {
         try {
             return handshake.dial(plain, said);
         } catch (IOException | RuntimeException problem) {
-            boolean late = plain.isClosed();
+            boolean wasClosed = plain.isClosed();
             closeQuietly(plain);
-            if (problem instanceof SSLHandshakeException && !(problem.getCause() instanceof EOFException || problem.getCause() instanceof SocketException)) {
+            if (wasClosed && deadline.getDelay(TimeUnit.NANOSECONDS) <= 0) {
+                throw new SocketTimeoutException("no answer within " + handshakeLimitMs + " ms");
+            } else if (problem instanceof SSLHandshakeException
+                    && !(problem.getCause() instanceof EOFException || problem.getCause() instanceof SocketException)) {
                 complaints.about(to.toString(), "the server at " + text(to) + " fails the TLS handshake (" + problem.getMessage()
                         + "); all members, witnesses too, need certificates of one CA, or none");
-            } else if (!late) {
-                complaints.about(to.toString(), "the server at " + text(to) + " " + problem.getMessage());
+            } else if (!wasClosed) {
+                complaints.about(to.toString(), "the server at " + text(to) + (problem instanceof SocketException ? " ended the connection: " : " ")
+                        + problem.getMessage());
             }
             throw problem;
         } finally {

@@ -1,27 +1,27 @@
 package dev.understudy.net.group;
 
+import dev.understudy.net.socket.HostNames;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.function.Supplier;
 
 /** Asks a member directly, on a connection of its own, whether it lives or what it thinks of another. Blocks; any thread may use it. */
 final class LivenessProbe {
     private static final String REFUSED = "Connection refused";
 
     private final Links links;
-    private final HostAddresses places;
-    private final InetAddress local;
+    private final Supplier<InetAddress> local;
     private final Greeting greeting;
 
     /**
-     * @param local the address that connections are made from
+     * @param local the address that connections are made from; null for any
      * @param greeting what this member says of itself
      */
-    LivenessProbe(Links links, HostAddresses places, InetAddress local, Greeting greeting) {
+    LivenessProbe(Links links, Supplier<InetAddress> local, Greeting greeting) {
         this.links = links;
-        this.places = places;
         this.local = local;
         this.greeting = greeting;
     }
@@ -56,13 +56,27 @@ final class LivenessProbe {
         return dial(member, greeting.with(Greeting.Purpose.QUESTION, subject), limitMs);
     }
 
+    /** Resolves a member's name again, and returns its profile. */
+    String inquire(MemberAddress member) throws IOException {
+        HostNames.resolve(member.host());
+        return exchange(member, greeting.with(Greeting.Purpose.PROBE, Greeting.PROFILE), Links.HANDSHAKE_LIMIT_MS).profile();
+    }
+
+    /** Never waits for the name service: its outage must not make members look dead. */
+    private GreetingAnswer exchange(MemberAddress member, Greeting said, int limitMs) throws IOException {
+        try (Socket plain = new Socket()) {
+            plain.bind(new InetSocketAddress(local.get(), 0));
+            GreetingAnswer answer = links.dial(plain, member.lastKnown(), said, limitMs, limitMs).answer();
+            if (answer.isRefusal() || !answer.name().equals(member.name())) {
+                throw new IOException(answer.isRefusal() ? answer.refusal() : "member " + answer.name() + " answers at that address");
+            }
+            return answer;
+        }
+    }
+
     private Outcome dial(MemberAddress member, Greeting said, int limitMs) {
-        Socket plain = new Socket();
-        try (plain) {
-            plain.bind(new InetSocketAddress(local, 0));
-            GreetingAnswer answer = links.dial(plain, places.of(member), said, limitMs, limitMs).answer();
-            boolean isMember = answer.name().equals(member.name()) && !answer.isRefusal();
-            return isMember ? new Outcome.Reached(answer) : new Outcome.Silence();
+        try {
+            return new Outcome.Reached(exchange(member, said, limitMs));
         } catch (ConnectException refused) {
             return REFUSED.equals(refused.getMessage()) ? new Outcome.NobodyThere() : new Outcome.Silence();
         } catch (IOException | RuntimeException silence) {

@@ -1,5 +1,8 @@
 package dev.understudy.net.group;
 
+import dev.understudy.net.socket.HostNames;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,6 +90,11 @@ public record MemberAddress(String name, String host, int port) {
 
     private static boolean isNameCharacter(int c) {
         return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '.' || c == '-' || c == '_';
+    }
+
+    /** Never waits for the name service. */
+    InetSocketAddress lastKnown() throws UnknownHostException {
+        return new InetSocketAddress(HostNames.lastKnown(host), port);
     }
 
     /** HOST:PORT. */

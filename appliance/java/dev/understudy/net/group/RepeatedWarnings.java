@@ -22,7 +22,10 @@ final class RepeatedWarnings {
 
     /** Says something about a member or a place, unless it was the last that was said about it. */
     void about(String place, String text) {
-        if (said.size() < PLACES_LIMIT && !text.equals(said.put(place, text))) {
+        if (said.size() >= PLACES_LIMIT) {
+            said.clear();
+        }
+        if (!text.equals(said.put(place, text))) {
             LOG.warn("{}", text);
         }
     }

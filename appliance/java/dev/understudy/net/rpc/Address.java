@@ -1,7 +1,7 @@
 package dev.understudy.net.rpc;
 
+import dev.understudy.net.socket.HostNames;
 import dev.understudy.net.socket.Remote;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -17,12 +17,12 @@ public record Address(String text) {
     /** Where OVSDB is when no port is said. */
     private static final int PORT_DEFAULT = 6640;
 
-    boolean isUnix() {
+    public boolean isUnix() {
         return text.startsWith(UNIX + ":");
     }
 
     /** The host, without brackets. */
-    private String host() {
+    public String host() {
         String host = text.substring("tcp:".length(), text.lastIndexOf(':'));
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
@@ -39,7 +39,7 @@ public record Address(String text) {
 
     /** Of one that is no UNIX socket. Waits for the name to be looked up. */
     InetSocketAddress socket() throws UnknownHostException {
-        return new InetSocketAddress(InetAddress.getByName(host()), port());
+        return new InetSocketAddress(HostNames.resolveOrLastKnown(host()), port());
     }
 
     /** Of a UNIX socket, whose name may be relative to a directory. */
@@ -59,13 +59,23 @@ public record Address(String text) {
         return (host().indexOf(':') >= 0 ? "[" + host() + "]" : host()) + ":" + port();
     }
 
-    /** The text of an address in the log, in the form of this one: with the same method, and an IPv4 address in brackets if this has one so. */
-    public String sibling(String target) {
+    /** The part before the first colon. */
+    public String method() {
+        return text.substring(0, text.indexOf(':'));
+    }
+
+    /**
+     * The text of an address in the log. An IPv4 address gets brackets if this one has them.
+     *
+     * @param method empty for that of this address
+     */
+    public String sibling(String method, String target) {
         if (target.startsWith(UNIX + ":")) {
             return UNIX + ":" + URI.create(target).getSchemeSpecificPart();
         }
         int colon = target.lastIndexOf(':');
         boolean needsBrackets = !isUnix() && text.startsWith("[", "tcp:".length()) && host().indexOf(':') < 0 && !target.startsWith("[");
-        return (isSsl() ? "ssl:" : "tcp:") + (needsBrackets ? "[" + target.substring(0, colon) + "]" + target.substring(colon) : target);
+        return ((method.isEmpty() ? isSsl() : method.equals("ssl")) ? "ssl:" : "tcp:")
+                + (needsBrackets ? "[" + target.substring(0, colon) + "]" + target.substring(colon) : target);
     }
 }

@@ -1,7 +1,6 @@
 package dev.understudy.net.rpc;
 
 import dev.understudy.net.tls.TlsErrors;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
@@ -133,8 +132,7 @@ public final class Caller implements Network.Peer {
                 return link;
             }
         } catch (SSLHandshakeException e) {
-            // A server that stops meanwhile ends the connection without an alert.
-            if (!(e.getCause() instanceof EOFException) && REFUSING.add(address)) {
+            if (REFUSING.add(address)) {
                 LOG.warn("{} and this server do not accept each other as members: {}", address.text(), TlsErrors.text(e));
             }
             throw giveUp(link, e);
@@ -162,6 +160,11 @@ public final class Caller implements Network.Peer {
             grpc = new GrpcCaller(address, runDirectory, credentials);
         }
         return grpc;
+    }
+
+    /** Opens a connection and completes its handshake, without making a call. */
+    public void handshake() throws IOException {
+        connect();
     }
 
     /** Whether the member's host says that nobody listens at the address. Of a host that is silent nothing is known. */

@@ -1,6 +1,6 @@
 package dev.understudy.net.rpc;
 
-import dev.understudy.net.tls.JdkTls;
+import dev.understudy.net.tls.TlsProperties;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +18,7 @@ public final class Grpc {
 
     /** TLS is the JDK's: the native library would be unpacked to a temporary directory. */
     public static GrpcTlsConfig.Builder tls(String name, Credentials credentials) {
-        JdkTls.configure();
+        TlsProperties.set();
         return GrpcTlsConfig.newBuilder().setName(name).setKeyManager(credentials.key()).setTrustManager(credentials.trust()).setMutualTls(true)
                 .setSslProvider(SslProvider.JDK);
     }

@@ -1,13 +1,15 @@
 package dev.understudy.net.rpc;
 
 import dev.understudy.net.socket.UnixAddress;
-import dev.understudy.net.tls.JdkTls;
+import dev.understudy.net.tls.TlsChannel;
+import dev.understudy.net.tls.TlsEngines;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
@@ -16,18 +18,13 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +63,7 @@ final class Link implements Closeable {
     private volatile int limitMs = GREETING_LIMIT_MS;
     private DataInputStream in;
     private OutputStream out;
+    private volatile TlsChannel tls;
     /** Closes the connection in place of this object, once it has been {@linkplain #lend lent}; or null. */
     private volatile Runnable borrower;
 
@@ -119,26 +117,14 @@ final class Link implements Closeable {
         }
         InputStream source = in;
         if (credentials != null) {
-            SSLSocket socket = (SSLSocket) context(credentials).getSocketFactory().createSocket(channel.socket(), null, 0, true);
-            socket.setUseClientMode(isCaller);
-            socket.setNeedClientAuth(true);
-            socket.startHandshake();
-            source = socket.getInputStream();
-            out = socket.getOutputStream();
+            String host = ((InetSocketAddress) channel.getRemoteAddress()).getAddress().getHostAddress();
+            TlsEngines engines = credentials.engines().get();
+            tls = new TlsChannel(channel, isCaller ? engines.connect(host) : engines.accept(host));
+            tls.handshake();
+            source = Channels.newInputStream(tls);
+            out = Channels.newOutputStream(tls);
         }
         in = new DataInputStream(new BufferedInputStream(source));
-    }
-
-    /** One for each connection: a session that is resumed would not be held to the certificates of today. */
-    private static SSLContext context(Credentials credentials) throws IOException {
-        JdkTls.configure();
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[] {credentials.key()}, new TrustManager[] {credentials.trust()}, null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IOException(e.getMessage(), e);
-        }
     }
 
     /** Has the connection closed when no byte moves for so long. */
@@ -210,7 +196,7 @@ final class Link implements Closeable {
             borrower.run();
             return;
         }
-        try {
+        try (TlsChannel _ = tls) {
             channel.close();
         } catch (IOException e) {
             LOG.debug("while closing a connection to a member: {}", e.getMessage());

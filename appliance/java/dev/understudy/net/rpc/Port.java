@@ -1,8 +1,10 @@
 package dev.understudy.net.rpc;
 
+import dev.understudy.net.socket.HostNames;
 import dev.understudy.net.socket.SocketFile;
 import dev.understudy.net.socket.UnixAddress;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -140,7 +142,9 @@ public final class Port implements Network.Listener {
             if (address.isUnix()) {
                 bind(address.file(runDirectory));
             } else {
-                listener.bind(address.socket());
+                InetSocketAddress own = address.socket();
+                // Without credentials, listening on every address would let strangers act as members.
+                listener.bind(credentials != null && HostNames.isPlaceholder(address.host(), own.getAddress()) ? new InetSocketAddress(own.getPort()) : own);
             }
         } catch (IOException e) {
             listener.close();

@@ -1,7 +1,7 @@
 package dev.understudy.net.rpc;
 
 import dev.understudy.net.tls.ChainTrust;
-import java.io.ByteArrayInputStream;
+import dev.understudy.net.tls.SelfSigned;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -12,11 +12,14 @@ import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.NamedParameterSpec;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.net.ssl.SSLEngine;
@@ -32,33 +35,48 @@ public final class SecretKeys {
     private static final int DERIVATION_ROUNDS = 50_000;
 
     private static final int SEED_BYTES = 32;
-    private static final String ALIAS = "secret";
 
-    private final PrivateKey key;
-    private final X509Certificate certificate;
+    private final Supplier<List<byte[]>> secrets;
+    private final String purpose;
 
-    private SecretKeys(PrivateKey key, X509Certificate certificate) {
-        this.key = key;
-        this.certificate = certificate;
+    /** By the secret in hexadecimal, which is also the key's alias. */
+    private final Map<String, Identity> identities = new ConcurrentHashMap<>();
+
+    private record Identity(PrivateKey key, X509Certificate certificate) {}
+
+    private SecretKeys(Supplier<List<byte[]>> secrets, String purpose) {
+        this.secrets = secrets;
+        this.purpose = purpose;
     }
 
-    /** @param purpose who they are; one secret gives another key for each */
-    public static Credentials of(byte[] secret, String purpose) {
+    /**
+     * @param secrets called at each handshake: the secret to prove, followed by any others to accept
+     * @param purpose who they are; one secret gives another key for each
+     */
+    public static Credentials of(Supplier<List<byte[]>> secrets, String purpose) {
+        SecretKeys keys = new SecretKeys(secrets, purpose);
+        keys.identity(keys.alias());
+        return Credentials.ofSecret(keys.new Keys(), new ChainTrust((chain, _) -> keys.check(chain)));
+    }
+
+    private String alias() {
+        return HexFormat.of().formatHex(secrets.get().getFirst());
+    }
+
+    private Identity identity(String alias) {
+        return identities.computeIfAbsent(alias, this::derive);
+    }
+
+    private Identity derive(String alias) {
         try {
-            KeyPair pair = pair(seed(secret, purpose));
-            byte[] encoded = BareCertificate.of(pair);
-            X509Certificate certificate = (X509Certificate) CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(encoded));
-            certificate.verify(pair.getPublic());
-            SecretKeys keys = new SecretKeys(pair.getPrivate(), certificate);
-            return new Credentials(keys.new Keys(), keys.new Trust());
+            KeyPair pair = pair(seed(alias.toCharArray()));
+            return new Identity(pair.getPrivate(), SelfSigned.certificate(pair));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK cannot make a key of a secret: " + e.getMessage(), e);
         }
     }
 
-    private static byte[] seed(byte[] secret, String purpose) throws GeneralSecurityException {
-        char[] password = HexFormat.of().formatHex(secret).toCharArray();
+    private byte[] seed(char[] password) throws GeneralSecurityException {
         byte[] salt = ("understudy " + purpose).getBytes(StandardCharsets.UTF_8);
         PBEKeySpec specification = new PBEKeySpec(password, salt, DERIVATION_ROUNDS, SEED_BYTES * 8);
         try {
@@ -98,53 +116,50 @@ public final class SecretKeys {
     private final class Keys extends X509ExtendedKeyManager {
         @Override
         public String[] getClientAliases(String keyType, Principal[] issuers) {
-            return new String[] {ALIAS};
+            return new String[] {alias()};
         }
 
         @Override
         public String chooseClientAlias(String[] keyTypes, Principal[] issuers, Socket socket) {
-            return ALIAS;
+            return alias();
         }
 
         @Override
         public String chooseEngineClientAlias(String[] keyTypes, Principal[] issuers, SSLEngine engine) {
-            return ALIAS;
+            return alias();
         }
 
         @Override
         public String[] getServerAliases(String keyType, Principal[] issuers) {
-            return new String[] {ALIAS};
+            return new String[] {alias()};
         }
 
         @Override
         public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
-            return ALIAS;
+            return alias();
         }
 
         @Override
         public String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
-            return ALIAS;
+            return alias();
         }
 
         @Override
         public X509Certificate[] getCertificateChain(String alias) {
-            return new X509Certificate[] {certificate};
+            return new X509Certificate[] {identity(alias).certificate};
         }
 
         @Override
         public PrivateKey getPrivateKey(String alias) {
-            return key;
+            return identity(alias).key;
         }
     }
 
     /** The other one knows the secret if it has the same key; that it has it, the handshake proves. */
-    private final class Trust extends ChainTrust {
-        @Override
-        protected void check(X509Certificate[] chain, String authType, boolean isClient) throws CertificateException {
-            if (chain == null || chain.length != 1
-                    || !MessageDigest.isEqual(chain[0].getPublicKey().getEncoded(), certificate.getPublicKey().getEncoded())) {
-                throw new CertificateException("it has no secret, or another one");
-            }
+    private void check(X509Certificate[] chain) throws CertificateException {
+        if (chain == null || chain.length != 1 || secrets.get().stream().map(HexFormat.of()::formatHex).noneMatch(
+                alias -> MessageDigest.isEqual(chain[0].getPublicKey().getEncoded(), identity(alias).certificate.getPublicKey().getEncoded()))) {
+            throw new CertificateException("it has no secret, or another one");
         }
     }
 }

@@ -10,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -53,6 +54,16 @@ final class PemFile {
             throw new InvalidKeySpecException("no certificate in it");
         }
         return certificates;
+    }
+
+    /** Every revocation list in a file; at least one. A CA may also publish its list in DER. */
+    static List<X509CRL> revocationLists(Path path) throws IOException, GeneralSecurityException {
+        List<byte[]> encoded = blocks(path).stream().filter(block -> block.label().equals("X509 CRL")).map(Block::content).toList();
+        List<X509CRL> lists = new ArrayList<>();
+        for (byte[] list : encoded.isEmpty() ? List.of(Files.readAllBytes(path)) : encoded) {
+            lists.add((X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(list)));
+        }
+        return lists;
     }
 
     /** The first private key in a file. */
@@ -99,6 +110,9 @@ final class PemFile {
             } catch (IllegalArgumentException bad) {
                 throw new InvalidKeySpecException("bad base64 in it");
             }
+        }
+        if (text.lastIndexOf("-----BEGIN X509 CRL") > text.lastIndexOf("-----END X509 CRL-----")) {
+            throw new InvalidKeySpecException("its last list is cut off");
         }
         return blocks;
     }

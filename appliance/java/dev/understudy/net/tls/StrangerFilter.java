@@ -7,22 +7,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps who is none of a database's servers from being taken for one, and tells of each once: who was refused tries again and again. Any thread may call. */
-final class StrangerFilter {
+/** Refuses a member whose certificate has no name of {@code --ssl-server-certificates}. Logs each once, because it keeps retrying. Thread-safe. */
+final class StrangerFilter implements ChainTrust.Check {
     private static final Logger LOG = LoggerFactory.getLogger("raft");
     private static final int REMEMBERED_LIMIT = 1_000;
 
     private final Set<String> told = ConcurrentHashMap.newKeySet();
+    private final ChainTrust.Check trust;
+    private final ServerCertificates servers;
+    private final boolean verifies;
 
-    /**
-     * Lets a server pass.
-     *
-     * @param certificate one that was verified
-     * @param connects whether the other side has connected to this one
-     * @throws CertificateException when the settings name the certificates of servers, and it is none of them
-     */
-    void refuse(TlsContext context, X509Certificate certificate, boolean connects) throws CertificateException {
-        ServerProof proof = context.serverProof(certificate);
+    /** @param verifies whether a CA vouches for what {@code trust} accepts */
+    StrangerFilter(ChainTrust.Check trust, ServerCertificates servers, boolean verifies) {
+        this.trust = trust;
+        this.servers = servers;
+        this.verifies = verifies;
+    }
+
+    @Override
+    public void check(X509Certificate[] chain, boolean connects) throws CertificateException {
+        trust.check(chain, connects);
+        ServerProof proof = servers.proof(verifies ? chain[0] : null);
         if (!proof.isStranger()) {
             return;
         }
@@ -33,6 +38,6 @@ final class StrangerFilter {
         if (told.add(connects + why)) {
             LOG.warn("{} {}", connects ? "refused a server that connected to the cluster with" : "connects to no server of the cluster with", why);
         }
-        throw new CertificateException(why);
+        throw Refusal.REJECTED.of(chain[0], "is refused as " + why);
     }
 }

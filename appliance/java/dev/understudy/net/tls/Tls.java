@@ -3,9 +3,11 @@ package dev.understudy.net.tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
@@ -14,14 +16,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * TLS for all remotes of the process. The files that the settings name are looked at before each handshake and read again when one of
- * them has changed; connections that are open stay as they are. Files that cannot be used are complained about, and what was read before
+ * them has changed; connections that are open stay, unless they are revoked. Files that cannot be used are complained about, and what was read before
  * stays in use. Nothing of TLS is loaded into the program before settings name a key or a TLS connection begins. Any thread may call.
  */
 public final class Tls {
     private static final Logger LOG = LoggerFactory.getLogger("stream_ssl");
 
     private final Executor background;
-    private final StrangerFilter strangers = new StrangerFilter();
+    private final RevocationWatch revocations = new RevocationWatch();
     private volatile TlsSettings settings = TlsSettings.NONE;
     private TlsSettings loadedSettings;
     private List<Object> loadedStamps = List.of();
@@ -42,14 +44,14 @@ public final class Tls {
         if (!newSettings.equals(settings)) {
             settings = newSettings;
             if (newSettings.isComplete()) {
-                background.execute(this::refresh);
+                background.execute(this::current);
             }
         }
     }
 
     /** What a handshake made now is to use; null when the settings or their files do not do, which has been logged. Reads files. */
     public TlsContext current() {
-        return refresh();
+        return refresh(false);
     }
 
     /** What the files said when they were read last, or null. Nothing waits. */
@@ -57,30 +59,43 @@ public final class Tls {
         return context;
     }
 
-    /** Who we are at each handshake, for a library that does TLS itself. */
+    /** The engines for a handshake made now, or null as from {@link #current}. */
+    public TlsEngines engines() {
+        TlsContext now = current();
+        return now == null ? null : now.engines();
+    }
+
+    /** The engines for a handshake between members of a cluster. Reads files. */
+    public TlsEngines memberEngines() throws IOException {
+        return Optional.ofNullable(current()).orElseThrow(() -> new IOException(obstacle())).memberEngines();
+    }
+
+    /** A member's key at each handshake, for a library that does TLS itself. */
     public KeyManager keyManager() {
-        return TlsMembers.key(this);
+        return TlsIdentity.of(() -> Optional.ofNullable(current()).map(TlsContext::identity).orElse(null));
     }
 
-    /** Whom we believe at each handshake, for a library that does TLS itself. */
+    /** Checks other members at each handshake, for a library that does TLS itself. */
     public TrustManager trustManager() {
-        return TlsMembers.trust(this);
+        return new ChainTrust((chain, isClient) -> Optional.ofNullable(current()).orElseThrow(() -> new CertificateException(obstacle())).memberCheck()
+                .check(chain, isClient));
     }
 
-    StrangerFilter strangers() {
-        return strangers;
-    }
-
-    /** Reads files that have changed, although no connection needs them yet. When this returns, a handshake can be made at once. Blocks. */
+    /** Reads changed files, and retries unusable ones, whose fault may not have been in the file. Call regularly. Blocks. */
     public void look() {
         if (settings.isComplete()) {
-            refresh();
+            refresh(true);
         }
     }
 
     /** Why no handshake can be made, as far as is known; or null. Nothing waits. */
     public String obstacle() {
         return !settings.isComplete() ? "a private key, a certificate and a CA certificate must be configured" : context != null ? null : trouble;
+    }
+
+    /** Why the files cannot be used although earlier ones are still loaded, so that a restart would lose TLS; or null. */
+    public String staleFiles() {
+        return context == null ? null : trouble;
     }
 
     /** Until when our certificate is valid; null when none is loaded. */
@@ -96,10 +111,10 @@ public final class Tls {
     }
 
     /** The context for what the settings and their files say now; null when there is none, which has been logged. May read files. */
-    private synchronized TlsContext refresh() {
+    private synchronized TlsContext refresh(boolean retries) {
         TlsSettings wanted = settings;
         List<Object> stamps = stamps(wanted);
-        if (wanted.equals(loadedSettings) && stamps.equals(loadedStamps)) {
+        if (wanted.equals(loadedSettings) && stamps.equals(loadedStamps) && !(retries && trouble != null)) {
             return context;
         }
         boolean sameOptions = wanted.equals(loadedSettings);
@@ -113,22 +128,24 @@ public final class Tls {
             LOG.warn("Peer certificate validation disabled (this is a security risk)");
         }
         try {
-            OpenSslProvider.install();
-            TlsContext loaded = TlsContext.load(wanted);
-            if (context == null) {
-                TlsRehearsal.run(loaded);
-            } else {
+            TlsContext loaded = TlsContext.load(wanted, revocations);
+            if (context != null || trouble != null) {
                 LOG.info("certificate files have changed and were read again, valid until {}", loaded.notAfter().toInstant());
             }
             context = loaded;
             trouble = null;
+            if (loaded.nativeObstacle() != null) {
+                LOG.info("using the JDK's TLS, which takes more CPU time: {}", loaded.nativeObstacle());
+            }
             if (loaded.isStranger()) {
                 LOG.warn("certificate {} carries no name of --ssl-server-certificates={}: other servers that are told the same refuse this one",
                         wanted.certificate(), wanted.serverCertificates());
             }
         } catch (TlsContext.UnusableException problem) {
+            if (!problem.getMessage().equals(trouble)) {
+                LOG.error("{}{}", problem.getMessage(), context == null ? "" : "; what was read before stays in use");
+            }
             trouble = problem.getMessage();
-            LOG.error("{}{}", problem.getMessage(), context == null ? "" : "; what was read before stays in use");
         }
         return context;
     }
@@ -136,10 +153,10 @@ public final class Tls {
     private static List<Object> stamps(TlsSettings settings) {
         List<Object> stamps = new ArrayList<>();
         for (Path path : new Path[] {settings.privateKey(), settings.certificate(), settings.trustPath(),
-            settings.peerCaCertificate()}) {
+            settings.peerCaCertificate(), settings.crl()}) {
             try {
-                stamps.add(path == null ? "" : Files.getLastModifiedTime(path));
-                stamps.add(path == null ? "" : Files.size(path));
+                // The change time also covers a chown that makes a file readable.
+                stamps.add(path == null ? "" : Files.readAttributes(path, "unix:ctime,ino,size"));
             } catch (IOException missing) {
                 stamps.add("missing");
             }

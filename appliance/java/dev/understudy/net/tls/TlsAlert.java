@@ -39,16 +39,21 @@ enum TlsAlert {
         this.opensslPrefix = opensslPrefix;
     }
 
-    /** The alert whose receipt a message of the JDK reports, or null. */
+    /** The alert whose receipt a message of either engine reports, or null. */
     static TlsAlert receivedIn(String message) {
         for (TlsAlert alert : values()) {
             String name = alert.name().toLowerCase(Locale.ROOT);
             // The second form is for an alert that a TLS 1.3 client sends before it encrypts.
-            if (message.endsWith("Received fatal alert: " + name) || message.endsWith("Level: fatal; Alert: " + name)) {
+            if (message.endsWith("Received fatal alert: " + name) || message.endsWith("Level: fatal; Alert: " + name)
+                    || message.endsWith("_ALERT_" + alert.name())) {
                 return alert;
             }
         }
         return null;
+    }
+
+    int code() {
+        return code;
     }
 
     /** OpenSSL's error for having received this alert. */

@@ -33,7 +33,7 @@ public final class TlsBootstrap {
         try {
             Certificate[] chain = session.getPeerCertificates();
             X509Certificate last = (X509Certificate) chain[chain.length - 1];
-            if (!TlsContext.isSelfSigned(last)) {
+            if (!TlsKeys.isIssuer(last, last)) {
                 LOG.error("could not bootstrap CA cert: obtained certificate is not self-signed");
                 return;
             }

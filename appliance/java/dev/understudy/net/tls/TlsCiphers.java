@@ -9,18 +9,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Cipher suites by the names of OpenSSL, as {@code --ssl-ciphers} takes them (openssl-ciphers(1)): suites and groups separated by colons,
  * spaces or commas; groups joined by {@code +}; {@code !} removes for good, {@code -} removes, {@code +} moves to the end. Suites that this
- * runtime does not have are no part of any group. {@code @STRENGTH} sorts; the security level is the runtime's own, so
- * {@code @SECLEVEL} is refused beyond what that gives.
+ * runtime does not have are no part of any group. {@code @STRENGTH} sorts, and {@link SecurityLevel} reads {@code @SECLEVEL}.
  */
 final class TlsCiphers {
-    /** What the runtime's own constraints on keys and algorithms amount to. */
-    private static final int SECURITY_LEVEL = 2;
 
     /** A keyword only at the start of the string. */
     private static final String DEFAULT = "DEFAULT";
@@ -38,9 +36,21 @@ final class TlsCiphers {
     private record Suite(String opensslName, String standardName, Set<String> words, int strengthBits) {
     }
 
-    private static final List<Suite> SUITES = suites();
-
     private TlsCiphers() {
+    }
+
+    /** The suites of both TLS versions that the settings allow, best first. As in Open vSwitch, an option that selects none is logged and ignored. */
+    static List<String> select(TlsSettings settings, List<String> available) {
+        Set<String> supported = Set.copyOf(available);
+        List<String> tls13 = settings.cipherSuites() == null ? List.of() : tls13(settings.cipherSuites(), supported);
+        List<String> tls12 = settings.ciphers() == null ? List.of() : tls12(settings.ciphers(), supported);
+        if (settings.ciphers() != null && tls12.isEmpty()) {
+            LOG.error("SSL_CTX_set_cipher_list: no cipher match in \"{}\"", settings.ciphers());
+        }
+        boolean allowsAes128 = SecurityLevel.of(settings.ciphers()).leastBits() <= 128;
+        return Stream.concat(tls13.isEmpty() ? available.stream().filter(TlsCiphers::isTls13) : tls13.stream(),
+                tls12.isEmpty() ? available.stream().filter(name -> !isTls13(name)) : tls12.stream())
+                .filter(name -> allowsAes128 || !name.contains("AES_128") && !name.endsWith("_SHA")).toList();
     }
 
     /**
@@ -49,7 +59,7 @@ final class TlsCiphers {
      * @return an empty list when it selects none
      */
     static List<String> tls12(String text, Set<String> supported) {
-        List<Suite> available = SUITES.stream().filter(suite -> supported.contains(suite.standardName())).toList();
+        List<Suite> available = suites().stream().filter(suite -> supported.contains(suite.standardName())).toList();
         LinkedHashSet<Suite> chosen = new LinkedHashSet<>();
         Set<Suite> banned = new HashSet<>();
         String rules = SUITE_B.getOrDefault(text.split("[:, ;]", 2)[0], text);
@@ -103,12 +113,7 @@ final class TlsCiphers {
             List<Suite> sorted = chosen.stream().sorted((a, b) -> b.strengthBits() - a.strengthBits()).toList();
             chosen.clear();
             chosen.addAll(sorted);
-        } else if (item.matches("@SECLEVEL=[0-5]")) {
-            int level = item.charAt(item.length() - 1) - '0';
-            if (level != SECURITY_LEVEL) {
-                LOG.warn("{}: the security level is always {} here", item, SECURITY_LEVEL);
-            }
-        } else {
+        } else if (!item.matches("@SECLEVEL=[0-5]")) {
             LOG.error("{}: command in cipher string not recognized", item);
         }
     }

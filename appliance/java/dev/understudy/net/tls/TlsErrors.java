@@ -3,6 +3,7 @@ package dev.understudy.net.tls;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Why a handshake failed. Where operators and their tools search logs for an error of OpenSSL, the text begins with that error as OpenSSL 3.0 prints it. */
 public final class TlsErrors {
@@ -37,10 +38,10 @@ public final class TlsErrors {
             return "the other side closed the connection during the handshake";
         }
         String message = deepest.getMessage() == null ? deepest.getClass().getSimpleName() : deepest.getMessage();
-        if (message.contains("Empty client certificate chain")) {
+        if (message.contains("Empty client certificate chain") || message.endsWith("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
             return openssl(NO_CERTIFICATE, "peer did not return a certificate");
         }
-        if (message.endsWith("no cipher suites in common")) {
+        if (message.endsWith("no cipher suites in common") || message.endsWith("NO_SHARED_CIPHER")) {
             return openssl(NO_SHARED_CIPHER, "no shared cipher");
         }
         TlsAlert alert = TlsAlert.receivedIn(message);
@@ -49,6 +50,11 @@ public final class TlsErrors {
         }
         String shortened = message.length() <= TEXT_LIMIT_CHARACTERS ? message : message.substring(0, TEXT_LIMIT_CHARACTERS) + "...";
         return certificate ? openssl(VERIFY_FAILED, "certificate verify failed") + " (" + shortened + ")" : shortened;
+    }
+
+    /** The text for a fatal alert from the peer. */
+    public static String alert(int code) {
+        return Stream.of(TlsAlert.values()).filter(alert -> alert.code() == code).map(TlsAlert::text).findFirst().orElse("received the alert " + code);
     }
 
     static String openssl(int reason, String text) {

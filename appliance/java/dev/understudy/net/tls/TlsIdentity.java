@@ -1,5 +1,6 @@
 package dev.understudy.net.tls;
 
+import io.netty.handler.ssl.OpenSslSession;
 import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
@@ -57,7 +58,7 @@ final class TlsIdentity extends X509ExtendedKeyManager {
      * The choice of a key is the one callback that every server handshake makes.
      */
     private static void preventResumption(SSLSession handshake) {
-        if (handshake != null) {
+        if (handshake != null && !(handshake instanceof OpenSslSession)) {
             handshake.invalidate();
         }
     }

@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 
@@ -36,6 +37,27 @@ final class TlsKeys {
             signature.update(sample);
             return signature.verify(signed);
         } catch (GeneralSecurityException otherKind) {
+            return false;
+        }
+    }
+
+    static boolean isIssuer(X509Certificate issuer, X509Certificate certificate) {
+        if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException signedByAnother) {
+            return false;
+        }
+    }
+
+    static boolean isIssuer(X509Certificate issuer, X509CRL list) {
+        try {
+            list.verify(issuer.getPublicKey());
+            return issuer.getSubjectX500Principal().equals(list.getIssuerX500Principal());
+        } catch (GeneralSecurityException signedByAnother) {
             return false;
         }
     }

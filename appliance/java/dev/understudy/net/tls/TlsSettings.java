@@ -1,7 +1,6 @@
 package dev.understudy.net.tls;
 
 import dev.understudy.net.socket.IpText;
-import java.io.Serializable;
 import java.nio.file.Path;
 
 /**
@@ -16,14 +15,15 @@ import java.nio.file.Path;
  * @param cipherSuites the cipher suites for TLS 1.3: their names, separated by colons
  * @param serverName the name to ask for as a client (SNI), in place of the host that is connected to
  * @param serverCertificates the names that certificates of the databases' servers carry, as {@link ServerCertificates} reads them
+ * @param crl the file of certificate revocation lists
  */
 public record TlsSettings(Path privateKey, Path certificate, Trust trust, Path peerCaCertificate, String protocols, String ciphers,
-        String cipherSuites, String serverName, String serverCertificates) implements Serializable {
+        String cipherSuites, String serverName, String serverCertificates, Path crl) {
     /** No option given: TLS cannot be used. */
-    public static final TlsSettings NONE = new TlsSettings(null, null, null, null, null, null, null, null, null);
+    public static final TlsSettings NONE = new TlsSettings(null, null, null, null, null, null, null, null, null, null);
 
     /** Whose certificates are accepted. */
-    public sealed interface Trust extends Serializable {
+    public sealed interface Trust {
     }
 
     /** Those that a certificate in this file (PEM) vouches for. */
@@ -45,7 +45,7 @@ public record TlsSettings(Path privateKey, Path certificate, Trust trust, Path p
 
     /** The key, the certificate and the CA alone. */
     public static TlsSettings of(Path privateKey, Path certificate, Trust trust) {
-        return new TlsSettings(privateKey, certificate, trust, null, null, null, null, null, null);
+        return new TlsSettings(privateKey, certificate, trust, null, null, null, null, null, null, null);
     }
 
     /** The file of CA certificates, if there is to be one. A switch over the types would cost a command line a generated class. */

@@ -7,8 +7,7 @@
  * certificate says about its owner's being a server of the databases is a {@link dev.understudy.net.tls.ServerProof}.
  *
  * <p>Invariants: files that cannot be used never replace what was read before; a private key is in use only with the certificate that belongs to it; names of
- * hosts are not compared with certificates, since the CAs of the field vouch for members and not for hosts. This package moves no bytes: whoever has a
- * connection does the handshake. It needs nothing but the JDK. Where the system has OpenSSL 3, a command line
- * uses that to save CPU time ({@link dev.understudy.net.tls.OpenSslSession}).
+ * hosts are not compared with certificates, since the CAs of the field vouch for members and not for hosts.
+ * docs/decisions/tls.md explains the choice of engines.
  */
 package dev.understudy.net.tls;

@@ -423,6 +423,11 @@ public final class Connection {
         return inbox.isReceiving();
     }
 
+    /** Whether complete requests have come in whose replies have not left yet. On the loop. */
+    boolean owesReplies() {
+        return handler != null && !closed && !inbox.isInsideMessage() && (inbox.hasMessages() || handler.owesReplies() || queuedBytes() > 0);
+    }
+
     /** Whether a reply to a probe would stay unread, through no fault of the other side. On the loop. */
     boolean isDeaf() {
         return inbox.isStopped();

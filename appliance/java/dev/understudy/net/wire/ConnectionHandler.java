@@ -29,6 +29,11 @@ public interface ConnectionHandler {
         connection.closeWhenSent(CloseReason.END_OF_FILE);
     }
 
+    /** Whether replies are still being made, not counting those blocked on a "wait". */
+    default boolean owesReplies() {
+        return false;
+    }
+
     /** The connection is closed. */
     void onClosed(Connection connection, CloseReason reason);
 }

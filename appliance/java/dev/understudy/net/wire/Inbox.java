@@ -65,6 +65,15 @@ final class Inbox implements MessageAssembler.Sink {
         return checking || assembler.isInside();
     }
 
+    boolean isInsideMessage() {
+        return assembler.isInside();
+    }
+
+    /** Whether complete messages wait for the handler. */
+    boolean hasMessages() {
+        return paused || checking || !waiting.isEmpty();
+    }
+
     /** Whether the socket is not read only because the handler is busy. */
     boolean isStopped() {
         return !reading && paused && connection.queuedBytes() == 0;

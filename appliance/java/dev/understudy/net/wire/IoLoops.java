@@ -2,6 +2,7 @@ package dev.understudy.net.wire;
 
 import dev.understudy.base.memory.Use;
 import dev.understudy.base.replay.Tape;
+import dev.understudy.net.socket.NettyProperties;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoEventLoopGroup;
@@ -32,13 +33,7 @@ public final class IoLoops implements AutoCloseable {
     private static final int TASKS_LIMIT_MS = 1;
 
     static {
-        // What Netty would find out for itself when its classes load: the hardware address and process to name channels by, randomness,
-        // a flight recorder to report to, buffers to sample for leaks. Nobody here gains from it, and it is a fifth of the start-up time.
-        setUnlessSet("io.netty.machineId", "02:00:00:00:00:00:00:01");
-        setUnlessSet("io.netty.processId", "1");
-        setUnlessSet("io.netty.initialSeedUniquifier", Long.toString(System.nanoTime() | 1));
-        setUnlessSet("io.netty.jfr.enabled", "false");
-        setUnlessSet("io.netty.leakDetection.level", "disabled");
+        NettyProperties.set();
     }
 
     private final WireLimits limits;
@@ -88,12 +83,6 @@ public final class IoLoops implements AutoCloseable {
         if (!tape.isLive()) {
             SingleThreadEventExecutor only = (SingleThreadEventExecutor) loops[0].eventLoop();
             tape.attach(only, only::pendingTasks);
-        }
-    }
-
-    private static void setUnlessSet(String property, String value) {
-        if (System.getProperty(property) == null) {
-            System.setProperty(property, value);
         }
     }
 

@@ -6,21 +6,19 @@ import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsBootstrap;
 import dev.understudy.net.tls.TlsContext;
+import dev.understudy.net.tls.TlsEngines;
 import dev.understudy.net.tls.TlsErrors;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,32 +31,35 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     private final Connection connection;
     private final TlsContext tls;
     private final SSLEngine engine;
+    private final TlsHandler handler;
     private boolean failed;
 
-    private TlsHandshake(IoLoops loops, Connection connection, TlsContext tls, SSLEngine engine) {
+    private TlsHandshake(IoLoops loops, Connection connection, TlsContext tls, TlsEngines.Session session) {
         this.loops = loops;
         this.connection = connection;
         this.tls = tls;
-        this.engine = engine;
+        this.engine = session.engine();
+        this.handler = new TlsHandler(session, loops.handshakes().executor(connection::isClosed), connection::owesReplies,
+                () -> connection.close(CloseReason.local("certificate revoked")));
     }
 
     /** Begins the handshake of an accepted connection. */
     static void accept(IoLoops loops, Connection connection, Tls tls) {
-        begin(loops, connection, tls::current, TlsContext::serverEngine);
+        begin(loops, connection, tls, engines -> engines.accept(TlsHandler.host(connection.channel())));
     }
 
     /** Begins the handshake of a connection that we made to {@code host}. */
     static void connect(IoLoops loops, Connection connection, Tls tls, String host) {
-        begin(loops, connection, tls::current, now -> now.clientEngine(host));
+        begin(loops, connection, tls, engines -> engines.connect(host));
     }
 
     /** Looks at the files on another thread; the connection is not read meanwhile. */
-    static void begin(IoLoops loops, Connection connection, Supplier<TlsContext> tls, Function<TlsContext, SSLEngine> maker) {
+    private static void begin(IoLoops loops, Connection connection, Tls tls, Function<TlsEngines, TlsEngines.Session> maker) {
         connection.account().add(Use.CONNECTIONS, Connection.TLS_BYTES);
         connection.setReading(false);
         connection.channel().pipeline().addLast(new EarlyEnd(connection));
         loops.background().execute(() -> {
-            TlsContext now = tls.get();
+            TlsContext now = tls.current();
             connection.execute(() -> {
                 if (connection.isClosed()) {
                     return;
@@ -66,7 +67,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
                 if (now == null) {
                     connection.close(new CloseReason(CloseReason.Kind.FAILURE, "Protocol not available"));
                 } else {
-                    new TlsHandshake(loops, connection, now, maker.apply(now)).start();
+                    new TlsHandshake(loops, connection, now, maker.apply(now.engines())).start();
                     connection.setReading(true);
                 }
             });
@@ -74,8 +75,6 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     }
 
     private void start() {
-        SslHandler handler = new SslHandler(engine, loops.handshakes().executor(connection::isClosed));
-        handler.setHandshakeTimeoutMillis(WireLimits.TLS_HANDSHAKE_LIMIT_MS);
         Channel channel = connection.channel();
         ChannelHandler early = channel.pipeline().get(EarlyEnd.class);
         channel.pipeline().addLast(handler, this);
@@ -105,27 +104,26 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (!(event instanceof SslHandshakeCompletionEvent completion)) {
             context.fireUserEventTriggered(event);
-        } else if (!completion.isSuccess()) {
-            failed(completion.cause());
-        } else if (engine.getUseClientMode() && tls.bootstrapTo() != null) {
+            return;
+        }
+        try {
+            open(context, handler.complete(completion));
+        } catch (SSLException e) {
+            failed(completion.isSuccess() ? e : completion.cause());
+        }
+    }
+
+    private void open(ChannelHandlerContext context, X509Certificate certificate) {
+        if (engine.getUseClientMode() && tls.bootstrapTo() != null) {
             loops.background().execute(() -> {
                 TlsBootstrap.save(engine.getSession(), tls.bootstrapTo());
                 connection.close(CloseReason.PROTOCOL_ERROR);
             });
         } else if (!connection.isClosed()) {
-            X509Certificate certificate = peerCertificate();
             connection.setPeerCommonName(TlsContext.commonName(certificate));
             connection.setServerProof(tls.serverProof(certificate));
             connection.open();
             context.pipeline().remove(this);
-        }
-    }
-
-    private X509Certificate peerCertificate() {
-        try {
-            return (X509Certificate) engine.getSession().getPeerCertificates()[0];
-        } catch (SSLPeerUnverifiedException noneGiven) {
-            return null;
         }
     }
 

@@ -491,4 +491,8 @@ public final class DatabaseHost implements AutoCloseable {
         facts.close();
         file.close();
     }
+
+    OfflineChange offline() {
+        return offline;
+    }
 }

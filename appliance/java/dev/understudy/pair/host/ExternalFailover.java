@@ -14,6 +14,7 @@ import dev.understudy.serve.role.CommitPolicy;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,12 +50,17 @@ final class ExternalFailover implements SharedRegisters {
 
     @Override
     public Timeouts timing() {
-        return Timeouts.DEFAULT.withLease(ProgramRegisters.LEASE_MS).withLook(ProgramRegisters.LOOK_MS);
+        return Timeouts.DEFAULT.withLease(ProgramRegisters.LEASE_MS).withLook(ProgramRegisters.LOOK_MS).withNotes(registers.acceptsNotes());
     }
 
     @Override
     public RegisterStore store(String database) {
         return registers.store(database);
+    }
+
+    @Override
+    public void probe() throws IOException {
+        registers.check();
     }
 
     @Override

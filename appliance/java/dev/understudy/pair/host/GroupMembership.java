@@ -47,7 +47,7 @@ final class GroupMembership implements Membership, AutoCloseable {
             return NONE;
         }
         try {
-            Group group = Group.open(settings.group(), names.privateKey() == null ? null : tls::current,
+            Group group = Group.open(settings.group(), names.forGroup(tls),
                     () -> GroupReports.publication(settings, remotes, reports.get()));
             group.listen(new ActiveRemotes(group, follow));
             return new GroupMembership(settings, group);
@@ -81,7 +81,7 @@ final class GroupMembership implements Membership, AutoCloseable {
     }
 
     /** The members, or null when there is no group. */
-    GroupView view() {
+    Group view() {
         return group;
     }
 
@@ -111,6 +111,11 @@ final class GroupMembership implements Membership, AutoCloseable {
     @Override
     public String proof(String challenge, String text) {
         return group == null ? null : group.proof(challenge, text);
+    }
+
+    @Override
+    public boolean accepts(String proof, String challenge, String text) {
+        return group != null && group.accepts(proof, challenge, text);
     }
 
     @Override

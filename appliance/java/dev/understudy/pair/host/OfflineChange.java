@@ -3,7 +3,9 @@ package dev.understudy.pair.host;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.pair.peering.RequestOutcome;
 import dev.understudy.pair.peering.SchemaSum;
+import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.transact.DatabaseOwner;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.store.record.FileKind;
@@ -13,6 +15,7 @@ import dev.understudy.store.record.TransactionVisitor;
 import dev.understudy.store.storage.DatabaseFile;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +32,9 @@ final class OfflineChange {
     /** What identifies the schema of before; null when the file was not converted, or that counts no more. */
     private volatile String before;
     private final DatabaseSchema after;
+
+    /** Where the file ended, if it was restored and this server has not been active since; else null. */
+    private volatile Position restored;
 
     private OfflineChange(String before, DatabaseSchema after) {
         this.before = before;
@@ -48,13 +54,31 @@ final class OfflineChange {
             throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + " holds the database " + schema.name() + ", but " + facts.path() + " belongs to " + remembered
                     + ": put the file of " + remembered + " back, or give this one another name");
         }
-        if (stopped == null || stopped.schema().equals(SchemaSum.of(schema)) && file.position().lineage().equals(stopped.position().lineage())) {
-            return new OfflineChange(null, schema);
+        OfflineChange change = new OfflineChange(stopped == null || stopped.schema().equals(SchemaSum.of(schema)) ? null : stopped.schema(), schema);
+        Position last = stopped != null ? stopped.position() : facts.facts() == null ? null : facts.facts().committed();
+        boolean isRestored = last != null && file.position().index() > 0 && file.position().index() < last.index();
+        if (last != null && !file.position().lineage().equals(last.lineage()) && file.recordCount() == ANEW_RECORDS) {
+            isRestored = isRestored(path, stopped == null ? 0 : stopped.dateMs());
+            if (stopped != null || isRestored) {
+                place(file, facts, last, isRestored, dateMs);
+            }
         }
-        if (!file.position().lineage().equals(stopped.position().lineage()) && file.recordCount() == ANEW_RECORDS) {
-            place(path, file, facts, stopped, dateMs);
+        change.restored = isRestored ? file.position() : null;
+        return change;
+    }
+
+    /**
+     * Refuses a forced promotion that would seem to restore a file, although another server's data has replaced that. Without an active server it refuses
+     * only once, since the operator may need the promotion anyway.
+     */
+    Optional<RequestOutcome> refuseForce(RoleStatus status) {
+        Position start = restored;
+        if (start == null || start.equals(status.last()) || status.role() != RoleStatus.Role.BACKUP) {
+            return Optional.empty();
         }
-        return new OfflineChange(stopped.schema().equals(SchemaSum.of(schema)) ? null : stopped.schema(), schema);
+        restored = status.isFollowing() ? start : null;
+        return Optional.of(new RequestOutcome(false, "not promoted: the data of the active server has replaced the restored file. To restore, stop all data "
+                + "servers before you install the file. To keep the present data, " + (status.isFollowing() ? "switch over" : "repeat this command")));
     }
 
     /** Makes it possible to find out at the next start. */
@@ -72,17 +96,15 @@ final class OfflineChange {
      * The server that was active has what counts, so the history goes on there; a backup has nothing of its own, and takes a copy. A restored file gets a
      * place too, so that the others accept it after a promotion by force, but it counts as a loss until then.
      */
-    private static void place(Path path, DatabaseFile file, FactsFile facts, FactsFile.Stopped stopped, LongSupplier dateMs) {
-        Position last = stopped.position();
+    private static void place(DatabaseFile file, FactsFile facts, Position last, boolean isRestored, LongSupplier dateMs) {
         String name = file.database().schema().name();
-        if (!facts.wasActive()) {
+        if (!facts.wasActive() && !isRestored) {
             LOG.info("{}: the file was written anew by another program while this server did not run; a copy of the active server's takes its place", name);
             facts.setMirror(true);
             return;
         }
         Position next = new Position(last.lineage(), last.index() + 1, file.position().id());
         try {
-            boolean isRestored = isRestored(path, stopped.dateMs());
             if (isRestored) {
                 facts.save(facts.facts().withLoss(true));
             }
@@ -133,6 +155,7 @@ final class OfflineChange {
         ServedDatabase served = host.served();
         String expected = before;
         before = null;
+        restored = null;
         if (expected == null || !expected.equals(SchemaSum.of(served.schema()))) {
             return;
         }

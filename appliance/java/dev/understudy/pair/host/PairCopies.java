@@ -3,8 +3,12 @@ package dev.understudy.pair.host;
 import dev.understudy.pair.peering.LocalServer;
 import dev.understudy.pair.peering.PairAdministration;
 import dev.understudy.pair.peering.Participation;
+import dev.understudy.serve.role.DatabaseStatus;
+import dev.understudy.serve.role.PeerStatus;
 import dev.understudy.serve.transact.Copies;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -16,6 +20,19 @@ record PairCopies(Participations participations, String database, boolean repair
     @Override
     public Map<String, Channel> others() {
         return participations.peers().comparable(database).entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, other -> other.getValue()::apply));
+    }
+
+    /** A backup needs only its source, which compares with the rest. */
+    @Override
+    public List<String> absent() {
+        Set<String> present = others().keySet();
+        DatabaseStatus status = participations.known().stream().filter(each -> each.database().equals(database)).findFirst().orElse(null);
+        if (status == null || status.isStandalone() || status.roleStatus().isFollowing() && !present.isEmpty()) {
+            return List.of();
+        }
+        List<String> absent = status.peers().stream().filter(peer -> !peer.role().equals(PeerStatus.WITNESS)).map(peer -> peer.id().name())
+                .filter(name -> !present.contains(name)).toList();
+        return absent.isEmpty() && present.isEmpty() ? List.of("the partner") : absent;
     }
 
     /** An active server goes on: only a person, or the cluster's manager, can tell whether a switchover is the smaller harm. */

@@ -4,7 +4,7 @@ import dev.understudy.base.vlog.EventLog;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.group.DatabaseReport;
-import dev.understudy.net.group.GroupView;
+import dev.understudy.net.group.Group;
 import dev.understudy.net.group.MemberAddress;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.wire.Connection;
@@ -42,6 +42,7 @@ import dev.understudy.serve.transact.WorkerThreads;
 import dev.understudy.store.disk.DiskWatch;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -146,6 +147,19 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         return Optional.ofNullable(registers).map(SharedRegisters::trouble).orElse(null);
     }
 
+    /** Empty where each server keeps its own. */
+    Optional<SharedRegisters> registers() {
+        return Optional.ofNullable(registers);
+    }
+
+    Collection<Participation> all() {
+        return all.values();
+    }
+
+    public void resetVotes() throws IOException {
+        registers().flatMap(SharedRegisters::voters).orElseThrow(() -> new IOException("this server does not vote")).reset();
+    }
+
     private List<DatabaseReport> reports() {
         List<DatabaseReport> reports = new ArrayList<>();
         SortedMap<String, HealthJudgement> judgements = health.get();
@@ -167,7 +181,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     }
 
     /** The members of the group, or null when there is none. */
-    public GroupView group() {
+    public Group group() {
         return group.view();
     }
 
@@ -217,7 +231,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
                 Participations::nowMs, options.tape()::dateMs, (roleStatus, why) -> remember(host, roleStatus, why)));
     }
 
-    private PairSettings pair(String database) {
+    PairSettings pair(String database) {
         return settings.getOrDefault(database, PairSettings.standalone(options.failover().policy()));
     }
 
@@ -239,7 +253,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     }
 
     /** The remotes at which the source of a database may be. */
-    private static List<String> remotes(PairSettings pair) {
+    static List<String> remotes(PairSettings pair) {
         return pair.source() == null ? List.of() : Stream.of(pair.source().target().split(",")).map(String::strip).toList();
     }
 
@@ -522,7 +536,13 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     }
 
     private CompletableFuture<RequestOutcome> promote(Participation participation, boolean force, String reason) {
-        return registers == null ? participation.promote(force, reason) : registers.promote(participation, force, reason);
+        RoleStatus status = participation.roleStatus();
+        Supplier<CompletableFuture<RequestOutcome>> promotion = () -> Optional.ofNullable(hosts.get(participation.database()))
+                .filter(_ -> force && status != null).flatMap(host -> host.offline().refuseForce(participation.roleStatus()))
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> registers == null ? participation.promote(force, reason) : registers.promote(participation, force, reason));
+        return registers != null && status != null && (force || status.isActive()) ? new CheckedPromotion(registers, participation, force, promotion).start()
+                : promotion.get();
     }
 
     /** Who may be active, for each database that takes part. */

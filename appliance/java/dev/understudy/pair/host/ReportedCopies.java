@@ -54,6 +54,11 @@ record ReportedCopies(GroupView group, String database) {
                 || isThere(member) && (member.publication().isOfWitness() || report(member) != null));
     }
 
+    /** Whether no other server knows of a promotion. If one does, an empty register was lost, and is not new. */
+    boolean haveNoEpoch() {
+        return reports().values().stream().allMatch(report -> report.epoch() == 0);
+    }
+
     /** What the others say who are there, by name. */
     Map<String, DatabaseReport> reports() {
         return group.members().stream().filter(member -> isThere(member) && report(member) != null).collect(Collectors.toMap(Member::name, this::report));

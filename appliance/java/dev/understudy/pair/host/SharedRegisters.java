@@ -1,21 +1,24 @@
 package dev.understudy.pair.host;
 
-import dev.understudy.net.group.GroupView;
+import dev.understudy.net.group.Group;
 import dev.understudy.pair.peering.Participation;
 import dev.understudy.pair.peering.RequestOutcome;
 import dev.understudy.pair.protocol.InitialRole;
 import dev.understudy.pair.protocol.RegisterStore;
 import dev.understudy.pair.protocol.Timeouts;
+import dev.understudy.pair.vote.VoterUpkeep;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.role.VoterTrouble;
+import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The registers that several servers ask, where there is such a thing, and what this server does because of them. Any thread may call; nothing waits but
- * {@link #takePart}.
+ * The registers that several servers ask, where there is such a thing, and what this server does because of them. Any thread may call;
+ * nothing waits unless it says so.
  */
 interface SharedRegisters extends AutoCloseable {
     /**
@@ -23,7 +26,7 @@ interface SharedRegisters extends AutoCloseable {
      *
      * @throws AdministrationException when this server cannot vote with such voters
      */
-    static SharedRegisters of(FailoverSettings settings, boolean repairsItself, GroupView group) {
+    static SharedRegisters of(FailoverSettings settings, boolean repairsItself, Group group) {
         if (settings.mode() == FailoverMode.VOTE) {
             return VotedFailover.open(settings, repairsItself, group);
         }
@@ -57,6 +60,14 @@ interface SharedRegisters extends AutoCloseable {
      * @param canTakeOver probes whether its disk is healthy enough to replace an active server whose disk is not
      */
     void watch(Participation participation, Supplier<CompletableFuture<Boolean>> canTakeOver);
+
+    /** Checks that this server could change the registers now. Blocks. */
+    void probe() throws IOException;
+
+    /** Empty unless voters keep the registers. */
+    default Optional<VoterUpkeep> voters() {
+        return Optional.empty();
+    }
 
     /** A database is not served any more. */
     void forget(String database);

@@ -1,6 +1,7 @@
 package dev.understudy.pair.host;
 
 import dev.understudy.net.group.DatabaseReport;
+import dev.understudy.net.group.Group;
 import dev.understudy.net.group.GroupListener;
 import dev.understudy.net.group.GroupView;
 import dev.understudy.net.group.Health;
@@ -22,6 +23,7 @@ import dev.understudy.pair.vote.SuccessionWatch;
 import dev.understudy.pair.vote.VoteSettings;
 import dev.understudy.pair.vote.VotedRegisters;
 import dev.understudy.pair.vote.Voter;
+import dev.understudy.pair.vote.VoterUpkeep;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.configuration.FailoverSettings;
@@ -33,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -80,16 +83,16 @@ final class VotedFailover implements SharedRegisters {
      *
      * @throws AdministrationException when the settings do not allow it
      */
-    static VotedFailover open(FailoverSettings settings, boolean repairsItself, GroupView group) {
+    static VotedFailover open(FailoverSettings settings, boolean repairsItself, Group group) {
         List<Voter> members = new ArrayList<>();
         for (MemberAddress member : settings.group().members()) {
             members.add(new Voter(member.name(), member.host(), member.port() + FailoverSettings.VOTE_PORT_OFFSET));
         }
         try {
             Electorate electorate = Electorate.of(settings.serverName(), members, List.copyOf(settings.voters()));
-            VoteSettings vote = VoteSettings.of(electorate, settings.voteDirectory(), settings.group().secret(), repairsItself);
+            VoteSettings vote = new VoteSettings(electorate, settings.voteDirectory(), group.secretFiles()::secrets, repairsItself);
             return new VotedFailover(VotedRegisters.prepare(vote), group);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IllegalArgumentException e) {
             throw new AdministrationException("this server cannot vote: " + e.getMessage());
         }
     }
@@ -121,6 +124,16 @@ final class VotedFailover implements SharedRegisters {
     @Override
     public VoterTrouble trouble() {
         return registers.trouble();
+    }
+
+    @Override
+    public void probe() throws IOException {
+        registers.upkeep().probeRegister();
+    }
+
+    @Override
+    public Optional<VoterUpkeep> voters() {
+        return Optional.of(registers.upkeep());
     }
 
     /** Promotes this server's copy from now on when its turn has come. */
@@ -172,7 +185,7 @@ final class VotedFailover implements SharedRegisters {
             }
             ServerId active = roleStatus.register().epoch().active();
             return new SuccessionView(ReportedCopies.own(participation.self(), roleStatus), state(roleStatus), roleStatus.register(),
-                    sightOf(active.name(), roleStatus.register().epoch().number()), copies.backupsWithout(active), copies.isComplete());
+                    sightOf(active.name(), roleStatus.register().epoch().number()), copies.backupsWithout(active), copies.isComplete() && copies.haveNoEpoch());
         }
 
         private static SuccessionView.State state(RoleStatus roleStatus) {

@@ -25,6 +25,11 @@ public interface Membership {
         public String proof(String challenge, String text) {
             return null;
         }
+
+        @Override
+        public boolean accepts(String proof, String challenge, String text) {
+            return false;
+        }
     };
 
     /** Whether a server is named in the configuration. */
@@ -43,4 +48,7 @@ public interface Membership {
      * @param text what the proof vouches for
      */
     String proof(String challenge, String text);
+
+    /** Checks another server's {@link #proof}. */
+    boolean accepts(String proof, String challenge, String text);
 }

@@ -11,7 +11,6 @@ import dev.understudy.net.wire.JsonRpcWriter;
 import dev.understudy.pair.protocol.Message;
 import dev.understudy.serve.role.ServerId;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Set;
@@ -207,9 +206,7 @@ public final class PeerLink implements ConnectionHandler {
     /** Takes the proof of the other side, and answers its hello. */
     private void receiveProof(JsonRpcMessage message) {
         Hello theirs = Hello.read(firstOf(unanswered));
-        String wanted = peers.home().membership().proof(challenge, proofText(theirs.server(), peers.self()));
-        byte[] shown = new MessageReader(message).string().getBytes(StandardCharsets.UTF_8);
-        proven = wanted != null && MessageDigest.isEqual(wanted.getBytes(StandardCharsets.UTF_8), shown);
+        proven = peers.home().membership().accepts(new MessageReader(message).string(), challenge, proofText(theirs.server(), peers.self()));
         if (!proven) {
             LOG.warn("{}: says that it is {}, and does not know the secret of the group", connection.name(), theirs.server());
         }

@@ -241,8 +241,14 @@ final class ActiveRole implements Role {
      * gone that stays in sync, as nothing more is acknowledged then.
      */
     private void note(long nowMs) {
-        if (!Objects.equals(heldByAll(register), register.held()) && (nowMs - waitingSinceMs >= self.timing.heldKnownMs()
-                || register.inSync().stream().anyMatch(server -> !server.equals(self.id) && isLate(server, nowMs)))) {
+        boolean isAnyLate = register.inSync().stream().anyMatch(server -> !server.equals(self.id) && isLate(server, nowMs));
+        if (Objects.equals(heldByAll(register), register.held()) || !isAnyLate && nowMs - waitingSinceMs < self.timing.heldKnownMs()) {
+            return;
+        }
+        if (!isAnyLate && self.timing.notesHeld() && RegisterStore.isNote(holding(register), register)) {
+            waitingSinceMs = nowMs;
+            self.add(new Effect.Propose(holding(register)));
+        } else {
             propose(holding(register.without(Set.of())), nowMs);
         }
     }
@@ -283,6 +289,9 @@ final class ActiveRole implements Role {
                 self.say("handed over to " + target);
                 return new FollowingRole(self, target, connected, new Message.HandOver(self.seen(), register, self.log.last()), nowMs);
             }
+        } else if (RegisterStore.isNote(current, register)) {
+            register = current;
+            self.learn(register);
         }
         if (current.epoch().equals(register.epoch())) {
             confirmedMs = Math.max(confirmedMs, asked);

@@ -273,10 +273,15 @@ final class ParticipantState {
         }
     }
 
+    /** Whether a note may show that this server has lost records. A note keeps the version, so only reading the register reveals it. */
+    boolean mayHaveMissedNote() {
+        return timing.notesHeld() && !hasCaughtUp;
+    }
+
     /** Remembers a value of the register, if it is later than the one known, and its epoch. */
     void learn(Register register) {
         Epoch latest = register.epoch().isAfter(facts.seen()) ? register.epoch() : facts.seen();
-        boolean isNews = register.isAfter(facts.register());
+        boolean isNews = register.isAfter(facts.register()) || RegisterStore.isNote(register, facts.register());
         if (isNews && lacks(held(register))) {
             lose(true);
         } else if (isNews && !hasLost()) { // Otherwise it had that on disk before a copy took the place of its log, and is being sent it again.

@@ -128,7 +128,7 @@ final class PromotingRole implements Role {
             promoting.enter(new Phase.Hearing(last, null, -1, nowMs), nowMs);
             return promoting;
         }
-        boolean mayGuess = !force && !self.isAlone() && promoting.mayHaveEverything(known);
+        boolean mayGuess = !force && !self.isAlone() && !self.mayHaveMissedNote() && promoting.mayHaveEverything(known);
         self.serve(BACKUP);
         promoting.enter(mayGuess ? promoting.proposal(known, true) : new Phase.Reading(), nowMs);
         return promoting;

@@ -17,4 +17,12 @@ public interface RegisterStore {
     /** Tells somebody, on any thread, why the register cannot be reached, and null once it can be again; nobody where that need not be explained. */
     default void listen(Consumer<String> trouble) {
     }
+
+    /**
+     * Whether {@code next} is a note on {@code current}: the same version with a later held position. A note decides nothing, so a store that accepts one
+     * may lose it again.
+     */
+    static boolean isNote(Register next, Register current) {
+        return next.held() != null && next.equals(current.holding(next.held())) && (current.held() == null || next.held().index() > current.held().index());
+    }
 }

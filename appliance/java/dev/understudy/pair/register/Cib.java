@@ -31,12 +31,13 @@ interface Cib {
     View read(String node) throws IOException;
 
     /**
-     * Stores all changes and raises {@code admin_epoch}, in one step.
+     * Stores all changes in one step.
      *
      * @param expected the texts that must be stored now; null where there must be none
+     * @param raisesAdminEpoch whether the same step raises {@code admin_epoch}
      * @return whether it was done
      */
-    boolean compareAndSet(Map<String, String> expected, Map<String, String> changes) throws IOException;
+    boolean compareAndSet(Map<String, String> expected, Map<String, String> changes, boolean raisesAdminEpoch) throws IOException;
 
     /** Sets {@link View#hasMet} until Pacemaker restarts on this node. */
     void noteMeeting() throws IOException;

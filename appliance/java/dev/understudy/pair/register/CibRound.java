@@ -1,5 +1,6 @@
 package dev.understudy.pair.register;
 
+import dev.understudy.pair.protocol.RegisterStore;
 import dev.understudy.pair.register.RegisterBackend.Answer;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
@@ -23,10 +24,14 @@ import java.util.Set;
  * <p>A node takes no step before a majority has confirmed its last one. An isolated node is therefore at most one step ahead, while a value that counts is
  * two steps ahead and survives every merge. A node that finds a question mark completes the change.
  *
+ * <p>A {@linkplain RegisterStore#isNote note} is stored beside its register, in one step that leaves {@code admin_epoch} alone. A merge may drop it.
+ *
  * <p>One node of two has no majority. It may act alone if the other was fenced or shut down cleanly, and it has met the other since it started.
  */
 final class CibRound {
     private static final String TENTATIVE = " ?";
+    /** No database has a dot in its name. */
+    private static final String NOTE_SUFFIX = ".held";
 
     private final Cib cib;
     private final String here;
@@ -58,8 +63,26 @@ final class CibRound {
             proposals.keySet().forEach(database -> answers.put(database, answer(database)));
             return answers;
         } catch (IllegalArgumentException e) {
-            throw new IOException("the cluster configuration has an invalid register: " + e.getMessage(), e);
+            throw invalid(e);
         }
+    }
+
+    /** Returns this node's copy if a change could start now. Takes no step and no lock. */
+    Cib.View check() throws IOException {
+        if (!refresh()) {
+            throw new IOException("the register cannot be reached: " + fault);
+        }
+        try {
+            view.values().keySet().forEach(this::stored);
+        } catch (IllegalArgumentException e) {
+            throw invalid(e);
+        }
+        steps.checkWritable();
+        return view;
+    }
+
+    private static IOException invalid(IllegalArgumentException cause) {
+        return new IOException("the cluster configuration has an invalid register: " + cause.getMessage(), cause);
     }
 
     private Answer answer(String database) {
@@ -70,7 +93,13 @@ final class CibRound {
     }
 
     private Register current(String database) {
-        return RegisterText.parse(view.values().getOrDefault(database, "0").replace(TENTATIVE, ""));
+        Register value = stored(database);
+        Register note = stored(database + NOTE_SUFFIX);
+        return RegisterStore.isNote(note, value) ? note : value;
+    }
+
+    private Register stored(String name) {
+        return RegisterText.parse(view.values().getOrDefault(name, "0").replace(TENTATIVE, ""));
     }
 
     /** Reads this node's copy. Returns false if that cannot be trusted. */
@@ -112,9 +141,20 @@ final class CibRound {
         Map<String, String> tentative = new HashMap<>();
         proposals.keySet().forEach(database -> expected.put(database, view.values().get(database)));
         acceptable().forEach((database, next) -> tentative.put(database, RegisterText.value(next) + TENTATIVE));
-        if (!tentative.isEmpty() && !(step(expected, tentative) && commit(tentative)) && refresh() && isOpen()) {
+        boolean isDone = tentative.isEmpty() ? storeNotes(expected) : step(expected, tentative, true) && commit(tentative);
+        if (!isDone && refresh() && isOpen()) {
             confirm(view.values());
         }
+    }
+
+    private boolean storeNotes(Map<String, String> expected) throws IOException {
+        Map<String, String> notes = new HashMap<>();
+        proposals.forEach((database, next) -> {
+            if (RegisterStore.isNote(next, current(database))) {
+                notes.put(database + NOTE_SUFFIX, RegisterText.value(next));
+            }
+        });
+        return notes.isEmpty() || step(expected, notes, false);
     }
 
     /** The proposals that follow the current values. A resource's databases are promoted together, so one server must stay in sync for all, unless forced. */
@@ -143,12 +183,12 @@ final class CibRound {
         tentative.values().removeIf(text -> !text.endsWith(TENTATIVE));
         Map<String, String> committed = new HashMap<>(tentative);
         committed.replaceAll((_, text) -> text.replace(TENTATIVE, ""));
-        return tentative.isEmpty() || step(tentative, committed);
+        return tentative.isEmpty() || step(tentative, committed, true);
     }
 
-    private boolean step(Map<String, String> expected, Map<String, String> changes) throws IOException {
+    private boolean step(Map<String, String> expected, Map<String, String> changes, boolean raisesAdminEpoch) throws IOException {
         steps.beginStep();
-        if (!cib.compareAndSet(expected, changes)) {
+        if (!cib.compareAndSet(expected, changes, raisesAdminEpoch)) {
             return false;
         }
         view = view.with(changes);

@@ -1,41 +1,45 @@
 package dev.understudy.pair.register;
 
 import java.io.IOException;
-import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
-import javax.xml.stream.XMLInputFactory;
-import javax.xml.stream.XMLStreamConstants;
-import javax.xml.stream.XMLStreamException;
-import javax.xml.stream.XMLStreamReader;
 
-/** Reads and changes the CIB with Pacemaker's command-line tools, until a deadline. */
+/** Reads and changes the CIB with Pacemaker's command-line tools. */
 final class CibTools implements Cib {
+    /**
+     * Pacemaker evaluates {@code admin_epoch++} as a score: it stops at this value, and fails above it. Earlier releases depend on it, so only an operator
+     * moves the counter past this value. Until then, the CIB's {@code epoch} orders the copies, which every change of the configuration raises.
+     */
+    static final long SCORE_MAX = 1_000_000;
     private static final int ANSWER_LIMIT_SECONDS = 1;
     /** A cluster that is losing a node responds later than this. */
     private static final int CHANGE_LIMIT_SECONDS = 3;
     /** The exit status of cibadmin for an unknown option. */
     private static final int USAGE_ERROR = 64;
-    /** Old versions wait for a change only with --sync-call, and later ones count "++" only with --score. */
-    private static final List<List<String>> CHANGE_OPTIONS = List.of(List.of("--score", "--sync-call"), List.of("--sync-call"), List.of("--score"));
+    /** Old versions wait for a change only with --sync-call, which Pacemaker plans to remove. */
+    private static final List<List<String>> CHANGE_OPTIONS = List.of(List.of("--sync-call"), List.of());
     private static final String MET = "understudy-met";
     private static final String STATES = "/cib/status/node_state";
+
+    /** Runs one of Pacemaker's or corosync's programs. */
+    interface Runner {
+        Subprocess.Result run(List<String> command, String input) throws IOException;
+    }
 
     private final String setId;
     private final String registers;
     private final String here;
-    private final Subprocess subprocess;
-    private final LongSupplier remainingMs;
+    private final Runner runner;
+    /** As last read or written. */
+    private long adminEpoch;
 
-    CibTools(String resource, String here, Subprocess subprocess, LongSupplier remainingMs) {
+    CibTools(String resource, String here, Runner runner) {
         this.setId = "understudy-" + resource;
         this.registers = "/cib/configuration/crm_config/cluster_property_set[@id='" + setId + "']/nvpair";
         this.here = here;
-        this.subprocess = subprocess;
-        this.remainingMs = remainingMs;
+        this.runner = runner;
     }
 
     @Override
@@ -69,59 +73,55 @@ final class CibTools implements Cib {
         if (result.status() != 0) {
             return null;
         }
-        Map<String, List<Map<String, String>>> elements = elements(result.output());
+        XmlElement matches = XmlElement.parse(result.output());
+        XmlElement cib = matches.first("cib");
+        adminEpoch = cib.number("admin_epoch");
         Map<String, String> values = new HashMap<>();
         boolean hasMet = false;
-        for (Map<String, String> pair : elements.getOrDefault("nvpair", List.of())) {
-            String name = pair.getOrDefault("name", "");
+        for (XmlElement pair : matches.all("nvpair")) {
+            String name = pair.get("name");
             hasMet |= name.equals(MET) && here.equals(pair.get("value"));
             if (name.startsWith(setId + "-")) {
-                values.put(name.substring(setId.length() + 1), pair.getOrDefault("value", ""));
+                values.put(name.substring(setId.length() + 1), pair.get("value"));
             }
         }
         List<String> present = new ArrayList<>();
         boolean isAnyGone = false;
-        for (Map<String, String> state : elements.getOrDefault("node_state", List.of())) {
-            String node = state.getOrDefault("uname", "");
-            boolean isOffline = List.of("offline", "0", "").contains(state.getOrDefault("crmd", ""));
+        for (XmlElement state : matches.all("node_state")) {
+            String node = state.get("uname");
+            boolean isOffline = List.of("offline", "0", "").contains(state.get("crmd"));
             isAnyGone |= !node.equals(here) && isOffline && "down".equals(state.get("expected"));
             if (!node.equals(here) && !isOffline && "member".equals(state.get("join"))) {
                 present.add(node);
             }
         }
-        boolean hasQuorum = elements.getOrDefault("cib", List.of()).stream().anyMatch(cib -> "1".equals(cib.get("have-quorum")));
-        int nodes = (int) elements.getOrDefault("node", List.of()).stream().filter(node -> !"remote".equals(node.get("type"))).count();
-        return new View(values, hasQuorum, nodes, present, isAnyGone, hasMet);
-    }
-
-    /** The attributes of all elements, by element name. */
-    private static Map<String, List<Map<String, String>>> elements(String xml) throws IOException {
-        Map<String, List<Map<String, String>>> elements = new HashMap<>();
-        try {
-            XMLStreamReader reader = XMLInputFactory.newDefaultFactory().createXMLStreamReader(new StringReader("<matches>" + xml + "</matches>"));
-            while (reader.hasNext()) {
-                if (reader.next() == XMLStreamConstants.START_ELEMENT) {
-                    Map<String, String> attributes = new HashMap<>();
-                    for (int i = 0; i < reader.getAttributeCount(); i++) {
-                        attributes.put(reader.getAttributeLocalName(i), reader.getAttributeValue(i));
-                    }
-                    elements.computeIfAbsent(reader.getLocalName(), _ -> new ArrayList<>()).add(attributes);
-                }
-            }
-        } catch (XMLStreamException e) {
-            throw new IOException("the output of cibadmin is not XML: " + e.getMessage().replace('\n', ' '), e);
-        }
-        return elements;
+        int nodes = (int) matches.all("node").stream().filter(node -> !"remote".equals(node.get("type"))).count();
+        return new View(values, cib.is("have-quorum"), nodes, present, isAnyGone, hasMet);
     }
 
     @Override
-    public boolean compareAndSet(Map<String, String> expected, Map<String, String> changes) throws IOException {
-        StringBuilder xpath = new StringBuilder("--xpath=/cib");
+    public boolean compareAndSet(Map<String, String> expected, Map<String, String> changes, boolean raisesAdminEpoch) throws IOException {
+        while (true) {
+            long before = adminEpoch;
+            long after = raisesAdminEpoch && before != SCORE_MAX ? before + 1 : before;
+            if (modify(expected, changes, after)) {
+                adminEpoch = after;
+                return true;
+            }
+            // Try again if another resource has raised the counter meanwhile.
+            if (read() == null || adminEpoch == before) {
+                return false;
+            }
+        }
+    }
+
+    private boolean modify(Map<String, String> expected, Map<String, String> changes, long nextAdminEpoch) throws IOException {
+        StringBuilder xpath = new StringBuilder("--xpath=/cib[@admin_epoch=").append(adminEpoch).append(']');
         expected.forEach((database, text) -> {
             String register = registers + "[@id='" + setId + "-" + database + "'";
             xpath.append(text == null ? "[not(" + register + "])]" : "[" + register + " and @value='" + text + "']]");
         });
-        StringBuilder xml = new StringBuilder("--xml-text=<cib admin_epoch=\"admin_epoch++\"><configuration><crm_config>");
+        StringBuilder xml = new StringBuilder("--xml-text=<cib admin_epoch=\"").append(nextAdminEpoch).append("\"><configuration><crm_config>");
         xml.append("<cluster_property_set id=\"").append(setId).append("\">");
         changes.forEach((database, text) -> xml.append("<nvpair id=\"%1$s-%2$s\" name=\"%1$s-%2$s\" value=\"%3$s\"/>".formatted(setId, database, text)));
         xml.append("</cluster_property_set></crm_config></configuration></cib>");
@@ -142,10 +142,6 @@ final class CibTools implements Cib {
     }
 
     private Subprocess.Result run(List<String> command) throws IOException {
-        long limitMs = remainingMs.getAsLong();
-        if (limitMs <= 0) {
-            throw new IOException("Pacemaker has not answered in time");
-        }
-        return subprocess.run(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD), "", limitMs);
+        return runner.run(command, "");
     }
 }

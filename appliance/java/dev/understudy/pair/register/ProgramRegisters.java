@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -157,6 +159,42 @@ public final class ProgramRegisters implements AutoCloseable {
         if (listener != null) {
             listener.accept(trouble);
         }
+    }
+
+    /**
+     * Checks that this server could take over: with Pacemaker as {@link PacemakerReadiness} does, and with a user's program by reading each register.
+     * Blocks, and ends when the thread is interrupted. Thread-safe.
+     *
+     * @throws IOException with the obstacle as its message
+     */
+    public void check() throws IOException {
+        try {
+            if (!backend.check()) {
+                checkByReading();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the register has not answered in time", e);
+        }
+    }
+
+    /** Uses the queue, because a user's program never runs twice at once. */
+    private void checkByReading() throws IOException, InterruptedException {
+        List<String> databases = listeners.keySet().stream().sorted().toList();
+        databases.forEach(database -> store(database).read(_ -> { }));
+        try {
+            String fault = thread.submit(() -> databases.stream().map(troubles::get).filter(Objects::nonNull).findFirst().orElse(null)).get();
+            if (fault != null) {
+                throw new IOException("the register cannot be reached: " + fault);
+            }
+        } catch (ExecutionException | RejectedExecutionException e) {
+            throw new IOException("the register is closed", e);
+        }
+    }
+
+    /** Whether a proposal may be a {@linkplain RegisterStore#isNote note}. */
+    public boolean acceptsNotes() {
+        return backend.acceptsNotes();
     }
 
     /** A database is not served any more. */

@@ -17,6 +17,16 @@ public interface RegisterBackend extends AutoCloseable {
      */
     Map<String, Answer> ask(Map<String, Register> proposals) throws IOException;
 
+    /** Checks that this server could take over. Returns false if reading the registers is the only way to tell. Thread-safe. */
+    default boolean check() throws IOException, InterruptedException {
+        return false;
+    }
+
+    /** As {@link ProgramRegisters#acceptsNotes}. */
+    default boolean acceptsNotes() {
+        return false;
+    }
+
     /** Aborts the request in progress. Thread-safe. */
     @Override
     void close();

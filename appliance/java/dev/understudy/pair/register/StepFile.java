@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +44,13 @@ final class StepFile {
         }
         locked = channel;
         return channel;
+    }
+
+    /** Does not open the file, which would release another thread's lock. */
+    void checkWritable() throws IOException {
+        if (!Files.isWritable(Files.exists(path) ? path : path.getParent()) || path.getParent().toFile().getUsableSpace() == 0) {
+            throw new IOException("the register cannot be written: " + path + " is read-only, or its file system is full");
+        }
     }
 
     boolean isUnconfirmed() {

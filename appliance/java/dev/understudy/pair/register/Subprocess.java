@@ -11,8 +11,8 @@ import java.util.concurrent.TimeoutException;
 
 /** Runs one program at a time, and kills it with its children at a time limit. */
 final class Subprocess {
-    /** Further output is not read. */
-    private static final int OUTPUT_LIMIT_BYTES = 1 << 20;
+    /** Further output is not read. The CIB of a large cluster has a few MiB. */
+    private static final int OUTPUT_LIMIT_BYTES = 16 << 20;
     /** How long a killed program may take to exit. */
     private static final int END_LIMIT_MS = 500;
 
@@ -40,7 +40,7 @@ final class Subprocess {
             throw new IOException(program + ": " + e.getCause().getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
+            throw new IOException(program + " has not answered in time", e);
         } finally {
             kill();
         }

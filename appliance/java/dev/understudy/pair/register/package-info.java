@@ -5,7 +5,7 @@
  * questions to a backend in one request. The backend is Pacemaker's CIB ({@link dev.understudy.pair.register.PacemakerRegisters}) or a user's program
  * ({@link dev.understudy.pair.register.RegisterProgram}).
  *
- * <p>Invariants: a caller never waits. Each request has a time limit, at which its processes are killed. A backend that fails, hangs or returns nonsense
- * counts as unreachable, never as an answer. The package does not decide which server should be active.
+ * <p>Invariants: only a readiness check waits. Each request has a time limit, at which its processes are killed. A backend that fails, hangs or returns
+ * nonsense counts as unreachable, never as an answer. The package does not decide which server should be active.
  */
 package dev.understudy.pair.register;

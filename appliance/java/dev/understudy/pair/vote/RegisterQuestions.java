@@ -4,8 +4,11 @@ import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.net.rpc.Credentials;
 import dev.understudy.serve.role.Register;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -35,6 +38,9 @@ final class RegisterQuestions implements AutoCloseable {
     /** After this time nobody waits for the answer any more: whoever asked asks again. */
     private static final long QUESTION_LIMIT_MS = 5_000;
 
+    /** A voter that owes this many late answers gets no more questions. Each would start a handshake, and keep a busy voter from ever finishing one. */
+    private static final int OVERDUE_LIMIT_QUESTIONS = 2;
+
     private final String name;
     private final SortedMap<String, String> addresses;
     private final List<String> voters;
@@ -47,6 +53,7 @@ final class RegisterQuestions implements AutoCloseable {
     /** Who was the last not to answer; or null. */
     private String silent;
     private int next;
+    private final Set<Attempt> overdue = new HashSet<>();
 
     /** @param self the voter in this process, or null when there is none */
     RegisterQuestions(VoteSettings settings, Credentials credentials, ScheduledExecutorService thread, Supplier<RegisterVoter> self) {
@@ -101,8 +108,12 @@ final class RegisterQuestions implements AutoCloseable {
         }
         RegisterVoter own = self.get();
         Attempt attempt = new Attempt(question, ++question.attempts, target(own));
-        send(attempt, own).whenComplete((reply, failure) -> later(0, () -> replied(attempt, reply, failure)));
+        CompletableFuture<MemberClient.Answer> sent = send(attempt, own);
+        sent.whenComplete((reply, failure) -> later(0, () -> replied(attempt, reply, failure)));
         later(NEXT_AFTER_MS, () -> {
+            if (!sent.isDone() && !attempt.target.equals(name)) {
+                overdue.add(attempt);
+            }
             if (attempt.isLast()) {
                 LOG.debug("{} has not answered about the register yet", attempt.target);
                 silent = attempt.target;
@@ -112,6 +123,9 @@ final class RegisterQuestions implements AutoCloseable {
     }
 
     private CompletableFuture<MemberClient.Answer> send(Attempt attempt, RegisterVoter own) {
+        if (overdue.stream().filter(late -> late.target.equals(attempt.target)).count() >= OVERDUE_LIMIT_QUESTIONS) {
+            return CompletableFuture.failedFuture(new IOException("it has not answered earlier questions"));
+        }
         byte[] command = attempt.question.command;
         return CompletableFuture.supplyAsync(() -> {
             if (own != null && attempt.target.equals(name)) {
@@ -120,11 +134,17 @@ final class RegisterQuestions implements AutoCloseable {
                         : CompletableFuture.completedFuture(new MemberClient.Answer(null, known));
             }
             try {
-                return CompletableFuture.completedFuture(connections.command(attempt.target, addresses.get(attempt.target), command));
+                return CompletableFuture.completedFuture(connections.command(attempt.target,
+                        address(attempt.target).orElseThrow(() -> new IOException("it is no longer a voter")), command));
             } catch (IOException e) {
                 return CompletableFuture.<MemberClient.Answer>failedFuture(e);
             }
         }, callers).thenCompose(answer -> answer);
+    }
+
+    /** A new voter can lead before this process is restarted with its name. */
+    private Optional<String> address(String voter) {
+        return Optional.ofNullable(addresses.get(voter)).or(() -> Optional.ofNullable(self.get()).map(own -> own.voters().get(voter)));
     }
 
     /** The voter in this process knows best who leads; then whoever is remembered; then one after the other. */
@@ -133,10 +153,11 @@ final class RegisterQuestions implements AutoCloseable {
             return leader;
         }
         String known = own == null ? null : own.leader();
-        return known != null && !known.equals(silent) ? known : voters.get(next % voters.size());
+        return known != null && !known.equals(silent) ? known : voters.get(Math.floorMod(next, voters.size()));
     }
 
     private void replied(Attempt attempt, MemberClient.Answer reply, Throwable failure) {
+        overdue.remove(attempt);
         if (failure != null) {
             failed(attempt, failure);
         } else if (reply.result() != null) {
@@ -147,7 +168,7 @@ final class RegisterQuestions implements AutoCloseable {
             }
         } else if (attempt.isLast()) {
             String named = reply.leader();
-            again(attempt.question, named == null || named.equals(silent) || !addresses.containsKey(named) ? null : named);
+            again(attempt.question, named == null || named.equals(silent) || address(named).isEmpty() ? null : named);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.understudy.cluster.raft.MemberSettings;
 import dev.understudy.cluster.raft.MemberSupervisor;
 import dev.understudy.net.rpc.Credentials;
 import dev.understudy.net.rpc.Port;
+import dev.understudy.net.socket.HostNames;
 import dev.understudy.serve.role.Register;
 import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.IoErrors;
@@ -38,6 +39,9 @@ final class RegisterVoter implements AutoCloseable {
     private final MemberSupervisor supervisor;
     private volatile RegisterLog log;
     private volatile boolean isJoining;
+    /** Not done while an operator's reset waits for the restart. */
+    private volatile CompletableFuture<Void> reset = CompletableFuture.completedFuture(null);
+
     /** Why the log cannot be used; or null. */
     private volatile DamagedFileException damage;
 
@@ -56,7 +60,16 @@ final class RegisterVoter implements AutoCloseable {
         } catch (AccessDeniedException e) {
             throw new IOException(e.getFile() + ": Permission denied", e);
         }
-        Port.requirePossible(settings.address());
+        try {
+            Port.requirePossible(settings.address());
+        } catch (IOException e) {
+            if (!HostNames.isNotUp(e)) {
+                throw e;
+            }
+        }
+        if (VoteDirectory.isInUse(settings.directory())) {
+            throw new IOException("another process votes with " + settings.directory() + "; give each group its own directory");
+        }
         try {
             isJoining = !resume();
             if (isJoining) {
@@ -168,6 +181,14 @@ final class RegisterVoter implements AutoCloseable {
         new LocalDisk().syncDirectory(settings.directory());
     }
 
+    /** Quarantines the log, and joins the others again. The result is done when the log is gone. */
+    CompletableFuture<Void> reset() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        reset = done;
+        supervisor.restartSoon();
+        return done;
+    }
+
     /** Whether this voter has no log that counts, and has not been added by the others yet. */
     boolean isJoining() {
         return isJoining;
@@ -188,6 +209,16 @@ final class RegisterVoter implements AutoCloseable {
         return supervisor.leader();
     }
 
+    /** The voters' addresses by name, as the log has them. They differ from the configured ones while a voter is being replaced. */
+    Map<String, String> voters() {
+        try {
+            Member member = member();
+            return member == null ? Map.of() : member.members().voters();
+        } catch (IOException stopping) {
+            return Map.of();
+        }
+    }
+
     Map<String, Register> registers() {
         return log.registers();
     }
@@ -205,6 +236,11 @@ final class RegisterVoter implements AutoCloseable {
     private final class Owner implements MemberSupervisor.Owner {
         @Override
         public void restart() throws IOException, InterruptedException {
+            if (!reset.isDone()) {
+                isJoining = true;
+                LOG.warn("an operator has reset the votes; they are kept in {}", Quarantine.keep(settings.logDirectory(), System.currentTimeMillis()));
+                reset.complete(null);
+            }
             if (!resume()) {
                 join();
             }

@@ -6,16 +6,15 @@ import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.rpc.Credentials;
 import dev.understudy.net.rpc.Network;
 import dev.understudy.net.rpc.SecretKeys;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * What a process needs to know in order to vote, or to ask those who do.
@@ -25,29 +24,14 @@ import java.util.UUID;
  * @param secret what only members of the group know; whoever knows it may change the registers
  * @param repairsItself whether a voter whose log is damaged quarantines it and joins again
  */
-public record VoteSettings(Electorate electorate, Path directory, byte[] secret, boolean repairsItself) {
+public record VoteSettings(Electorate electorate, Path directory, Supplier<List<byte[]>> secret, boolean repairsItself) {
     /** A voter listens on the port that is higher by this than its port in its group. */
     public static final int PORT_OFFSET = 1;
 
     /** The name of all registers together; groups know each other apart by their secrets. */
-    private static final UUID REGISTERS = UUID.nameUUIDFromBytes("understudy registers".getBytes(StandardCharsets.UTF_8));
+    static final UUID REGISTERS = UUID.nameUUIDFromBytes("understudy registers".getBytes(StandardCharsets.UTF_8));
     /** An election comes after 0.4 to 0.7 times this without a word from the leader. On a busy machine one must be over before the next begins. */
     private static final int ELECTION_TIMER_MS = 1_500;
-
-    /**
-     * The settings of a member.
-     *
-     * @param secret a file; white space at its end does not count
-     * @throws IOException when that cannot be read
-     */
-    public static VoteSettings of(Electorate electorate, Path directory, Path secret, boolean repairsItself) throws IOException {
-        byte[] bytes = Files.readAllBytes(secret);
-        int length = bytes.length;
-        while (length > 0 && bytes[length - 1] >= 0 && bytes[length - 1] <= ' ') {
-            length--;
-        }
-        return new VoteSettings(electorate, directory, Arrays.copyOf(bytes, length), repairsItself);
-    }
 
     /** Where Ratis keeps all that it has of this voter. */
     Path logDirectory() {

@@ -3,6 +3,7 @@ package dev.understudy.pair.vote;
 import dev.understudy.cluster.raft.Member;
 import dev.understudy.net.rpc.Credentials;
 import dev.understudy.pair.protocol.RegisterStore;
+import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.VoterTrouble;
 import dev.understudy.store.disk.DiskWatch;
@@ -41,6 +42,8 @@ public final class VotedRegisters implements AutoCloseable {
     /** Questions that wait for their answers; what is asked beyond is never answered, as if the register could not be reached. */
     static final int QUESTIONS_LIMIT = 1_024;
 
+    private static final String SEE_WHY = "if this lasts, see why: understudy check";
+
     private static final long CLOSE_LIMIT_MS = 300;
     private static final long WATCH_EVERY_MS = 500;
 
@@ -49,6 +52,8 @@ public final class VotedRegisters implements AutoCloseable {
     private final LeaderPlacement leadership;
     private final CountDownLatch wanted = new CountDownLatch(1);
     private final CompletableFuture<Void> begun;
+    private final VoterUpkeep upkeep;
+    private volatile Credentials credentials;
     private volatile RegisterQuestions questions;
     private final List<Reading> waiting = new ArrayList<>();
     private volatile RegisterVoter voter;
@@ -64,6 +69,7 @@ public final class VotedRegisters implements AutoCloseable {
         this.settings = settings;
         this.thread = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("vote").factory());
         this.leadership = new LeaderPlacement(settings);
+        this.upkeep = new VoterUpkeep(settings, this);
         this.begun = CompletableFuture.runAsync(this::begin, thread);
     }
 
@@ -75,15 +81,15 @@ public final class VotedRegisters implements AutoCloseable {
             return;
         }
         try {
-            Credentials credentials = settings.credentials();
+            credentials = settings.credentials();
             questions = new RegisterQuestions(settings, credentials, thread, () -> voter);
-            vote(credentials);
+            vote();
         } catch (IOException e) {
             throw new CompletionException(e);
         }
     }
 
-    private void vote(Credentials credentials) throws IOException {
+    private void vote() throws IOException {
         if (settings.electorate().isVoter()) {
             voter = new RegisterVoter(settings, credentials);
             if (thread.isShutdown()) {
@@ -237,6 +243,7 @@ public final class VotedRegisters implements AutoCloseable {
             if (!voter.isJoining()) {
                 leadership.look(voter, nowMs());
                 greetLeader();
+                upkeep.removeReplaced(voter.voters());
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("cannot see who leads the voters: {}", e.getMessage());
@@ -272,7 +279,7 @@ public final class VotedRegisters implements AutoCloseable {
         } else if (obstacle != null) {
             return new VoterTrouble(obstacle, "check the network and the disks of both voters");
         } else if (isJoining) {
-            return new VoterTrouble("the voter here has an empty or damaged directory, and has not joined the others yet", "start all voters");
+            return new VoterTrouble("the voter here has an empty or damaged directory, and has not joined the others yet", SEE_WHY);
         } else if (!isStored) {
             return new VoterTrouble(settings.directory() + " was removed or emptied, and the voter here keeps nothing on its disk",
                     "restart this process while all other voters run");
@@ -280,15 +287,44 @@ public final class VotedRegisters implements AutoCloseable {
         return member == null ? null : findOutsiders(member);
     }
 
-    /** Until the others have added a voter again, they can spare none of themselves. */
+    /** Until the others have added a voter again, they can spare none of themselves. A voter that was replaced raises the majority. */
     private VoterTrouble findOutsiders(Member member) {
         TreeSet<String> outsiders = new TreeSet<>(settings.addresses().keySet());
+        TreeSet<String> unlisted = new TreeSet<>(voter.voters().keySet());
+        unlisted.removeAll(outsiders);
         try {
             outsiders.removeAll(member.establishedVoters());
         } catch (IOException stopping) {
             return null;
         }
-        return outsiders.isEmpty() ? null : new VoterTrouble(String.join(", ", outsiders) + " has not joined the voters yet", "start all voters");
+        if (!unlisted.isEmpty()) {
+            return new VoterTrouble(String.join(", ", unlisted) + " is still a voter, but is not configured as one here",
+                    "if it was replaced, stop it; if it is new, restart this process with the new --group");
+        }
+        return outsiders.isEmpty() ? null : new VoterTrouble(String.join(", ", outsiders) + " has not joined the voters yet", SEE_WHY);
+    }
+
+    public VoterUpkeep upkeep() {
+        return upkeep;
+    }
+
+    /** Null if this process does not vote. */
+    RegisterVoter voter() {
+        return voter;
+    }
+
+    Credentials credentials() throws IOException {
+        if (!begun.isDone()) {
+            throw new Probe.Failure("the voter here is starting", "");
+        }
+        return credentials;
+    }
+
+    /** Commits an entry that changes nothing. The result says whether that worked. */
+    CompletableFuture<Boolean> touch() {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        onThread(() -> questions.ask(new RegisterCommand.Ask(List.of()), answer -> result.complete(answer != null)));
+        return result;
     }
 
     /** Null when there is none. Never waits. */

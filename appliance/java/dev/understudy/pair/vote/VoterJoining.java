@@ -74,7 +74,7 @@ final class VoterJoining {
     }
 
     /** Asks the leader even if its members are as wanted: it refuses as long as they are not committed. */
-    private boolean change(UnaryOperator<MemberSet> change) {
+    boolean change(UnaryOperator<MemberSet> change) {
         // This voter too: it may have been added and elected before the answer came.
         for (String other : voters.keySet()) {
             try {

@@ -235,7 +235,12 @@ public final class Follower {
                     contents(message);
                 }
             }
-            case APART, INSTALLING, FOLLOWING -> LOG.debug("{}: received unexpected reply message", source);
+            case FOLLOWING -> {
+                if (!refused) {
+                    confirmSchema(JsonText.canonical(message.result()));
+                }
+            }
+            case APART, INSTALLING -> LOG.debug("{}: received unexpected reply message", source);
         }
     }
 
@@ -319,12 +324,27 @@ public final class Follower {
         TableUpdates updates = SourceMessages.updates(method, result, message);
         if (found && nextSchema == schema && !nextId.equals(UuidAtom.ZERO)) {
             apply(updates, id);
-            enter(Phase.FOLLOWING);
+            follow();
         } else {
             enter(Phase.INSTALLING);
             installing = new Effect.Install(nextSchema, updates, id);
             effects.add(new Effect.Pause());
             effects.add(installing);
+        }
+    }
+
+    /**
+     * The source may have converted the database between its replies to "get_schema" and to the monitor request. It then cancels no monitor, and
+     * earlier releases may have updated "_Server" already. Only a second request for the schema reveals that.
+     */
+    private void follow() {
+        ask(id -> SourceRequests.getSchema(id, database));
+        enter(Phase.FOLLOWING);
+    }
+
+    private void confirmSchema(byte[] schemaText) {
+        if (!SourceMessages.schema(schemaText, database).equals(wantedSchema)) {
+            askForContents(schemaText);
         }
     }
 
@@ -339,7 +359,7 @@ public final class Follower {
         installing = null;
         effects.add(new Effect.Resume());
         if (phase == Phase.INSTALLING) {
-            enter(Phase.FOLLOWING);
+            follow();
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.understudy.serve.configuration;
 
 import dev.understudy.base.replay.Tape;
-import dev.understudy.net.rpc.Credentials;
+import dev.understudy.net.group.SecretFiles;
 import java.nio.file.Path;
 
 /**
@@ -19,7 +19,7 @@ import java.nio.file.Path;
  * @param archive null if transactions are not archived
  */
 public record ServerOptions(Path runDirectory, Durability durability, TlsNames tls, boolean columnDiff, int ioLoops, Tape tape,
-        FailoverSettings failover, Credentials clusterSecret, boolean repairsItself, ArchiveSettings archive) {
+        FailoverSettings failover, SecretFiles clusterSecret, boolean repairsItself, ArchiveSettings archive) {
     /** Options of a server that takes what comes as it comes. */
     public ServerOptions(Path runDirectory, Durability durability, TlsNames tls, boolean columnDiff, int ioLoops) {
         this(runDirectory, durability, tls, columnDiff, ioLoops, Tape.NONE, FailoverSettings.DEFAULT, null, true, null);

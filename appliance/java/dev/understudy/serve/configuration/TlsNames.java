@@ -1,5 +1,11 @@
 package dev.understudy.serve.configuration;
 
+import dev.understudy.net.group.Group;
+import dev.understudy.net.tls.Tls;
+import dev.understudy.net.tls.TlsEngines;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
 /**
  * Where the TLS settings are: each is a value, or {@code db:DB,TABLE,COLUMN} to take it from a database, or null when not given
  * ({@code peerCaCert} is never {@code db:}). ovsdb-server(1), "Public Key Infrastructure Options".
@@ -14,9 +20,16 @@ package dev.understudy.serve.configuration;
  * @param ciphersuites cipher suites of TLS 1.3
  * @param serverName the name to ask for when connecting
  * @param serverCertificates the names that certificates of the databases' servers carry (never {@code db:})
+ * @param crl file of certificate revocation lists (never {@code db:})
  */
 public record TlsNames(String privateKey, String certificate, String caCert, boolean bootstrap, String peerCaCert, String protocols,
-        String ciphers, String ciphersuites, String serverName, String serverCertificates) {
+        String ciphers, String ciphersuites, String serverName, String serverCertificates, String crl) {
     /** No TLS at all. */
-    public static final TlsNames NONE = new TlsNames(null, null, null, false, null, null, null, null, null, null);
+    public static final TlsNames NONE = new TlsNames(null, null, null, false, null, null, null, null, null, null, null);
+
+    /** The TLS between the members of a group. Certificates that a database names are optional there, because a new copy is empty. */
+    public Supplier<TlsEngines> forGroup(Tls tls) {
+        boolean isFromDatabase = Stream.of(privateKey, certificate, caCert).anyMatch(name -> name != null && name.startsWith("db:"));
+        return privateKey == null ? null : isFromDatabase ? Group.optionalCertificates(tls) : tls::engines;
+    }
 }

@@ -1,8 +1,11 @@
 package dev.understudy.serve.health;
 
+import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.group.Health;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.Comparator;
 
 /**
  * Something about a database that an operator should know.
@@ -14,7 +17,7 @@ import java.time.temporal.ChronoUnit;
  * @param sinceMs since when it is known, in ms since 1970; 0 when it was not remembered
  */
 public record Finding(String subject, Health health, String reason, String remedy, long sinceMs) {
-    Finding(String subject, Health health, String reason, String remedy) {
+    public Finding(String subject, Health health, String reason, String remedy) {
         this(subject, health, reason, remedy, 0);
     }
 
@@ -25,6 +28,25 @@ public record Finding(String subject, Health health, String reason, String remed
     /** The reason, and since when it is so. */
     public String dated() {
         return reason + (sinceMs == 0 ? "" : ", since " + Instant.ofEpochMilli(sinceMs).truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    /** For a status: the finding, and below it what to do. */
+    public String lines() {
+        return "  " + (health == Health.GOOD ? "note" : health.word()) + ": " + dated() + "\n" + (remedy.isEmpty() ? "" : "    " + remedy + "\n");
+    }
+
+    public static Health worst(Collection<Finding> findings) {
+        return findings.stream().map(Finding::health).max(Comparator.naturalOrder()).orElse(Health.GOOD);
+    }
+
+    /** Writes the member {@code findings} of a JSON object. */
+    public static void write(JsonWriter out, Collection<Finding> findings) {
+        out.name("findings").beginArray();
+        for (Finding finding : findings) {
+            out.beginObject().name("health").value(finding.health.word()).name("reason").value(finding.reason).name("remedy").value(finding.remedy)
+                    .name("since_ms").value(finding.sinceMs).endObject();
+        }
+        out.endArray();
     }
 
     /** All of it in one line. */

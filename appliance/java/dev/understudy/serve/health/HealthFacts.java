@@ -6,6 +6,7 @@ import dev.understudy.serve.role.MemberCondition;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.role.VoterTrouble;
 import dev.understudy.serve.verify.Verifier;
+import dev.understudy.store.archive.Window;
 import dev.understudy.store.disk.CutTail;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,8 +20,10 @@ import java.util.Set;
  * @param disk the state of the disk that holds it
  * @param deaf the remotes on which no client can connect although one should
  * @param isReachable whether there is any remote left, or none is wanted
+ * @param readiness what the probes of a failover have found
  */
-public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote> deaf, boolean isReachable, Audit audit, Memory memory) {
+public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote> deaf, boolean isReachable, Audit audit, Memory memory,
+        List<Finding> readiness) {
     /**
      * The memory of the server.
      *
@@ -35,9 +38,11 @@ public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote
      * The state of the archive, and what comparisons have found.
      *
      * @param archive why it is not up to date; or null
+     * @param window null without an archive
+     * @param damage its damaged and missing files
      */
-    public record Audit(String archive, Verifier.Findings findings) {
-        public static final Audit CLEAN = new Audit(null, Verifier.Findings.NONE);
+    public record Audit(String archive, Window window, List<String> damage, Verifier.Findings findings) {
+        public static final Audit CLEAN = new Audit(null, null, List.of(), Verifier.Findings.NONE);
     }
 
     /**
@@ -79,8 +84,7 @@ public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote
      * @param gone its file or its directory, if that was removed or replaced while it runs; else null
      */
     public record Member(DatabaseStatus status, MemberCondition condition, boolean isAvailable, String failure, List<String> remotes, String obstacle,
-            Path gone)
-            implements Part {}
+            Path gone, List<String> voters) implements Part {}
 
     /**
      * It hands on what another server has.
@@ -114,7 +118,7 @@ public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote
      */
     public record DeafRemote(String remote, Cause cause, String reason) {
         /** What has to be looked at. */
-        public enum Cause { ADDRESS, SOCKET, REMOVED, KEYS, NAME, PROCESS, EXPIRED, FULL }
+        public enum Cause { ADDRESS, SOCKET, REMOVED, KEYS, NAME, EXPIRED, FULL }
 
         /** Whether clients that came before are still served there. A server that is called failed for that is restarted, and loses them too. */
         public boolean keepsClients() {

@@ -11,8 +11,10 @@ import dev.understudy.serve.role.PeerStatus;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.verify.Check;
 import dev.understudy.serve.verify.Verifier;
+import dev.understudy.store.archive.Window;
 import dev.understudy.store.disk.CutTail;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,16 +28,23 @@ import java.util.stream.Collectors;
  *        What it lacks is another matter
  * @param backups how many other servers could take the place of this one, which is active, with nothing lost; {@link #UNKNOWN} when none is expected to
  * @param findings what an operator should know, the worst first; empty when there is nothing
+ * @param archive what can be restored; null without an archive
  */
-public record HealthJudgement(boolean isServing, boolean isFit, long backups, List<Finding> findings) {
+public record HealthJudgement(boolean isServing, boolean isFit, long backups, List<Finding> findings, Resilience resilience, Window archive) {
     public static final long UNKNOWN = -1;
     /** Of a database that has come since the judgements were made. */
-    public static final HealthJudgement NOTHING_KNOWN = new HealthJudgement(false, false, UNKNOWN, List.of());
+    public static final HealthJudgement NOTHING_KNOWN = new HealthJudgement(false, false, UNKNOWN, List.of(), Resilience.NONE, null);
     /** How the state of a copy begins when an I/O error has stopped it. */
     private static final String IO_FAILURE = "broken: " + ErrorTag.IO_ERROR.word();
 
     public HealthJudgement {
         findings = List.copyOf(findings);
+    }
+
+    /** Of a process that serves no database. */
+    public static HealthJudgement of(boolean isServing, List<Finding> findings, Resilience resilience) {
+        return new HealthJudgement(isServing, false, UNKNOWN, findings.stream().sorted(Comparator.comparing(Finding::health).reversed()).toList(),
+                Finding.worst(findings) == Health.GOOD ? resilience : Resilience.NONE, null);
     }
 
     public Health health() {
@@ -58,12 +67,23 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         judge.remotes(facts.deaf(), facts.isReachable());
         judge.audit(facts.audit(), facts.part());
         judge.memory(facts.memory());
+        judge.findings.addAll(facts.readiness());
         judge.findings.sort(Comparator.comparing(Finding::health).reversed());
         boolean isFit = facts.part() instanceof HealthFacts.Copy copy && facts.isReachable()
                 && (!facts.audit().findings().isOutvoted() || copy.status().roleStatus().isActive())
                 && isFit(copy.storage(), facts.disk(), copy.status().roleStatus().isActive());
         return new HealthJudgement(isServing && judge.findings.stream().noneMatch(finding -> finding.health() == Health.BROKEN), isFit, judge.backups,
-                judge.findings);
+                judge.findings, Finding.worst(judge.findings) == Health.GOOD ? resilience(facts.part()) : Resilience.NONE,
+                facts.audit().window());
+    }
+
+    private static Resilience resilience(HealthFacts.Part part) {
+        return switch (part) {
+            case HealthFacts.Copy copy when copy.status().roleStatus().role() != RoleStatus.Role.REPLICA ->
+                    Resilience.ofPair(copy.mode(), copy.status().roleStatus().policy(), copy.status().roleStatus().register(), copy.voters());
+            case HealthFacts.Member member -> Resilience.ofCluster(member.voters());
+            case HealthFacts.Copy _, HealthFacts.Relay _ -> Resilience.NONE;
+        };
     }
 
     /** Whoever is active may go on for as long as its writes succeed; nobody else is to begin where they soon would not. */
@@ -222,7 +242,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         private static String decider(FailoverMode mode) {
             return switch (mode) {
                 case MANUAL -> "see what became of this server: understudy history";
-                case VOTE -> "see which of the voters is missing, and start it: understudy status";
+                case VOTE -> "see why the voters do not decide: understudy check";
                 case EXTERNAL -> "see what the cluster's manager says: crm_mon -1Arf";
             };
         }
@@ -341,6 +361,18 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             if (audit.archive() != null) {
                 add("archive", Health.DEGRADED, audit.archive(), "writes go on; see to the directory, its permissions and its free space: df -h");
             }
+            if (!audit.damage().isEmpty()) {
+                add("archive damage", Health.DEGRADED, "the archive is damaged: " + audit.damage().getLast(), "a later snapshot protects new transactions; "
+                        + "copy the file from a backup, or move away all files older than that snapshot, then run: understudy verify");
+            }
+            if (audit.window() != null && audit.window().isCramped()) {
+                add("archive size", Health.DEGRADED, "the archive has reached --archive-max-size, and goes back only to "
+                        + Instant.ofEpochMilli(audit.window().fromMs()), "raise --archive-max-size, or lower --archive-max-age");
+            }
+            if (audit.window() != null && audit.window().isAhead()) {
+                add("archive dates", Health.GOOD, "archived transactions are dated in the future, so undo and restore need ids instead of times",
+                        "check the clock on each server: timedatectl");
+            }
             if (found.file() != null) {
                 add("file contents", Health.DEGRADED, "the file " + found.file().text(), "compare with the other servers or a backup (understudy verify); "
                         + "if the memory is right, write the file again: ovs-appctl ovsdb-server/compact " + database);
@@ -390,7 +422,6 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                             case KEYS -> "put the right files in place, which are read at the next connection: openssl x509 -noout -text -in CERTIFICATE";
                             case EXPIRED -> "put a new certificate in its place, without a restart: it is read at the next connection";
                             case FULL -> "see who has them, and whether the limit on open files is too low: ss -p; prlimit --nofile --pid PID";
-                            case PROCESS -> "if no other takes its place, see in the log why: grep '|http|' LOG";
                             case NAME -> "remove it: ovs-appctl ovsdb-server/remove-remote " + remote.remote();
                         });
             }

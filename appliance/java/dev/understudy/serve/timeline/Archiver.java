@@ -11,9 +11,9 @@ import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.ServiceModel;
 import dev.understudy.serve.transact.WorkerThreads;
 import dev.understudy.store.archive.Archive;
-import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.store.archive.ArchiveLimits;
 import dev.understudy.store.archive.ArchiveWriter;
+import dev.understudy.store.archive.Window;
 import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.disk.IoErrors;
 import dev.understudy.store.record.Pace;
@@ -25,8 +25,10 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Deque;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
@@ -35,6 +37,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +51,8 @@ public final class Archiver implements AutoCloseable {
     private static final int BACKLOG_PATIENCE_PERIODS = 5;
     /** Each schema that waits holds a whole database in memory. */
     private static final int BACKLOG_LIMIT_SCHEMAS = 3;
+    /** A backup that has followed for this long has been shown all that was committed before. */
+    private static final long SETTLE_MS = 2_000;
     private static final long STALL_MS = 10_000;
     private static final int MOMENT_LIMIT_MS = 2_000;
     private static final int FLUSH_LIMIT_MS = 5_000;
@@ -61,6 +66,8 @@ public final class Archiver implements AutoCloseable {
     private final Path file;
     private final ArchiveLimits limits;
     private final Account backlog;
+    private final BooleanSupplier isCurrent;
+    private final ArchiveScrubber scrubber;
     private final Executor thread;
     private final Executor snapshots;
     private final ScheduledFuture<?> ticking;
@@ -72,6 +79,7 @@ public final class Archiver implements AutoCloseable {
     private final AtomicLong snapshotProgressMs = new AtomicLong();
     private volatile String failure;
     private volatile String snapshotFailure;
+    private volatile Window window;
     private volatile boolean isLinked;
     private volatile boolean isClosed;
     /** Used by the timer. */
@@ -79,16 +87,22 @@ public final class Archiver implements AutoCloseable {
     /** Used by the thread. Null after a failure. */
     private ArchiveWriter writer;
     private boolean hasDirectory;
+    private long unsettledAtMs = nowMs();
     private CompletableFuture<Void> snapshot = CompletableFuture.completedFuture(null);
 
     /** @param lastChange as in {@link Continuation}; null before the first steps */
     private record Source(ServedDatabase database, HistoryCursor cursor, AtomicReference<UuidAtom> lastChange) {}
 
-    /** @param file the database's */
-    public Archiver(Path directory, Path file, ArchiveLimits limits, WorkerThreads threads) {
+    /**
+     * @param file the database's
+     * @param isCurrent whether the server has what the other servers commit
+     */
+    public Archiver(Path directory, Path file, ArchiveLimits limits, BooleanSupplier isCurrent, WorkerThreads threads) {
         this.directory = directory;
         this.file = file;
         this.limits = limits;
+        this.isCurrent = isCurrent;
+        this.scrubber = new ArchiveScrubber(directory, threads.database("archive-scrub"));
         this.backlog = threads.budget().open();
         this.thread = threads.database("archive");
         this.snapshots = threads.database("archive-snapshot");
@@ -120,18 +134,28 @@ public final class Archiver implements AutoCloseable {
         return reason == null ? null : "the archive " + directory + " is not up to date: " + reason;
     }
 
+    /** Null while nothing can be restored. Does not wait. */
+    public Window window() {
+        return window;
+    }
+
+    /** The files that were found damaged or missing, oldest first. Does not wait. */
+    public List<String> damage() {
+        return List.copyOf(scrubber.damage(window).values());
+    }
+
     private static long nowMs() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     /** Archives what is committed. Returns why that may not be done when it returns, or null. */
     public String flush() {
-        // The second round starts a gap that the first has seen coming.
-        boolean isDone = CompletableFuture.runAsync(this::run, thread).thenRunAsync(this::run, thread).thenApply(done -> true)
+        boolean wasCurrent = isCurrent.getAsBoolean();
+        boolean isDone = CompletableFuture.runAsync(this::run, thread).thenApply(done -> true)
                 .completeOnTimeout(false, FLUSH_LIMIT_MS, TimeUnit.MILLISECONDS).join();
         String trouble = trouble();
         return trouble != null ? trouble : !isDone ? "the archive is busy, and lacks the latest transactions"
-                : isLinked ? null : "this server has not caught up with the others yet, so its archive may lack the latest transactions";
+                : isLinked && wasCurrent ? null : "this server is cut off or catching up, so its archive may lack the latest transactions";
     }
 
     /** The archive with all that is committed, and the database. It waits for the disk. */
@@ -143,9 +167,10 @@ public final class Archiver implements AutoCloseable {
     /** Reads every file. Returns what is damaged or missing. */
     public List<String> check() {
         try {
-            return Archive.open(directory).check();
-        } catch (ArchiveException e) {
-            return List.of(e.getMessage());
+            scrubber.checkAll();
+            return damage();
+        } catch (CompletionException e) {
+            return List.of(e.getCause().getMessage());
         }
     }
 
@@ -157,6 +182,9 @@ public final class Archiver implements AutoCloseable {
             skipBacklog();
         }
         runSoon();
+        if (window != null && failure == null) {
+            scrubber.tick();
+        }
     }
 
     private void chargeBacklog() {
@@ -198,7 +226,8 @@ public final class Archiver implements AutoCloseable {
                 archive(sources.getFirst());
             }
             writer.flush();
-            report(writer.isOversized() ? "its last snapshot and the segments after it take more than --archive-max-size" : null);
+            window = writer.window();
+            report(null);
         } catch (IOException | RuntimeException e) {
             LOG.debug("{}: cannot be written", directory, e);
             report(e instanceof IOException io ? IoErrors.reason(io) : e.toString());
@@ -239,7 +268,8 @@ public final class Archiver implements AutoCloseable {
         if (writer == null) {
             // A snapshot of the last writer must not appear among the files of the next.
             snapshot.join();
-            writer = new ArchiveWriter(directory, limits, System::currentTimeMillis);
+            scrubber.reset();
+            writer = new ArchiveWriter(directory, limits, System::currentTimeMillis, Archiver::nowMs);
         }
     }
 
@@ -250,12 +280,17 @@ public final class Archiver implements AutoCloseable {
             return true;
         }
         HistoryCursor.Steps steps = source.cursor().peek(database.history().head());
-        boolean isSnapshotDue = snapshot.isDone() && writer.needsSnapshot();
+        NavigableMap<Long, String> damage = scrubber.damage(window);
+        long damagedNumber = damage.isEmpty() ? 0 : damage.lastKey();
+        boolean isSnapshotDue = snapshot.isDone() && writer.needsSnapshot(damagedNumber);
         DatabaseSnapshot contents = null;
-        boolean isSettled = isSettled(database.model());
-        if (isSnapshotDue || !Continuation.isPlain(writer, steps)) {
+        boolean isPlain = Continuation.isPlain(writer, steps);
+        unsettledAtMs = isPlain || !isCurrent.getAsBoolean() ? nowMs() : unsettledAtMs;
+        boolean isSettled = source == sources.getLast() && (isSettled(database.model()) || nowMs() - unsettledAtMs >= SETTLE_MS);
+        if (isSnapshotDue || !isPlain) {
             HistorySnapshot moment = database.awaitMoment(MOMENT_LIMIT_MS);
             if (moment == null) {
+                isLinked = false;
                 return false;
             }
             steps = source.cursor().peek(moment.commit());
@@ -263,12 +298,12 @@ public final class Archiver implements AutoCloseable {
         }
         Continuation continuation = new Continuation(writer, steps, contents, Objects.requireNonNullElse(source.lastChange().get(), steps.start()),
                 new Pace(() -> noteProgress(progressMs, true)));
-        continuation.append(isSettled);
+        int done = continuation.append(isSettled);
         writer.flush();
-        source.lastChange().set(continuation.lastChange(steps.list().size()));
-        source.cursor().pass(steps);
+        source.lastChange().set(continuation.lastChange(done));
+        source.cursor().pass(steps.first(done));
         isLinked = steps.end().equals(writer.end());
-        if (isSnapshotDue && isLinked && writer.needsSnapshot()) {
+        if (isSnapshotDue && isLinked && writer.needsSnapshot(damagedNumber)) {
             beginSnapshot(writer.beginSnapshot(new PastRows(contents, List.of(), Pace.full())));
         }
         return true;

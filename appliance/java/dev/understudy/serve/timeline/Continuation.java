@@ -19,8 +19,12 @@ import dev.understudy.store.record.PastRows;
 import dev.understudy.store.record.Position;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /**
  * Decides how the transactions that a server has shown continue its archive. After a start the server shows transactions again that the archive has, so those
@@ -30,28 +34,34 @@ import java.util.Objects;
  * @param lastChange the id of the last transaction before the steps that changed rows, as far as it is known
  */
 record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSnapshot contents, UuidAtom lastChange, Pace pace) {
+    /** How far back the archive is searched for the last transaction that the database has too. */
+    private static final int SEARCH_LIMIT_TRANSACTIONS = 200_000;
+
     /** Whether the steps follow the archive's end one by one. */
     static boolean isPlain(ArchiveWriter writer, HistoryCursor.Steps steps) {
         return steps.start().equals(writer.end()) && steps.list().stream().allMatch(step -> step.provenance() != null);
     }
 
-    /** @param isSettled whether the server has no more transactions to show again */
-    void append(boolean isSettled) throws IOException {
-        List<HistoryCursor.Step> list = steps.list();
-        for (int i = 0; i < list.size(); i++) {
-            HistoryCursor.Step step = list.get(i);
-            if (i == 0 && !before(0).equals(writer.end()) && mayBeSnapshot(step)) {
-                continue;
-            } else if (step.provenance() != null) {
-                if (link(i, step.provenance().dateMs() > writer.endMs())) {
-                    writer.append(step.id(), id(step.id(), step.provenance()), step.provenance(), RowDelta.of(step.changes()));
-                }
+    /**
+     * Returns the number of steps that it has dealt with. The others wait until the server is settled.
+     *
+     * @param isSettled whether the server has no more transactions to show again
+     */
+    int append(boolean isSettled) throws IOException {
+        for (int done = 0; ; ) {
+            int next = before(done).equals(writer.end()) ? done : link(done, isSettled);
+            if (next < 0 || next == steps.list().size()) {
+                return Math.max(done, next);
+            }
+            HistoryCursor.Step step = steps.list().get(next);
+            if (step.provenance() != null) {
+                writer.append(step.id(), id(step.id(), step.provenance()), step.provenance(), RowDelta.of(step.changes()));
             } else if (step.id().equals(step.parent()) && step.changes().isPersistent()) {
                 // A fresh copy has corrected the contents.
-                begin(i + 1, Segment.Start.GAP);
+                begin(next + 1, Segment.Start.GAP);
             }
+            done = next + 1;
         }
-        link(list.size(), isSettled && list.isEmpty());
     }
 
     /** Open vSwitch's compaction leaves a record that looks like a transaction on an empty database. The database was never empty then. */
@@ -74,41 +84,59 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
         return step == 0 ? steps.start() : steps.list().get(step - 1).id();
     }
 
-    /**
-     * Makes the archive end before a step, if possible. Returns whether it does.
-     *
-     * @param isNew whether the archive cannot have what follows
-     */
-    private boolean link(int step, boolean isNew) throws IOException {
-        if (before(step).equals(writer.end())) {
-            return true;
+    /** Makes the archive end before this step or a later one, and returns that step. Returns -1 if it is too early to decide. */
+    private int link(int from, boolean isSettled) throws IOException {
+        List<HistoryCursor.Step> list = steps.list();
+        OptionalInt following = IntStream.rangeClosed(from, list.size()).filter(each -> before(each).equals(writer.end())).findFirst();
+        int step = from == 0 && !list.isEmpty() && mayBeSnapshot(list.getFirst()) ? 1 : from;
+        if (following.isPresent()) {
+            return following.getAsInt();
         } else if (writer.isEmpty()) {
             begin(step, Segment.Start.FIRST);
         } else if (step == 0 && isConversion()) {
             begin(step, Segment.Start.CONVERSION);
-        } else if (isNew && !rollBack(step)) {
-            begin(step, Segment.Start.GAP);
+        } else if (!isSettled) {
+            return -1;
+        } else {
+            Archive archive = writer.read();
+            step = firstUnknown(archive, step);
+            if (!rollBack(archive, step)) {
+                begin(step, Segment.Start.GAP);
+            }
         }
-        return before(step).equals(writer.end());
+        return step;
+    }
+
+    /** The step after the last one that the archive has, and after any full copies that follow that. */
+    private int firstUnknown(Archive archive, int from) {
+        List<HistoryCursor.Step> list = steps.list();
+        Map<String, Integer> following = new HashMap<>();
+        IntStream.range(from, list.size()).forEach(step -> following.put(TransactionId.of(list.get(step).id()), step + 1));
+        int[] first = {from};
+        int[] searched = {0};
+        archive.scan(archive.start(), archive.end(), true, null, Archive.tolerating(_ -> { }, (transaction, _) -> {
+            first[0] = following.getOrDefault(transaction.id(), from);
+            return first[0] == from && ++searched[0] < SEARCH_LIMIT_TRANSACTIONS;
+        }));
+        return IntStream.range(first[0], list.size()).filter(step -> list.get(step).provenance() != null).findFirst().orElse(list.size());
     }
 
     /**
      * The archive may be ahead of the database for good: after a forced promotion, a power failure, or a return to an older file. If it has the database's last
      * transaction, it takes back the later ones. Returns whether it has.
      */
-    private boolean rollBack(int step) throws IOException {
+    private boolean rollBack(Archive archive, int step) throws IOException {
         if (writer.end() == null) {
             return false;
         }
         NetDeltas back;
         try {
-            Archive archive = writer.read();
             back = Timeline.netChanges(archive, archive.end(), archive.find(TransactionId.of(lastChange(step))).after(), new RowParser(contents.schema()));
         } catch (ArchiveException unknown) {
             return false;
         }
         if (back != null) {
-            Provenance provenance = new Provenance(Math.max(dateBefore(step), writer.endMs()), "", Provenance.ROLLBACK);
+            Provenance provenance = new Provenance(dateBefore(step), "", Provenance.ROLLBACK);
             writer.append(before(step), id(before(step), provenance), provenance,
                     back.rows().stream().sorted(Comparator.comparingInt(row -> row.table().index())).toList());
         }

@@ -1,6 +1,6 @@
 package dev.understudy.serve.timeline;
 
-import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchiveException;
@@ -8,113 +8,105 @@ import dev.understudy.store.archive.ArchivedTransaction;
 import dev.understudy.store.archive.Contents;
 import dev.understudy.store.archive.Point;
 import dev.understudy.store.archive.RowDelta;
-import dev.understudy.store.archive.RowLabels;
+import dev.understudy.store.archive.RowKey;
 import dev.understudy.store.archive.RowParser;
-import dev.understudy.store.archive.Segment;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /** The command log: the last transactions that match, or those that changed one row. */
 final class LogSearch implements Archive.Visitor {
+    /** A page has to come in time, even if there is nothing but bookkeeping. */
+    private static final int FOLDED_LIMIT_TRANSACTIONS = 20_000;
+
     private final Archive archive;
     private final Request request;
     private final Moments moments;
     private final Supplier<Contents> present;
+    private final Bookkeeping folded;
     private final List<Report.Item> newestFirst = new ArrayList<>();
     /** Null unless rows were asked for. */
-    private Set<UuidAtom> rows;
-    /** Null for any. */
-    private String table;
+    private RowPattern pattern;
+    private final Set<UuidAtom> rows = new HashSet<>();
     private int count;
+    private int foldedCount;
     private boolean hasMore;
 
-    LogSearch(Archive archive, Request request, Supplier<Contents> present) {
-        this.archive = archive;
+    /** @param folded the changes to leave out; null for none */
+    LogSearch(Moments moments, Request request, Supplier<Contents> present, Bookkeeping folded) {
+        this.archive = moments.archive();
         this.request = request;
-        this.moments = new Moments(archive, request.times());
+        this.moments = moments;
         this.present = present;
+        this.folded = folded;
     }
 
     List<Report.Item> run() {
-        Point from = request.option("since") == null ? archive.start() : moments.first(request.option("since"));
-        Point to = request.option("until") == null ? archive.end() : moments.last(request.option("until"));
+        Point from = request.option("since") == null ? archive.start() : moments.since(request.option("since"));
+        Point to = request.option("until") == null ? archive.end() : moments.until(request.option("until"));
         if (from.compareTo(to) > 0) {
             throw new ArchiveException("--since is later than --until");
         }
         if (!request.operands().isEmpty()) {
-            findRows(request.operands().getFirst(), from);
+            pattern = RowPattern.parse(request.operands().getFirst());
+            findRows(from);
         }
-        archive.scan(from, to, true, rows == null ? null : rows.stream().map(Archive.Clue::ofRow).toList(), this);
-        int next = to.segment() + 1;
-        if (next < archive.segments().size() && archive.segments().get(next).start() == Segment.Start.GAP
-                && to.count() == archive.segments().get(to.segment()).count()) {
-            newestFirst.addFirst(moments.boundary(next));
-        }
+        archive.scan(from, to, true, pattern == null ? null : rows.stream().map(Archive.Clue::ofRow).toList(), this);
         if (hasMore) {
             newestFirst.add(new Report.Notice("limit", "earlier transactions are not shown; use --until, or raise --limit"));
         } else if (from.equals(archive.start())) {
-            newestFirst.add(moments.boundary(0));
+            boundary(0);
         }
         return newestFirst.reversed();
     }
 
     /** A name may have belonged to several rows, one after the other. */
-    private void findRows(String operand, Point from) {
-        String[] parts = operand.split("/", 2);
-        UuidAtom uuid = UuidAtom.parse(parts[parts.length - 1]);
-        table = parts.length == 2 ? parts[0] : null;
-        if (uuid != null) {
-            rows = Set.of(uuid);
-            return;
-        } else if (table == null) {
-            throw new ArchiveException("'" + operand + "' is not a row; write TABLE/NAME, TABLE/UUID or UUID");
-        }
-        rows = new HashSet<>();
-        String label = parts[1];
-        Map<TableSchema, RowLabels> labels = new HashMap<>();
-        present.get().forEachRow(each -> each.name().equalsIgnoreCase(table), (schema, row) ->
-                labels.computeIfAbsent(schema, RowLabels::new).forEachLabel(row::get, each -> addIf(each.equals(label), row.uuid())));
-        archive.scan(from, archive.end(), true, List.of(Archive.Clue.ofLabel(label)), (transaction, parser) -> {
-            transaction.rows(parser).stream().filter(this::isOfTable).forEach(row ->
-                    labels.computeIfAbsent(row.table(), RowLabels::new).forEachLabel(row, each -> addIf(each.equals(label), row.uuid())));
+    private void findRows(Point from) {
+        BiPredicate<RowKey, Datum[]> matcher = pattern.matcher();
+        Optional.ofNullable(pattern.uuid()).ifPresent(rows::add);
+        pattern.find(present.get()).forEach(row -> rows.add(row.uuid()));
+        archive.scan(from, archive.end(), true, List.of(Archive.Clue.ofLabel(pattern.label())), Archive.tolerating(_ -> { }, (transaction, parser) -> {
+            transaction.rows(parser).stream().filter(row -> matcher.test(row.key(), row.removed()) || matcher.test(row.key(), row.added()))
+                    .forEach(row -> rows.add(row.uuid()));
             return true;
-        });
+        }));
         if (rows.isEmpty()) {
-            throw new ArchiveException("no row of " + table + " has the name or index value '" + label + "', and none in the archive had it");
+            throw new ArchiveException("no row of " + pattern.table() + " has the name or index value '" + pattern.label()
+                    + "', and none in the archive had it");
         }
-    }
-
-    private void addIf(boolean matches, UuidAtom row) {
-        if (matches) {
-            rows.add(row);
-        }
-    }
-
-    private boolean isOfTable(RowDelta row) {
-        return table == null || row.table().name().equalsIgnoreCase(table);
     }
 
     @Override
     public boolean transaction(ArchivedTransaction transaction, RowParser parser) {
-        if (!request.isOfClient(transaction.provenance())) {
-            return true;
+        List<RowDelta> changed = !request.isOfClient(transaction.provenance()) ? List.of() : request.ofTable(transaction.rows(parser)).stream()
+                .filter(row -> pattern == null || rows.contains(row.uuid()) && pattern.covers(row.table())).toList();
+        List<RowDelta> shown = folded == null ? changed : changed.stream().filter(row -> folded.essence(row) != null).toList();
+        hasMore = !changed.isEmpty() && (count == request.limit() || foldedCount == FOLDED_LIMIT_TRANSACTIONS);
+        if (hasMore || changed.isEmpty()) {
+            return !hasMore;
+        } else if (!shown.isEmpty()) {
+            count++;
+            newestFirst.add(Report.Entry.of(transaction, shown, pattern == null ? 0 : request.limit()));
+        } else {
+            foldedCount++;
+            Report.Fold later = !newestFirst.isEmpty() && newestFirst.getLast() instanceof Report.Fold ? (Report.Fold) newestFirst.removeLast()
+                    : new Report.Fold(0, null, transaction.id());
+            newestFirst.add(new Report.Fold(later.count() + 1, transaction.id(), later.lastId()));
         }
-        List<RowDelta> changed = request.ofTable(transaction.rows(parser));
-        changed = rows == null ? changed : changed.stream().filter(row -> rows.contains(row.uuid()) && isOfTable(row)).toList();
-        hasMore = !changed.isEmpty() && count++ == request.limit();
-        if (!changed.isEmpty() && !hasMore) {
-            newestFirst.add(Report.Entry.of(transaction, changed, rows == null ? 0 : request.limit()));
-        }
-        return !hasMore;
+        return true;
     }
 
     @Override
     public void boundary(int segment) {
-        newestFirst.add(moments.boundary(segment));
+        newestFirst.add(moments.chronology().describe(segment));
+    }
+
+    @Override
+    public void damaged(ArchiveException fault) {
+        newestFirst.add(new Report.Notice("gap", fault.getMessage()));
     }
 }

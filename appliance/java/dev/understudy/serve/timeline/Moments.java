@@ -6,18 +6,24 @@ import dev.understudy.store.archive.ArchivedTransaction;
 import dev.understudy.store.archive.Point;
 import dev.understudy.store.archive.Segment;
 import dev.understudy.store.archive.TransactionId;
+import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 
-/** Finds the points of an archive that an operator names by a time, by the id of a transaction, or by "ID^" for the moment before it. */
-record Moments(Archive archive, TimeText times) {
+/**
+ * Finds the points of an archive that an operator names by a time, by the id of a transaction, or by "ID^" for the moment before it.
+ *
+ * @param lag why the archive may lack the latest transactions; or null
+ */
+record Moments(Archive archive, TimeText times, String lag) {
     private static final String BEFORE = "^";
 
+    Chronology chronology() {
+        return new Chronology(archive, times);
+    }
+
     /** Null if the text is not an id. */
-    private Point ofId(String text, boolean includes) {
-        boolean isBefore = text.endsWith(BEFORE);
-        String id = TransactionId.parse(isBefore ? text.substring(0, text.length() - 1) : text);
-        return id == null ? null : isBefore || !includes ? archive.find(id).before() : archive.find(id).after();
+    static String id(String text) {
+        return TransactionId.parse(text.endsWith(BEFORE) ? text.substring(0, text.length() - 1) : text);
     }
 
     ArchivedTransaction transaction(String text) {
@@ -27,46 +33,44 @@ record Moments(Archive archive, TimeText times) {
         return archive.find(TransactionId.parse(text));
     }
 
-    /** The start of a range that includes its bounds. */
-    Point first(String text) {
-        return Objects.requireNonNullElseGet(ofId(text, false), () -> archive.upTo(times.parse(text) - 1));
+    /** The point before all that a text includes. */
+    Point before(String text) {
+        return id(text) != null ? archive.find(id(text)).before() : chronology().resolve(times.parse(text) - 1, lag);
     }
 
-    /** The end of such a range. */
-    Point last(String text) {
-        return Objects.requireNonNullElseGet(ofId(text, true), () -> archive.upTo(times.parse(text)));
+    /** The point after all that a text includes. */
+    Point after(String text) {
+        return id(text) == null ? chronology().resolve(times.parse(text), lag) : text.endsWith(BEFORE) ? before(text) : archive.find(id(text)).after();
     }
 
-    /** A point at which the archive knows what the database held. */
-    Point state(String text) {
-        Point ofId = ofId(text, true);
-        if (ofId != null || text.equals("now")) {
-            return ofId != null ? ofId : archive.end();
+    /** The same, but "now" is the archive's end, however old that is. */
+    Point afterOrEnd(String text) {
+        return text.equals("now") && archive.end().equals(archive.intactEnd()) ? archive.end() : after(text);
+    }
+
+    /** For a listing, which starts early if the dates disagree, and includes a gap around the time. */
+    Point since(String text) {
+        if (id(text) != null) {
+            return before(text);
         }
         long dateMs = times.parse(text);
-        Point point = archive.upTo(dateMs);
+        ArchivedTransaction first = chronology().firstAfter(dateMs - 1);
+        Point point = first == null ? archive.end() : first.before();
         List<Segment> segments = archive.segments();
-        int next = point.segment() + 1;
-        if (dateMs > times.nowMs()) {
-            throw new ArchiveException(times.format(dateMs) + " is in the future");
-        } else if (dateMs < segments.getFirst().startMs()) {
-            throw new ArchiveException(times.format(dateMs) + " is before the archive, which starts at " + times.format(segments.getFirst().startMs()));
-        } else if (next < segments.size() && segments.get(next).start() == Segment.Start.GAP && dateMs > segments.get(point.segment()).endMs()) {
-            throw new ArchiveException(times.format(dateMs) + " is in a gap: " + boundary(next).text());
+        while (point.count() == 0 && point.segment() > 0
+                && (segments.get(point.segment()).startMs() >= dateMs || segments.get(point.segment()).start() == Segment.Start.FAULT)) {
+            point = new Point(point.segment() - 1, segments.get(point.segment() - 1).count());
         }
         return point;
     }
 
-    /** Describes the start of a segment that does not continue the one before it. */
-    Report.Notice boundary(int index) {
-        Segment segment = archive.segments().get(index);
-        return switch (index == 0 ? Segment.Start.FIRST : segment.start()) {
-            case FIRST -> new Report.Notice("start", "the archive starts at " + times.format(segment.startMs()));
-            case CONVERSION -> new Report.Notice("conversion", "the database was converted to schema version " + archive.parser(index).schema().version()
-                    + " by " + times.format(segment.startMs()));
-            case GAP -> new Report.Notice("gap", "this server's archive lacks the transactions between "
-                    + times.format(archive.segments().get(index - 1).endMs()) + " and " + times.format(segment.startMs()) + "; another server may have them");
-            case CONTINUES, FAULT -> throw new IllegalArgumentException("segment " + segment.number() + " starts at no boundary");
-        };
+    /** The end of such a listing. */
+    Point until(String text) {
+        if (id(text) != null) {
+            return after(text);
+        }
+        ArchivedTransaction last = chronology().lastUpTo(times.parse(text));
+        ArchivedTransaction next = chronology().firstAfter(times.parse(text));
+        return next == null ? archive.end() : last == null ? next.before() : Collections.max(List.of(last.after(), next.before()));
     }
 }

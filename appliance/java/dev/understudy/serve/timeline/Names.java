@@ -96,10 +96,10 @@ public final class Names {
             }
             List<Archive.Clue> clues = wanted.keySet().stream().limit(SEARCH_LIMIT_ROWS).map(Archive.Clue::ofRow).toList();
             if (!clues.isEmpty()) {
-                archive.scan(archive.start(), archive.end(), true, clues, (transaction, parser) -> {
+                archive.scan(archive.start(), archive.end(), true, clues, Archive.tolerating(_ -> { }, (transaction, parser) -> {
                     learn(transaction.rows(parser).stream().filter(row -> wanted.containsKey(row.uuid())).toList());
                     return !wanted.isEmpty();
-                });
+                }));
             }
         } catch (ArchiveException e) {
             wanted.clear();

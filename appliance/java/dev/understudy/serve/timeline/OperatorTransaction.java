@@ -3,13 +3,18 @@ package dev.understudy.serve.timeline;
 import dev.understudy.data.engine.AccessControl;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.EffortLimit;
+import dev.understudy.data.engine.TableSnapshot;
 import dev.understudy.data.engine.TransactOutcome;
 import dev.understudy.data.engine.TransactRequest;
 import dev.understudy.data.engine.TransactionContext;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.BaseType;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.DatumWriter;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.JsonRpcWriter;
@@ -18,6 +23,7 @@ import dev.understudy.serve.transact.MessageId;
 import dev.understudy.serve.transact.PendingTransaction;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.store.archive.ArchiveException;
+import dev.understudy.store.archive.RowDelta;
 import dev.understudy.store.storage.RowDifference;
 import java.util.Arrays;
 import java.util.List;
@@ -27,6 +33,8 @@ import java.util.concurrent.TimeUnit;
 /** The transaction of an undo or a restore. It takes the way of a client's transaction, so a cluster's follower forwards it. */
 final class OperatorTransaction implements PendingTransaction.Client {
     private static final int ANSWER_LIMIT_SECONDS = 120;
+    /** A guard for a weak reference reads a whole table on the writer. Beyond this, a lost reference is only reported afterwards. */
+    private static final long GUARD_LIMIT_ROWS = 500_000;
     private static final String UNKNOWN = "it is not known whether the change was committed; check with \"understudy log\" on the active server or leader";
 
     private final ServedDatabase database;
@@ -56,21 +64,43 @@ final class OperatorTransaction implements PendingTransaction.Client {
         }
     }
 
-    /** @param isGuarded whether it fails if the values that it touches have changed meanwhile */
-    OperatorTransaction(ServedDatabase database, List<RowDifference> rows, boolean isGuarded, String comment, String origin) {
+    /** @param guarded the database of the plan, if the transaction is to fail when more than bookkeeping has changed in its way; or null */
+    OperatorTransaction(ServedDatabase database, Plan plan, DatabaseSnapshot guarded, String comment, String origin) {
         this.database = database;
         this.origin = origin;
         JsonWriter text = new JsonWriter();
         JsonRpcWriter.beginRequest(text, 0, "transact");
         text.beginArray().value(database.name());
-        if (isGuarded) {
-            rows.forEach(row -> row.writeGuard(text));
+        List<RowDifference> rows = plan.deltas().stream().map(RowDelta::key)
+                .map(row -> new RowDifference(row.table(), row.uuid(), plan.now(row), plan.then(row))).toList();
+        if (guarded != null) {
+            rows.forEach(row -> row.writeGuard(text, plan.bookkeeping().essence(row.table(), row.before())));
         }
         rows.forEach(row -> row.writeOperations(text));
+        if (guarded != null) {
+            guarded.tables().forEach(table -> guardWeakReferences(table, plan, text));
+        }
         text.beginObject().name("op").value("comment").name("comment").value(comment).endObject();
         text.beginObject().name("op").value("commit").name("durable").value(true).endObject().endArray();
         JsonRpcWriter.endRequest(text);
         this.request = JsonRpcMessage.parse(text.toByteArray());
+    }
+
+    /** Fails the transaction if a row of a table has come to refer to a deleted row. */
+    private static void guardWeakReferences(TableSnapshot table, Plan plan, JsonWriter text) {
+        for (ColumnSchema column : table.schema().columns()) {
+            BaseType key = column.type().key();
+            if (!key.isWeakReference() || column.type().isMap() || column.isEphemeral() || plan.bookkeeping().isMaintained(table.schema(), column)) {
+                continue;
+            }
+            plan.rows().stream().filter(row -> row.table().name().equals(key.reference().table()) && plan.deletes(row))
+                    .limit(GUARD_LIMIT_ROWS / (table.rowCount() + 1)).forEach(row -> {
+                        text.beginObject().name("op").value("wait").name("table").value(table.schema().name()).name("timeout").value(0);
+                        DatumWriter.write(text.name("where").beginArray().beginArray().value(column.name()).value("includes"), row.uuid());
+                        text.endArray().endArray().name("columns").beginArray().value("_uuid").endArray().name("until").value("==");
+                        text.name("rows").beginArray().endArray().endObject();
+                    });
+        }
     }
 
     /** Executes it on the writer and reverts it, unseen. Returns what it would change, with garbage collection and dropped weak references. */

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** The answer to a command about the past, before it is formatted. */
-public record Report(String database, List<Item> items, Names names, TimeText times) {
+public record Report(Request.Kind kind, String database, List<Item> items, Names names, TimeText times) {
     /** How many rows of a table are named in a summary. */
     private static final int EXAMPLES = 3;
 
@@ -16,6 +16,13 @@ public record Report(String database, List<Item> items, Names names, TimeText ti
 
     /** @param type a word for scripts */
     public record Notice(String type, String text) implements Item {}
+
+    /** Consecutive transactions that change only bookkeeping. */
+    public record Fold(int count, String firstId, String lastId) implements Item {
+        public String text() {
+            return count + (count == 1 ? " transaction" : " transactions") + " of bookkeeping";
+        }
+    }
 
     /**
      * A transaction, or the net changes of several.

@@ -20,6 +20,7 @@ final class ReportJson {
             out.beginObject();
             switch (item) {
                 case Report.Notice notice -> out.name("type").value(notice.type()).name("text").value(notice.text());
+                case Report.Fold fold -> out.name("type").value("fold").name("text").value(fold.text());
                 case Report.Entry entry -> write(entry, report.names(), out);
             }
             out.endObject();

@@ -23,12 +23,14 @@ import java.util.stream.Stream;
 /** Formats a {@link Report} for people. Clients choose most of the text, so no line holds a control character. */
 public record ReportText(Report report) {
     private static final String INDENT = "    ";
+    private static final int COMMENT_LIMIT_CHARACTERS = 140;
 
     public String text() {
         List<String> lines = new ArrayList<>();
         for (Report.Item item : report.items()) {
             switch (item) {
                 case Report.Notice notice -> lines.add("-- " + notice.text());
+                case Report.Fold fold -> lines.add("-- " + fold.text());
                 case Report.Entry entry when entry.id() == null -> lines.addAll(body(entry));
                 case Report.Entry entry -> {
                     lines.add(heading(entry.id(), entry.provenance(), report.times()));
@@ -47,11 +49,19 @@ public record ReportText(Report report) {
         return provenance.client().isEmpty() ? "(client not recorded)" : provenance.client();
     }
 
+    /** Leaves out the middle of a long comment. Tools put their name first and the command last. */
+    public static String brief(String comment) {
+        int headLength = COMMENT_LIMIT_CHARACTERS * 2 / 3;
+        return comment.length() <= COMMENT_LIMIT_CHARACTERS ? comment
+                : comment.substring(0, headLength) + " ... " + comment.substring(comment.length() - COMMENT_LIMIT_CHARACTERS + headLength);
+    }
+
     /** The comment, the summary and the rows. */
     public List<String> body(Report.Entry entry) {
         List<String> lines = new ArrayList<>();
         if (entry.provenance() != null && !entry.provenance().comment().isEmpty()) {
-            lines.add("comment: " + new JsonWriter().value(entry.provenance().comment()));
+            String comment = new JsonWriter().value(entry.provenance().comment()).toString();
+            lines.add("comment: " + (report.kind() == Request.Kind.SHOW ? comment : brief(comment)));
         }
         if (entry.rows().size() != 1 || entry.rowCount() != 1) {
             entry.counts().forEach(count -> lines.add(summary(count)));

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The arguments of a command about the past. A wrong one is an {@link ArchiveException}. */
 public final class Request {
@@ -20,20 +21,22 @@ public final class Request {
     private static final int LIMIT_MAX = 1_000_000;
     /** Every command takes these. The last three are for the program that passes a user's command on. */
     private static final List<String> COMMON = List.of("db", "limit", "json", "zone", "now", "user");
-    private static final List<String> FLAGS = List.of("json", "yes");
+    private static final List<String> FLAGS = List.of("json", "yes", "keep-later");
+    private static final String CHOICES = " [--table|--row|--exclude=WHAT]... [--keep-later] [--yes [--plan=PLAN]]";
 
     private final Kind kind;
-    private final Map<String, String> options = new HashMap<>();
+    private final Map<String, List<String>> options = new HashMap<>();
     private final List<String> operands = new ArrayList<>();
     private final TimeText times;
     private final int limit;
+    private final List<RowPattern> selected;
 
     public enum Kind {
         LOG("[TABLE/ROW] [--since=TIME] [--until=TIME] [--table=TABLE] [--client=NAME]", 0, 1, "since until table client"),
         SHOW("ID [--table=TABLE]", 1, 1, "table"),
         DIFF("FROM [TO] [--table=TABLE]", 1, 2, "table"),
-        UNDO("ID[..ID]... [--client=NAME] [--yes]", 1, Integer.MAX_VALUE, "client yes"),
-        RESTORE("--to=TIME|ID [--yes]", 0, 0, "to yes");
+        UNDO("ID[..ID]... [--client=NAME]" + CHOICES, 1, Integer.MAX_VALUE, "client table row exclude keep-later yes plan"),
+        RESTORE("--to=TIME|ID" + CHOICES, 0, 0, "to table row exclude keep-later yes plan");
 
         private final String usage;
         private final int fewest;
@@ -71,6 +74,7 @@ public final class Request {
         if (operands.size() < kind.fewest || operands.size() > kind.most || kind == Kind.RESTORE && option("to") == null) {
             throw new ArchiveException("usage: " + kind.word() + " " + kind.usage());
         }
+        selected = Stream.concat(all("table").map(table -> new RowPattern(table, null)), all("row").map(RowPattern::parse)).toList();
         limit = (int) number("limit", DEFAULT_LIMIT, LIMIT_MAX);
         try {
             ZoneId zone = option("zone") == null ? ZoneId.systemDefault() : ZoneId.of(option("zone"));
@@ -89,7 +93,7 @@ public final class Request {
         if (!COMMON.contains(parts[0]) && !kind.options().contains(parts[0]) || FLAGS.contains(parts[0]) == (parts.length == 2)) {
             throw new ArchiveException(kind.word() + " does not take " + argument + "; usage: " + kind.word() + " " + kind.usage());
         }
-        options.put(parts[0], parts[parts.length - 1]);
+        options.computeIfAbsent(parts[0], _ -> new ArrayList<>()).add(parts[parts.length - 1]);
     }
 
     private long number(String name, long absent, long most) {
@@ -106,7 +110,29 @@ public final class Request {
 
     /** Null if it is not given. */
     public String option(String name) {
-        return options.get(name);
+        return options.containsKey(name) ? options.get(name).getLast() : null;
+    }
+
+    private Stream<String> all(String name) {
+        return options.getOrDefault(name, List.of()).stream();
+    }
+
+    /** Empty for all rows. */
+    List<RowPattern> selected() {
+        return selected;
+    }
+
+    List<RowPattern> excluded() {
+        return all("exclude").map(text -> text.matches("\\w+") ? new RowPattern(text, null) : RowPattern.parse(text)).toList();
+    }
+
+    boolean keepsLater() {
+        return option("keep-later") != null;
+    }
+
+    /** Whether it allows a part of the change to be left out. */
+    boolean isPartial() {
+        return keepsLater() || !selected.isEmpty() || !excluded().isEmpty();
     }
 
     List<String> operands() {
@@ -126,8 +152,8 @@ public final class Request {
         return option("client") == null || ClientIdentity.matches(provenance.client(), option("client"));
     }
 
-    /** The rows of the table that was asked for, or all. */
+    /** The rows of the tables that were asked for, or all. */
     List<RowDelta> ofTable(Collection<RowDelta> rows) {
-        return rows.stream().filter(row -> option("table") == null || row.table().name().equalsIgnoreCase(option("table"))).toList();
+        return rows.stream().filter(row -> selected.isEmpty() || selected.stream().anyMatch(pattern -> pattern.covers(row.table()))).toList();
     }
 }

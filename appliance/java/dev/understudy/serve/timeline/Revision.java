@@ -1,33 +1,32 @@
 package dev.understudy.serve.timeline;
 
 import dev.understudy.data.engine.ClientIdentity;
-import dev.understudy.data.monitor.Commit;
 import dev.understudy.data.monitor.HistoryCursor;
 import dev.understudy.data.monitor.HistorySnapshot;
-import dev.understudy.data.value.Datum;
 import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchiveException;
+import dev.understudy.store.archive.ArchivedTransaction;
 import dev.understudy.store.archive.Contents;
-import dev.understudy.store.archive.NetDeltas;
-import dev.understudy.store.archive.PastContents;
 import dev.understudy.store.archive.Point;
 import dev.understudy.store.archive.RowDelta;
+import dev.understudy.store.archive.RowHash;
 import dev.understudy.store.archive.RowKey;
-import dev.understudy.store.archive.RowParser;
 import dev.understudy.store.archive.TransactionId;
-import dev.understudy.store.storage.RowDifference;
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The commands undo and restore on a running database: plans the change, tries it, and commits it if that was asked for. */
 final class Revision {
-    /** How often an undo is planned again because one of its rows changed at that moment. */
-    private static final int ATTEMPTS_LIMIT = 3;
+    /** How often a change is planned again because one of its rows changed at that moment. */
+    private static final int ATTEMPTS_LIMIT = 10;
     private static final int MOMENT_LIMIT_MS = 30_000;
 
     private final Archive archive;
@@ -35,12 +34,31 @@ final class Revision {
     private final Request request;
     private final Names names;
     private final String origin;
+    private final Bookkeeping bookkeeping;
+
+    /** What is to be taken back. */
+    interface Target {
+        String comment();
+
+        /** The point before the first transaction that it concerns. */
+        Point since();
+
+        /** Whether the operator has named a transaction, so that it is not in the way. */
+        boolean isChosen(ArchivedTransaction transaction);
+
+        /** The changes to make, in their order. */
+        List<Step> steps(HistorySnapshot now);
+    }
+
+    /** @param id of the transaction that the changes take back */
+    record Step(String id, Collection<RowDelta> changes) {}
 
     Revision(Archive archive, ServedDatabase database, Request request, Names names) {
         this.archive = archive;
         this.database = database;
         this.request = request;
         this.names = names;
+        this.bookkeeping = new Bookkeeping(database.name());
         this.origin = ClientIdentity.with("socket=control", "claimed-user", request.option("user"));
         if (database.model().service() instanceof ClientService.Backup) {
             throw new ArchiveException("nothing was changed: this server is a backup; run the command on the active server");
@@ -55,66 +73,100 @@ final class Revision {
         return moment;
     }
 
-    List<Report.Item> undo() {
-        Undo undo = new Undo(archive, request, database.schema());
+    List<Report.Item> run(Target target) {
         for (int attempt = 1; ; attempt++) {
-            Contents present = Contents.of(moment(database).snapshot());
-            List<Undo.Obstacle> obstacles = new ArrayList<>();
-            List<RowDifference> plan = undo.plan(present, obstacles);
             try {
-                OperatorTransaction transaction = new OperatorTransaction(database, plan, true, undo.comment(), origin);
-                List<RowDelta> effects = obstacles.isEmpty() ? RowDelta.of(transaction.rehearse()) : List.of();
-                obstacles.addAll(undo.collateral(plan, effects));
-                if (!obstacles.isEmpty()) {
-                    throw undo.refusal("later transactions are in the way", obstacles, () -> present);
-                }
-                return finish(transaction, effects, undo.comment());
+                return attempt(target);
             } catch (OperatorTransaction.RefusedException e) {
-                if (e.isReadOnly() || e.isOutdated() && attempt == ATTEMPTS_LIMIT) {
+                if (!e.isOutdated() || attempt == ATTEMPTS_LIMIT) {
                     throw refusal(e);
-                } else if (!e.isOutdated()) {
-                    throw undo.refusal(e.getMessage(), undo.violators(e.getMessage()), () -> present);
                 }
             }
         }
     }
 
-    /** A restore overwrites, so it has no guards. What clients commit between its plan and its execution counts as coming after it. */
-    List<Report.Item> restore() {
-        Point point = new Moments(archive, request.times()).state(request.option("to"));
-        RowParser parser = new RowParser(database.schema());
-        Commit base = database.history().find(archive.segments().getLast().after());
-        NetDeltas back = base == null ? null : Timeline.netChanges(archive, archive.end(), point, parser);
-        if (back == null) {
-            HistorySnapshot then = moment(database);
-            base = then.commit();
-            back = Contents.of(then.snapshot()).changesTo(new PastContents(archive, point, parser));
-        }
+    private List<Report.Item> attempt(Target target) throws OperatorTransaction.RefusedException {
         HistorySnapshot now = moment(database);
-        NetDeltas all = new NetDeltas();
-        new HistoryCursor(database.history(), base).peek(now.commit()).list().reversed().forEach(step -> all.takeBack(RowDelta.of(step.changes())));
-        all.add(back.rows());
-        String comment = "restore to " + (TransactionId.parse(request.option("to").replace("^", "")) != null ? request.option("to")
-                : Instant.ofEpochMilli(request.times().parse(request.option("to"))));
-        try {
-            OperatorTransaction transaction = new OperatorTransaction(database, plan(all, Contents.of(now.snapshot())), false, comment, origin);
-            return finish(transaction, RowDelta.of(transaction.rehearse()), comment);
-        } catch (OperatorTransaction.RefusedException e) {
-            throw refusal(e);
+        List<Step> steps = target.steps(now);
+        List<RowDelta> changes = steps.stream().flatMap(step -> step.changes.stream()).toList();
+        Plan plan = new Plan(Contents.of(now.snapshot()), bookkeeping, changes.stream().map(RowDelta::key).toList());
+        steps.forEach(step -> step.changes.forEach(change -> plan.apply(change, step.id)));
+        SortedSet<String> kept = plan.keepStatus(changes);
+        names.learn(changes);
+        if (request.isPartial()) {
+            plan.remarks().forEach(remark -> names.want(remark.row().table().name(), remark.row().uuid()));
+            names.resolve(plan::present, archive);
+            new Selection(plan, request, names).apply();
+        }
+        // A whole earlier state is consistent in itself.
+        boolean isWhole = request.kind() == Request.Kind.RESTORE && !request.isPartial();
+        if (!isWhole) {
+            makeConsistent(plan);
+        }
+        RemarkText text = new RemarkText(archive, request, plan, names);
+        requireNoConflict(plan, text, target);
+        // Such a state overwrites the present one. Unless a plan was confirmed, a write that arrives just now counts as coming after it.
+        OperatorTransaction transaction = new OperatorTransaction(database, plan, !isWhole || request.option("plan") != null ? now.snapshot() : null,
+                target.comment(), origin);
+        List<RowDelta> effects = RowDelta.of(transaction.rehearse());
+        if (!isWhole) {
+            noteDeviations(plan, effects);
+            requireNoConflict(plan, text, target);
+        }
+        names.learn(effects);
+        List<Report.Item> items = new ArrayList<>(effects.isEmpty() ? List.of() : List.of(Report.Entry.of(null, effects, request.limit())));
+        List<Report.Notice> notices = text.notices();
+        if (effects.isEmpty() && !notices.isEmpty()) {
+            throw new ArchiveException(notices.stream().map(notice -> ClientIdentity.printable(notice.text()))
+                    .collect(Collectors.joining("\n  ", "nothing was changed: every part was left out\n  ", "")));
+        }
+        items.addAll(notices);
+        if (!kept.isEmpty()) {
+            items.add(new Report.Notice("omitted", "left out: the counters and states in " + String.join(", ", kept)));
+        }
+        items.addAll(finish(transaction, plan, effects, target.comment()));
+        return items;
+    }
+
+    private static void makeConsistent(Plan plan) {
+        for (boolean hasChanged = true; hasChanged; ) {
+            hasChanged = new DuplicateCheck(plan).run() || new ReferenceCheck(plan).run();
+        }
+        new DuplicateCheck(plan).warn();
+    }
+
+    private void requireNoConflict(Plan plan, RemarkText text, Target target) {
+        List<Plan.Remark> conflicts = plan.remarks().stream().filter(remark -> remark.kind() == Plan.Kind.CONFLICT).toList();
+        if (!conflicts.isEmpty() && !request.keepsLater()) {
+            throw text.refusal(conflicts, target);
         }
     }
 
-    private static List<RowDifference> plan(NetDeltas changes, Contents present) {
-        Map<RowKey, Datum[]> now = present.find(changes.rows().stream().map(RowDelta::key).collect(Collectors.toSet()));
-        List<RowDifference> plan = new ArrayList<>();
-        for (RowDelta row : changes.rows()) {
-            if (row.obstacle(now.get(row.key())) != null) {
-                throw new ArchiveException("nothing was changed: row " + row.uuid() + " of " + row.table().name()
-                        + " is not as the archive has it; run \"understudy verify\"");
+    /** Compares the plan with its trial, in which the database has collected the rows without an owner. */
+    private void noteDeviations(Plan plan, List<RowDelta> effects) {
+        Map<RowKey, RowDelta> actual = effects.stream().collect(Collectors.toMap(RowDelta::key, row -> row));
+        Stream.concat(plan.rows().stream(), actual.keySet().stream()).filter(row -> hash(plan.delta(row)) != hash(actual.get(row))).forEach(row -> {
+            RowDelta effect = actual.get(row);
+            if (effect == null && plan.inserts(row)) {
+                plan.remark(request.excluded().isEmpty() ? Plan.Kind.CONFLICT : Plan.Kind.CONSEQUENCE, row, null,
+                        "cannot return, because no row owns it", null);
+            } else {
+                plan.remark(Plan.Kind.WARNING, row, null, effect != null && effect.isDelete() ? "is deleted too, because no row owns it any more"
+                        : "lacks its references to the rows without an owner", null);
             }
-            plan.add(new RowDifference(row.table(), row.uuid(), now.get(row.key()), row.apply(now.get(row.key()))));
-        }
-        return plan;
+        });
+    }
+
+    /** A row that stays keeps its counters and states, so all of its change counts. */
+    private long fingerprint(List<RowDelta> effects) {
+        return effects.stream().mapToLong(row -> row.isInsert() || row.isDelete() || bookkeeping.isMaintained(row.table()) ? hash(row) : new RowHash().of(row))
+                .sum();
+    }
+
+    /** Ignores bookkeeping. The change may be null. */
+    private long hash(RowDelta change) {
+        RowDelta essence = bookkeeping.essence(change);
+        return essence == null ? 0 : new RowHash().of(essence);
     }
 
     private static ArchiveException refusal(OperatorTransaction.RefusedException e) {
@@ -122,19 +174,25 @@ final class Revision {
                 e.getMessage())) + (e.isReadOnly() ? "; see \"understudy status\" for the server that takes writes" : ""), e);
     }
 
-    private List<Report.Item> finish(OperatorTransaction transaction, List<RowDelta> effects, String comment) throws OperatorTransaction.RefusedException {
-        if (effects.isEmpty()) {
+    private List<Report.Notice> finish(OperatorTransaction transaction, Plan plan, List<RowDelta> effects, String comment)
+            throws OperatorTransaction.RefusedException {
+        String fingerprint = HexFormat.of().toHexDigits(fingerprint(effects)
+                + plan.remarks().stream().filter(remark -> remark.kind() == Plan.Kind.WARNING).mapToLong(remark -> remark.row().uuid().low()).sum());
+        if (request.option("plan") != null && !request.option("plan").equals(fingerprint)) {
+            throw new ArchiveException(Timeline.PLAN_CHANGED);
+        } else if (effects.isEmpty()) {
             return List.of(new Report.Notice("unchanged", Timeline.NOTHING_TO_CHANGE));
-        }
-        names.learn(effects);
-        Report.Entry changes = Report.Entry.of(null, effects, request.limit());
-        if (request.option("yes") == null) {
-            return List.of(changes, new Report.Notice("plan", comment + " would change " + effects.size() + (effects.size() == 1 ? " row" : " rows")));
+        } else if (request.option("yes") == null) {
+            return List.of(new Report.Notice("fingerprint", Timeline.CONFIRMATION + fingerprint),
+                    new Report.Notice("plan", comment + " would change " + effects.size() + (effects.size() == 1 ? " row" : " rows")));
         }
         HistoryCursor cursor = new HistoryCursor(database.history(), database.history().head());
         transaction.commit();
         String id = cursor.peek(database.history().head()).list().stream().filter(step -> step.provenance() != null)
-                .filter(step -> step.provenance().comment().equals(comment)).map(step -> " as " + TransactionId.of(step.id())).findFirst().orElse("");
-        return List.of(changes, new Report.Notice("committed", comment + " is committed" + id));
+                .filter(step -> step.provenance().comment().equals(comment)).map(step -> " as " + TransactionId.of(step.id())
+                        + (fingerprint(RowDelta.of(step.changes())) == fingerprint(effects) ? ""
+                                : "; warning: a client wrote at the same moment, so check the effects with \"understudy show\""))
+                .findFirst().orElse("");
+        return List.of(new Report.Notice("committed", comment + " is committed" + id));
     }
 }

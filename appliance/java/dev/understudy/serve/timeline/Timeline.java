@@ -21,11 +21,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Carries out one command about the past of a database. Failures are {@link ArchiveException}s. It waits for the disk. Used by one thread. */
 public final class Timeline {
     /** The last words of an undo or a restore that has nothing to do. */
     public static final String NOTHING_TO_CHANGE = "the database already has these contents";
+    /** Precedes the fingerprint of a plan. */
+    public static final String CONFIRMATION = "to commit exactly this: --yes --plan=";
+    public static final String PLAN_CHANGED = "nothing was changed: the plan differs from the one that was confirmed";
 
     private final Archive archive;
     /** Null without a server. */
@@ -43,46 +47,52 @@ public final class Timeline {
 
     /** For an archive alone, which may be a copy. */
     public static Timeline of(Path directory) {
-        return new Timeline(Archive.open(directory), null, null);
+        return of(directory, "only its server knows whether there are later ones; \"now\" stands for the archive's end");
+    }
+
+    /** @param lag null if its server has just confirmed that it is up to date */
+    public static Timeline of(Path directory, String lag) {
+        return new Timeline(Archive.open(directory), null, lag);
+    }
+
+    private Moments moments(Request request) {
+        return new Moments(archive, request.times(), lag);
+    }
+
+    public Activity activity(Request request) {
+        return Activity.of(archive, request);
     }
 
     /** The answer as text or JSON. */
     public String answer(Request request) {
-        Report report = report(request);
+        Report report = report(request, false);
         return request.option("json") == null ? new ReportText(report).text() : ReportJson.of(report);
     }
 
-    public Report report(Request request) {
+    /** @param folds whether a log sums up the bookkeeping */
+    public Report report(Request request, boolean folds) {
         try {
-            requireTable(request.option("table"));
+            Stream.concat(request.selected().stream(), request.excluded().stream()).map(RowPattern::table).forEach(this::requireTable);
             List<Report.Item> items = new ArrayList<>(switch (request.kind()) {
-                case LOG -> new LogSearch(archive, request, this::present).run();
+                case LOG -> new LogSearch(moments(request), request, this::present, folds ? new Bookkeeping(schema().name()) : null).run();
                 case SHOW -> show(request);
                 case DIFF -> diff(request);
-                case UNDO -> revision(request).undo();
-                case RESTORE -> revision(request).restore();
+                case UNDO -> revision(request).run(new Undo(moments(request), request, database.schema()));
+                case RESTORE -> revision(request).run(new Restore(moments(request), request.option("to"), database));
             });
-            if (lag != null) {
+            if (lag != null && database != null) {
                 items.addFirst(new Report.Notice("lag", lag));
             }
             items.stream().filter(Report.Entry.class::isInstance).forEach(item -> names.want((Report.Entry) item));
             names.resolve(this::present, archive);
-            return new Report(schema().name(), items, names, request.times());
+            return new Report(request.kind(), schema().name(), items, names, request.times());
         } catch (OvsdbException e) {
             throw new ArchiveException("a value in the archive does not fit the schema: " + ClientIdentity.printable(e.getMessage()), e);
         }
     }
 
     private DatabaseSchema schema() {
-        return database != null ? database.schema() : archive.parser(lastIntact()).schema();
-    }
-
-    private int lastIntact() {
-        int index = archive.end().segment();
-        while (index > 0 && archive.segments().get(index).start() == Segment.Start.FAULT) {
-            index--;
-        }
-        return index;
+        return database != null ? database.schema() : archive.parser(archive.intactEnd().segment()).schema();
     }
 
     private void requireTable(String name) {
@@ -94,7 +104,7 @@ public final class Timeline {
     private Contents present() {
         if (present == null) {
             present = database != null && database.model().isAvailable() ? Contents.of(Revision.moment(database).snapshot())
-                    : new PastContents(archive, archive.end(), archive.parser(archive.end().segment()));
+                    : PastContents.read(archive, archive.intactEnd(), archive.parser(archive.intactEnd().segment()), past -> past);
         }
         return present;
     }
@@ -108,44 +118,66 @@ public final class Timeline {
     }
 
     private List<Report.Item> show(Request request) {
-        ArchivedTransaction transaction = new Moments(archive, request.times()).transaction(request.operands().getFirst());
+        ArchivedTransaction transaction = moments(request).transaction(request.operands().getFirst());
         List<RowDelta> rows = transaction.rows(archive.parser(transaction.after().segment()));
         names.learn(rows);
         return List.of(Report.Entry.of(transaction, request.ofTable(rows), request.limit()));
     }
 
     private List<Report.Item> diff(Request request) {
-        Moments moments = new Moments(archive, request.times());
-        Point from = moments.state(request.operands().getFirst());
-        Point to = moments.state(request.operands().size() == 1 ? "now" : request.operands().getLast());
+        Moments moments = moments(request);
+        Point from = moments.afterOrEnd(request.operands().getFirst());
+        Point to = moments.afterOrEnd(request.operands().size() == 1 ? "now" : request.operands().getLast());
         RowParser parser = archive.parser(Math.max(from.segment(), to.segment()));
         NetDeltas changes = Objects.requireNonNullElseGet(netChanges(archive, from, to, parser),
-                () -> new PastContents(archive, from, parser).changesTo(new PastContents(archive, to, parser)));
+                () -> PastContents.read(archive, from, parser, first -> PastContents.read(archive, to, parser, first::changesTo)));
         names.learn(changes.rows());
         List<RowDelta> rows = request.ofTable(changes.rows());
         return List.of(rows.isEmpty() ? new Report.Notice("unchanged", "there is no difference") : Report.Entry.of(null, rows, request.limit()));
     }
 
-    /** What leads from one point to another, in either direction. Null if more than transactions lies between them. */
+    /** What leads from one point to another, in either direction. Null if anything but intact transactions lies between them. */
     static NetDeltas netChanges(Archive archive, Point from, Point to, RowParser parser) {
-        return archive.segments().subList(Math.min(from.segment(), to.segment()) + 1, Math.max(from.segment(), to.segment()) + 1).stream()
-                .anyMatch(segment -> segment.start() != Segment.Start.CONTINUES && segment.start() != Segment.Start.FAULT)
-                ? null : NetDeltas.between(archive, from, to, parser);
+        try {
+            return archive.segments().subList(Math.min(from.segment(), to.segment()) + 1, Math.max(from.segment(), to.segment()) + 1).stream()
+                    .anyMatch(segment -> segment.start() != Segment.Start.CONTINUES) ? null : NetDeltas.between(archive, from, to, parser);
+        } catch (ArchiveException damaged) {
+            return null;
+        }
     }
 
     /** Writes the database of a moment to a new file. Returns a line that says what the file holds. */
     public String restore(Request request, Path output) {
-        Point point = new Moments(archive, request.times()).state(request.option("to"));
-        Point start = new Point(point.segment(), 0);
-        String[] after = {"the transactions up to " + request.times().format(archive.segments().get(point.segment()).startMs())};
-        archive.scan(start, point, true, null, (transaction, parser) -> {
-            after[0] = "transaction " + transaction.id() + " of " + request.times().format(transaction.provenance().dateMs());
-            return false;
+        if (request.isPartial() || request.option("plan") != null) {
+            throw new ArchiveException("--output writes a whole database, so it does not go with --table, --row, --exclude, --keep-later or --plan");
+        }
+        Point point = moments(request).afterOrEnd(request.option("to"));
+        RowParser parser = archive.parser(point.segment());
+        String text = describe(point, request.times());
+        PastContents.read(archive, point, parser, contents -> {
+            new DatabaseCreator(new FileLocks(), new LocalDisk())
+                    .create(output, channel -> contents.write(channel, "restored " + text, request.times().nowMs()));
+            return output;
         });
-        PastContents contents = new PastContents(archive, point, archive.parser(point.segment()));
-        String text = contents.schema().name() + " as it was after " + after[0];
-        new DatabaseCreator(new FileLocks(), new LocalDisk()).create(output, channel -> contents.write(channel, "restored " + text, request.times().nowMs()));
         return request.option("json") == null ? "wrote " + output + ": " + text + "\n"
-                : ReportJson.of(new Report(contents.schema().name(), List.of(new Report.Notice("written", text)), names, request.times()));
+                : ReportJson.of(new Report(request.kind(), parser.schema().name(), List.of(new Report.Notice("written", text)), names, request.times()));
+    }
+
+    /** @throws ArchiveException if this is the archive of another database */
+    public void requireDatabase(String name) {
+        if (!schema().name().equals(name)) {
+            throw new ArchiveException("the archive holds database " + schema().name() + ", not " + name);
+        }
+    }
+
+    /** Says which state the archive ends with. */
+    public String describeEnd(TimeText times) {
+        return describe(archive.intactEnd(), times);
+    }
+
+    private String describe(Point point, TimeText times) {
+        return archive.parser(point.segment()).schema().name() + " as it was after " + archive.transactions(point.segment()).limit(point.count())
+                .reduce((_, later) -> later).map(last -> "transaction " + last.id() + " of " + times.format(last.provenance().dateMs()))
+                .orElse("the transactions up to " + times.format(archive.segments().get(point.segment()).startMs()));
     }
 }

@@ -1,5 +1,6 @@
 package dev.understudy.serve.transact;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,6 +14,11 @@ public interface Copies {
 
     /** By the names that operators know. */
     Map<String, Channel> others();
+
+    /** The servers that should have a copy, and are not among the {@link #others}. */
+    default List<String> absent() {
+        return List.of();
+    }
 
     /** Whether this copy is wrong whenever it differs from another one. Otherwise that takes a majority. */
     default boolean isCache() {

@@ -116,7 +116,7 @@ public final class PendingTransaction {
     private final long startNs;
     private volatile boolean passable;
     private boolean takesLong;
-    private boolean isBlocked;
+    private volatile boolean isBlocked;
     private long costNs;
     private Fate fate = Fate.PLAIN;
     /** Null unless it differs from that of the client. */

@@ -1,11 +1,16 @@
 package dev.understudy.serve.verify;
 
 import dev.understudy.data.engine.ClientIdentity;
+import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.archive.RowLabels;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
 
 /**
  * The result of comparing this server's contents with something else.
@@ -18,6 +23,25 @@ public record Check(String subject, Outcome outcome, String text) {
 
     /** How many rows are named. */
     private static final int NAMED_ROWS = 10;
+
+    /** The answer of the command verify, for the checks of each database. */
+    public static String report(SortedMap<String, List<Check>> checks, boolean isJson) {
+        String result = word(checks.values().stream().flatMap(List::stream).map(Check::outcome).max(Comparator.naturalOrder()).orElse(Outcome.SAME));
+        if (!isJson) {
+            List<String> lines = new ArrayList<>();
+            checks.forEach((database, all) -> all.forEach(check -> lines.add(database + ": " + check.subject() + " " + check.text())));
+            lines.add("result: " + result);
+            return String.join("\n", lines) + "\n";
+        }
+        JsonWriter out = new JsonWriter().beginObject().name("checks").beginArray();
+        checks.forEach((database, all) -> all.forEach(check -> out.beginObject().name("database").value(database).name("subject").value(check.subject())
+                .name("result").value(word(check.outcome())).name("text").value(check.text()).endObject()));
+        return out.endArray().name("result").value(result).endObject().toString() + "\n";
+    }
+
+    private static String word(Outcome outcome) {
+        return outcome.name().toLowerCase(Locale.ROOT);
+    }
 
     /** @param rows as {@link #describe} returns them */
     static String list(List<String> rows, boolean hasMore) {

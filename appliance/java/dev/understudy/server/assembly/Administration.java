@@ -13,8 +13,10 @@ import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.RemoteSettings;
 import dev.understudy.serve.configuration.SourceSettings;
 import dev.understudy.serve.health.HealthJudgement;
+import dev.understudy.serve.readiness.CheckReport;
 import dev.understudy.serve.role.DatabaseStatus;
 import dev.understudy.serve.role.RoleChange;
+import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -136,21 +138,11 @@ public interface Administration extends AutoCloseable {
     /** Says whether memory freed by a compaction is given back to the system. */
     void setMemoryTrim(boolean on);
 
-    /** Has the server warm up in the background whenever it is a backup, or a member of a cluster that does not lead. Called once at most. */
-    void warmUpWhileWaiting();
-
     /** Returns when no member of a cluster is away or coming back, or after half a minute. */
     void awaitSteady() throws InterruptedException;
 
     /** How many transactions were committed so far. */
     long commitCount();
-
-    /**
-     * Has the JVM compile now what many new clients need, and returns when that is done.
-     *
-     * @throws AdministrationException saying why that failed
-     */
-    void warmUp();
 
     /** Numbers of things held in memory, by the names that {@code memory/show} prints. */
     SortedMap<String, Long> memory();
@@ -200,6 +192,15 @@ public interface Administration extends AutoCloseable {
         return Stream.concat(pairing().status().stream(), clustering().states().stream().map(ClusterState::overview))
                 .sorted(Comparator.comparing(DatabaseStatus::database)).toList();
     }
+
+    /** Starts to probe what a failover will need. Call once the databases are open. */
+    void watchReadiness();
+
+    /** Runs those probes now. Blocks. */
+    CheckReport check();
+
+    /** As {@link dev.understudy.pair.vote.VoterUpkeep#reset}. */
+    void resetVotes() throws IOException;
 
     /** How this server fares with each database that clients can know, by name. Nothing waits. */
     default SortedMap<String, HealthJudgement> health() {

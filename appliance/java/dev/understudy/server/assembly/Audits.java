@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The archives and the verifiers of a server's databases. Thread-safe. */
@@ -35,11 +36,12 @@ public final class Audits implements AutoCloseable {
      * Takes a database that is served from now on, perhaps in the place of one with another schema.
      *
      * @param file null for a relay
+     * @param isCurrent as for an {@link Archiver}
      */
-    synchronized void follow(ServedDatabase database, Path file, Copies copies) {
+    synchronized void follow(ServedDatabase database, Path file, Copies copies, BooleanSupplier isCurrent) {
         verifiers.computeIfAbsent(database.name(), name -> new Verifier(copies, file != null, threads)).follow(database);
         if (settings != null && file != null) {
-            archivers.computeIfAbsent(database.name(), name -> new Archiver(settings.directoryOf(name, file), file, settings.limits(), threads))
+            archivers.computeIfAbsent(database.name(), name -> new Archiver(settings.directoryOf(name, file), file, settings.limits(), isCurrent, threads))
                     .follow(database);
         }
     }
@@ -99,7 +101,8 @@ public final class Audits implements AutoCloseable {
     HealthFacts.Audit facts(String database) {
         Archiver archiver = archivers.get(database);
         Verifier verifier = verifiers.get(database);
-        return verifier == null ? HealthFacts.Audit.CLEAN : new HealthFacts.Audit(archiver == null ? null : archiver.trouble(), verifier.findings());
+        return verifier == null ? HealthFacts.Audit.CLEAN : archiver == null ? new HealthFacts.Audit(null, null, List.of(), verifier.findings())
+                : new HealthFacts.Audit(archiver.trouble(), archiver.window(), archiver.damage(), verifier.findings());
     }
 
     /** As {@link Verifier#othersLimits}. */

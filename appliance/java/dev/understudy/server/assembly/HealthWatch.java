@@ -12,6 +12,8 @@ import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.health.HealthFacts;
 import dev.understudy.serve.health.HealthJudgement;
+import dev.understudy.serve.readiness.ReadinessWatch;
+import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.role.DatabaseStatus;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.role.VoterTrouble;
@@ -75,7 +77,7 @@ final class HealthWatch implements AutoCloseable {
      */
     record Sources(Databases databases, Map<String, DatabaseHost> hosts, Clusters clusters, Supplier<List<DatabaseStatus>> copies,
             Supplier<ServerId> self, Function<String, PairSettings> pair, Function<String, String> obstacle, Relays relays,
-            Remotes remotes, Tls tls, FailoverSettings failover, Supplier<VoterTrouble> voter, Audits audits, MemoryBudget budget) {}
+            Remotes remotes, Tls tls, FailoverSettings failover, Supplier<VoterTrouble> voter, Audits audits, MemoryBudget budget, ReadinessWatch readiness) {}
 
     /** @param dateMs ms since 1970 */
     HealthWatch(Sources sources, LongSupplier dateMs) {
@@ -139,11 +141,23 @@ final class HealthWatch implements AutoCloseable {
                 MemoryBudget budget = sources.budget();
                 HealthFacts facts = new HealthFacts(database.name(), part, disk(database.name()), deaf, isReachable, sources.audits().facts(database.name()),
                         new HealthFacts.Memory(budget.bytes(Use.DATA), budget.dataLimitBytes(), budget.isUnderPressure(),
-                                sources.audits().othersLimits(database.name())));
+                                sources.audits().othersLimits(database.name())), sources.readiness().findings(database.name()));
                 all.put(database.name(), dated(database.name(), HealthJudgement.of(facts)));
             }
         }
         return all;
+    }
+
+    /** Whether this server commits the database's transactions, or receives them as they are committed. */
+    boolean isCurrent(String name) {
+        DatabaseStatus copy = sources.copies().get().stream().filter(status -> status.database().equals(name)).findFirst().orElse(null);
+        return sources.databases().all().stream().filter(database -> database.name().equals(name)).map(ServedDatabase::model)
+                .anyMatch(model -> switch (model.service()) {
+                    case null -> model.isAvailable() && model.isConnected();
+                    case ClientService.Active _, ClientService.Draining _ -> true;
+                    case ClientService.Refusing refusing -> !refusing.mayBeDeposed();
+                    case ClientService.Backup _ -> copy != null && copy.roleStatus().isFollowing();
+                });
     }
 
     /** Null when the database is about to come or go. */
@@ -159,7 +173,7 @@ final class HealthWatch implements AutoCloseable {
         } else if (sources.clusters().has(name)) {
             ClusterState state = sources.clusters().state(name);
             return new HealthFacts.Member(state.overview(), state.condition(), model.isAvailable(), model.trouble(), state.remotes(), state.obstacle(),
-                    sources.clusters().gone(name));
+                    sources.clusters().gone(name), state.voters());
         }
         String source = sources.relays().source(name);
         return source == null ? null : new HealthFacts.Relay(source, model.isAvailable(), model.isConnected());
@@ -170,7 +184,7 @@ final class HealthWatch implements AutoCloseable {
         for (Finding finding : judgement.findings()) {
             findings.add(finding.since(sinceMs.computeIfAbsent(new Subject(database, finding.subject()), subject -> dateMs.getAsLong())));
         }
-        return new HealthJudgement(judgement.isServing(), judgement.isFit(), judgement.backups(), findings);
+        return new HealthJudgement(judgement.isServing(), judgement.isFit(), judgement.backups(), findings, judgement.resilience(), judgement.archive());
     }
 
     @Override

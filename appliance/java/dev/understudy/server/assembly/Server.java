@@ -10,13 +10,16 @@ import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.group.GroupView;
+import dev.understudy.net.rpc.Credentials;
 import dev.understudy.net.rpc.Network;
+import dev.understudy.net.rpc.SecretKeys;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.wire.IoLoops;
 import dev.understudy.net.wire.WireLimits;
 import dev.understudy.pair.host.BackupRepair;
 import dev.understudy.pair.host.BackupSources;
 import dev.understudy.pair.host.DatabaseHost;
+import dev.understudy.pair.host.PairProbes;
 import dev.understudy.pair.host.Participations;
 import dev.understudy.pair.host.PromotionRanking;
 import dev.understudy.pair.host.SyncState;
@@ -30,6 +33,10 @@ import dev.understudy.serve.configuration.RemoteSettings;
 import dev.understudy.serve.configuration.ServerOptions;
 import dev.understudy.serve.configuration.SourceSettings;
 import dev.understudy.serve.health.HealthJudgement;
+import dev.understudy.serve.readiness.CheckReport;
+import dev.understudy.serve.readiness.Probe;
+import dev.understudy.serve.readiness.Profile;
+import dev.understudy.serve.readiness.ReadinessWatch;
 import dev.understudy.serve.role.RoleChange;
 import dev.understudy.serve.transact.Census;
 import dev.understudy.serve.transact.DatabaseOwner;
@@ -46,6 +53,7 @@ import dev.understudy.store.disk.Disk;
 import dev.understudy.store.disk.FileLocks;
 import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.store.record.RecordFile;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +97,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private final Audits audits;
     private final MemoryTrim memoryTrim;
     private final HealthWatch health;
-    private final WarmUp warmUp;
+    private final ReadinessWatch readiness;
     private boolean columnDiffs;
 
     public Server(ServerOptions options) {
@@ -106,14 +114,14 @@ public final class Server implements Administration, Sessions.Converter, Databas
         this.threads = new WorkerThreads(loops, options.tape());
         this.audits = new Audits(options.archive(), threads);
         this.memoryTrim = new MemoryTrim(threads.timer(), databases::commitCount, System::gc);
-        this.serverDatabase = new ServerDatabase(options.tape(), threads, this::nowMs);
+        this.serverDatabase = new ServerDatabase(databases, options.tape(), threads, this::nowMs);
         databases.add(serverDatabase.served());
         threads.budget().setCacheDropper(() -> databases.all().forEach(database -> database.monitors().dropCaches()));
         threads.timer().scheduleWithFixedDelay(this::releaseIdle, IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
         this.tls = new TlsConfiguration(options.tls(), new Tls(loops.background()), databases);
-        this.warmUp = new WarmUp(databases, tls.tls()::loaded, WarmUp.WARM_CLIENTS, WarmUp.LONG_REST_MS);
         this.participations = new Participations(id.toString(), options, threads, hosts, this::syncStates, this::health);
-        this.sessions = new Sessions(new Sessions.Means(id, databases, locks, threads.clientWork(), participations.peers(), this));
+        this.sessions = new Sessions(new Sessions.Means(id, databases, locks, threads.clientWork(), participations.peers(), this,
+                () -> profile(Probe.ALL)));
         threads.timer().scheduleWithFixedDelay(sessions::sampleLoad, IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
         if (options.tape().isLive()) {
             threads.timer().scheduleWithFixedDelay(() -> databases.all().forEach(ServedDatabase::refreshIds), ID_REFRESH_SECONDS, ID_REFRESH_SECONDS,
@@ -125,17 +133,43 @@ public final class Server implements Administration, Sessions.Converter, Databas
         this.backups = new BackupSources(id.toString(), network, threads.encoders(), participations);
         Function<String, Execution.Means> means = name -> threads.means("writer-" + name, this::nowMs);
         this.relays = new Relays(network, means, this);
-        this.clusters = new Clusters(new ClusterResources(fileLocks, options.runDirectory(), means, tls::forMembers, options.clusterSecret(),
+        Credentials secret = options.clusterSecret() == null ? null : SecretKeys.of(options.clusterSecret()::secrets, "members");
+        this.clusters = new Clusters(new ClusterResources(fileLocks, options.runDirectory(), means, tls::forMembers, secret,
                 options.repairsItself(), options.archive() != null, threads.administration(), memoryTrim::compacted, this::removeDatabase,
-                memberNetwork, memberDisk), this, locks,
+                memberNetwork, memberDisk, this::profile), this, locks,
                 threads.timer());
+        this.readiness = new ReadinessWatch(new ServerReadiness(options, new PairProbes(participations, hosts, options.failover(), tls.tls()), clusters,
+                tls.tls()));
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
                 () -> participations.pairing().server(), backups::settings, backups::obstacle, relays, remotes, tls.tls(),
-                options.failover(), participations::voterTrouble, audits, threads.budget()), options.tape()::dateMs);
+                options.failover(), participations::voterTrouble, audits, threads.budget(), readiness), options.tape()::dateMs);
         participations.join(tls.tls(), remotes::sources, backups::activeIs); // The members hear at once how this server fares.
+        Optional.ofNullable(participations.group()).ifPresent(group -> group.setProfile(() -> profile(Probe.ALL).encode()));
         if (options.tape().isLive()) {
             health.start();
         }
+    }
+
+    private Profile profile(String database) {
+        return readiness.profile(database);
+    }
+
+    @Override
+    public void watchReadiness() {
+        if (options.tape().isLive()) {
+            readiness.start();
+        }
+    }
+
+    @Override
+    public CheckReport check() {
+        tls.tls().look();
+        return new CheckReport(readiness, this::health);
+    }
+
+    @Override
+    public void resetVotes() throws IOException {
+        participations.resetVotes();
     }
 
     private void releaseIdle() {
@@ -260,7 +294,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
             Optional.ofNullable(censuses.remove(name)).ifPresent(Census::close);
             censuses.put(name, new Census(database, threads));
             histories.computeIfAbsent(name, any -> new HistoryWriter(file, threads)).follow(database);
-            audits.follow(database, file, host != null ? participations.copies(name) : file != null ? clusters.copies(name) : relays.copies(name));
+            audits.follow(database, file, host != null ? participations.copies(name) : file != null ? clusters.copies(name) : relays.copies(name),
+                    () -> health.isCurrent(name));
         }
         database.observe(changes -> {
             remotes.changed(database, changes);
@@ -274,7 +309,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
             observe(converted);
             if (databases.replace(database, converted)) {
                 sessions.forget(database);
-                serverDatabase.update(converted); // A client that has the reply finds the new schema there.
+                serverDatabase.update(converted.name()); // A client that has the reply finds the new schema there.
             }
         });
     }
@@ -292,7 +327,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private synchronized void tellOfReplacement(String name) {
         ServedDatabase now = databases.get(name);
         if (now != null) {
-            serverDatabase.update(now);
+            serverDatabase.update(name);
             tls.look();
             remotes.databasesChanged();
             participations.changed();
@@ -311,6 +346,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
             } else {
                 sessions.closeUnaware("database " + after.name() + " schema changed");
             }
+            serverDatabase.update(after.name());
             threads.administration().execute(() -> tellOfReplacement(after.name()));
         }
     }
@@ -323,13 +359,13 @@ public final class Server implements Administration, Sessions.Converter, Databas
 
     @Override
     public void connectedChanged(ServedDatabase served) {
-        serverDatabase.update(served);
+        serverDatabase.update(served.name());
     }
 
     @Override
     public void serviceChanged(ServedDatabase served) {
         lookAtLocks();
-        serverDatabase.update(served);
+        serverDatabase.update(served.name());
     }
 
     @Override
@@ -413,16 +449,6 @@ public final class Server implements Administration, Sessions.Converter, Databas
     }
 
     @Override
-    public void warmUpWhileWaiting() {
-        warmUp.start();
-    }
-
-    @Override
-    public void warmUp() {
-        warmUp.finish();
-    }
-
-    @Override
     public SortedMap<String, Long> memory() {
         SortedMap<String, Long> memory = databases.memory();
         sessions.addMemory(memory);
@@ -503,8 +529,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
     /** Takes no more connections, closes those there are, and closes the files. */
     @Override
     public synchronized void close() {
-        warmUp.close();
         health.close();
+        readiness.close();
         participations.leaveGroup();
         clusters.handOver();
         sessions.dismiss(databases.all());

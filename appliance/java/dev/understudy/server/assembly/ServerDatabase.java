@@ -13,6 +13,7 @@ import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.IntegerAtom;
 import dev.understudy.data.value.StringAtom;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.Journal;
 import dev.understudy.serve.transact.MemoryOnlyModel;
 import dev.understudy.serve.transact.RandomUuids;
@@ -37,13 +38,15 @@ final class ServerDatabase {
             "index":{"type":{"key":"integer","min":0,"max":1}}}}}}
             """;
 
+    private final Databases databases;
     private final ServedDatabase served;
     private final MemoryOnlyModel model;
     private final TableSchema table;
     private final UuidSource uuids;
     private final Map<String, UuidAtom> rows = new HashMap<>();
 
-    ServerDatabase(Tape tape, WorkerThreads threads, LongSupplier clockMs) {
+    ServerDatabase(Databases databases, Tape tape, WorkerThreads threads, LongSupplier clockMs) {
+        this.databases = databases;
         uuids = new RandomUuids(tape);
         DatabaseSchema schema = SchemaReader.read(SCHEMA.getBytes(StandardCharsets.UTF_8));
         table = schema.table("Database");
@@ -66,10 +69,11 @@ final class ServerDatabase {
         model.change((contents, transaction) -> transaction.insert(table, row, columns), "database added");
     }
 
-    /** Tells of what is otherwise now with a database that is told of already. */
-    synchronized void update(ServedDatabase database) {
-        UuidAtom row = rows.get(database.name());
-        if (row != null) {
+    /** Refreshes a row from the database that sessions use. During a conversion, the caller may hold its predecessor or its successor. */
+    synchronized void update(String name) {
+        UuidAtom row = rows.get(name);
+        ServedDatabase database = databases.get(name);
+        if (row != null && database != null) {
             Datum[] columns = columns(database);
             model.change((contents, transaction) -> transaction.modify(table, row, columns), "database changed");
         }

@@ -1,18 +1,13 @@
 package dev.understudy.server.control;
 
 import dev.understudy.base.vlog.LongWork;
-import dev.understudy.data.json.JsonWriter;
 import dev.understudy.serve.timeline.Archiver;
 import dev.understudy.serve.timeline.Request;
 import dev.understudy.serve.verify.Check;
 import dev.understudy.server.assembly.Audits;
 import dev.understudy.store.archive.ArchiveException;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -46,21 +41,6 @@ public final class AuditCommands {
         if (names.size() > 1) {
             throw new CommandException("usage: understudy/verify [--json] [DB]");
         }
-        SortedMap<String, List<Check>> checks = audits.verify(names.isEmpty() ? null : names.getFirst());
-        String result = word(checks.values().stream().flatMap(List::stream).map(Check::outcome).max(Comparator.naturalOrder()).orElse(Check.Outcome.SAME));
-        if (!arguments.contains("--json")) {
-            List<String> lines = new ArrayList<>();
-            checks.forEach((database, all) -> all.forEach(check -> lines.add(database + ": " + check.subject() + " " + check.text())));
-            lines.add("result: " + result);
-            return CommandReply.lines(lines);
-        }
-        JsonWriter out = new JsonWriter().beginObject().name("checks").beginArray();
-        checks.forEach((database, all) -> all.forEach(check -> out.beginObject().name("database").value(database).name("subject").value(check.subject())
-                .name("result").value(word(check.outcome())).name("text").value(check.text()).endObject()));
-        return CommandReply.text(out.endArray().name("result").value(result).endObject().toString());
-    }
-
-    private static String word(Check.Outcome outcome) {
-        return outcome.name().toLowerCase(Locale.ROOT);
+        return CommandReply.text(Check.report(audits.verify(names.isEmpty() ? null : names.getFirst()), arguments.contains("--json")));
     }
 }

@@ -1,7 +1,6 @@
 package dev.understudy.server.control;
 
 import dev.understudy.data.json.JsonWriter;
-import dev.understudy.net.group.Health;
 import dev.understudy.serve.configuration.CommitPolicies;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.health.HealthJudgement;
@@ -13,11 +12,13 @@ import dev.understudy.serve.role.MemberReport;
 import dev.understudy.serve.role.PeerStatus;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
+import dev.understudy.store.archive.Window;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -54,6 +55,11 @@ final class PairingReport {
         return relays;
     }
 
+    private static String archive(Window window) {
+        return window == null ? "" : "  archive: restorable from " + Instant.ofEpochMilli(window.fromMs()) + " to " + Instant.ofEpochMilli(window.lastMs())
+                + (window.gaps() == 0 ? "" : window.gaps() == 1 ? ", with a gap" : ", with " + window.gaps() + " gaps") + "\n";
+    }
+
     String text() {
         if (databases.isEmpty() && health.isEmpty()) {
             return "no databases in files\n";
@@ -64,6 +70,7 @@ final class PairingReport {
                     .append(status.isStandalone() ? ", standalone" : ", epoch " + epoch(status.roleStatus().epoch()) + ", policy " + policy(status))
                     .append('\n');
             findings(out, judgement(status));
+            out.append(archive(judgement(status).archive()));
             if (status.isStandalone()) {
                 continue;
             }
@@ -73,6 +80,7 @@ final class PairingReport {
                         .append(status.reason().isEmpty() ? "" : " (" + status.reason() + ")").append('\n');
             }
             table(out, rows(status));
+            out.append(judgement(status).resilience().line());
         }
         relays().forEach((database, judgement) -> {
             out.append("database ").append(database).append(": ").append(judgement.health().word()).append(", relay\n");
@@ -83,12 +91,7 @@ final class PairingReport {
 
     /** What there is to know, and below each what to do about it. */
     private static void findings(StringBuilder out, HealthJudgement judgement) {
-        for (Finding finding : judgement.findings()) {
-            out.append("  ").append(finding.health() == Health.GOOD ? "note" : finding.health().word()).append(": ").append(finding.dated()).append('\n');
-            if (!finding.remedy().isEmpty()) {
-                out.append("    ").append(finding.remedy()).append('\n');
-            }
-        }
+        judgement.findings().forEach(finding -> out.append(finding.lines()));
     }
 
     /** The number of an epoch, and whose it is: in a cluster it may be nobody's. */
@@ -172,19 +175,10 @@ final class PairingReport {
         out.endArray().name("relays").beginArray();
         relays().forEach((database, judgement) -> {
             out.beginObject().name("database").value(database).name("health").value(judgement.health().word());
-            findings(out, judgement);
+            Finding.write(out, judgement.findings());
             out.endObject();
         });
         return new String(out.endArray().endObject().toByteArray(), StandardCharsets.UTF_8);
-    }
-
-    private static void findings(JsonWriter out, HealthJudgement judgement) {
-        out.name("findings").beginArray();
-        for (Finding finding : judgement.findings()) {
-            out.beginObject().name("health").value(finding.health().word()).name("reason").value(finding.reason()).name("remedy").value(finding.remedy())
-                    .name("since_ms").value(finding.sinceMs()).endObject();
-        }
-        out.endArray();
     }
 
     private void write(JsonWriter out, DatabaseStatus status) {
@@ -212,7 +206,10 @@ final class PairingReport {
             out.endObject();
         }
         out.endArray();
-        findings(out, judgement(status));
-        out.name("standalone").value(status.isStandalone()).endObject();
+        Finding.write(out, judgement(status).findings());
+        judgement(status).resilience().write(out.name("standalone").value(status.isStandalone()));
+        Optional.ofNullable(judgement(status).archive()).ifPresent(window -> out.name("archive").beginObject().name("from_ms").value(window.fromMs())
+                .name("to_ms").value(window.lastMs()).name("gaps").value(window.gaps()).name("size_bytes").value(window.sizeBytes()).endObject());
+        out.endObject();
     }
 }

@@ -1,18 +1,18 @@
 package dev.understudy.server.http;
 
 import java.io.IOException;
-import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides who may see what. Authorized is who shows a client certificate that the authority of the server vouches for, or the token: as bearer token, or as
- * password with any user name, which is how browsers ask for it.
+ * Decides who may see what. A client is authorized by a certificate that --http-reader names, or by the token: as bearer token, or as password with
+ * any user name, which is how browsers ask for it. Every hypervisor has a certificate from the CA, so that alone never shows the contents of a database.
  */
 final class Authorization {
     private static final Logger LOG = LoggerFactory.getLogger("http");
@@ -25,7 +25,7 @@ final class Authorization {
     enum Audience {
         /** Whoever can connect. */
         EVERYBODY,
-        /** Whoever is on this host, unless there is a token; from elsewhere, who is authorized. */
+        /** Authorized clients. Also local clients if there is no token, and any verified certificate if no reader is named. */
         OPERATORS,
         /** Only who is authorized: the answer has contents of databases. */
         AUTHORIZED
@@ -36,23 +36,26 @@ final class Authorization {
      *
      * @param authorization the header of that name, or null
      * @param host the header of that name, or null
-     * @param hasCertificate whether the connection has a client certificate that is good
+     * @param commonName of the verified client certificate; null without one
      */
-    record Credentials(String authorization, String host, boolean hasCertificate) implements Serializable {}
+    record Credentials(String authorization, String host, String commonName) {}
 
     private final boolean isLocal;
     private final Path token;
+    private final Set<String> readers;
 
     Authorization(HttpSettings settings) {
         isLocal = settings.isLocal();
         token = settings.token();
+        readers = settings.readers();
     }
 
     /** Whether this request may have an answer that is meant for an audience. Reads the file of the token. */
     boolean allows(Audience audience, Credentials credentials) {
         return switch (audience) {
             case EVERYBODY -> true;
-            case OPERATORS -> isLocal && token == null && isAddress(credentials.host()) || isAuthorized(credentials);
+            case OPERATORS -> isLocal && token == null && isAddress(credentials.host()) || readers.isEmpty() && credentials.commonName() != null
+                    || isAuthorized(credentials);
             case AUTHORIZED -> isAuthorized(credentials);
         };
     }
@@ -66,7 +69,8 @@ final class Authorization {
     }
 
     private boolean isAuthorized(Credentials credentials) {
-        return credentials.hasCertificate() || token != null && credentials.authorization() != null && isToken(shown(credentials.authorization()));
+        return credentials.commonName() != null && readers.contains(credentials.commonName())
+                || token != null && credentials.authorization() != null && isToken(shown(credentials.authorization()));
     }
 
     /** Whether credentials are of a scheme, whose name may be written in any case (RFC 9110, section 11.1). */
@@ -102,6 +106,6 @@ final class Authorization {
     /** The answer for whom an answer is not meant. */
     HttpAnswer refusal() {
         return token != null ? HttpAnswer.text(HttpAnswer.UNAUTHORIZED, "this needs the token")
-                : HttpAnswer.text(HttpAnswer.FORBIDDEN, "this needs authorization: a client certificate over TLS, or the token of --http-token");
+                : HttpAnswer.text(HttpAnswer.FORBIDDEN, "this needs authorization: a certificate that --http-reader names, or the token of --http-token");
     }
 }

@@ -7,6 +7,7 @@ import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.server.assembly.Audits;
 import dev.understudy.server.assembly.Observation;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +55,8 @@ final class ContentPages {
         return PageLayout.page(database, question, (asked, to) -> {
             writePath(database, "", to);
             if (asked.get("id") == null) {
-                history.writeTimeline(database, asked.get("until"), to);
+                DatabaseSnapshot contents = contents(database);
+                history.writeTimeline(database, contents == null ? List.of() : contents.schema().tables(), asked, to);
             } else {
                 history.writeTransaction(database, asked.get("id"), to);
             }

@@ -1,6 +1,5 @@
 package dev.understudy.server.http;
 
-import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
 
@@ -9,4 +8,4 @@ import java.util.Map;
  *
  * @param parameters what stands behind the question mark, by name
  */
-record EndpointRequest(String path, Map<String, List<String>> parameters, Authorization.Credentials credentials) implements Serializable {}
+record EndpointRequest(String path, Map<String, List<String>> parameters, Authorization.Credentials credentials) {}

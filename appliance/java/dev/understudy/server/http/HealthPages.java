@@ -1,6 +1,7 @@
 package dev.understudy.server.http;
 
 import dev.understudy.net.group.Health;
+import dev.understudy.serve.role.PeerStatus;
 import dev.understudy.server.metrics.CopyStatus;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,8 @@ final class HealthPages {
 
     /** No more than everybody may know. */
     private static String describe(CopyStatus copy) {
-        String state = copy.health() == Health.BROKEN ? ", in trouble" : copy.isActive() ? "" : copy.follows() ? ", following" : ", not following";
+        String state = copy.health() == Health.BROKEN ? ", in trouble" : copy.isActive() || copy.role().equals(PeerStatus.WITNESS) ? ""
+                : copy.follows() ? ", following" : ", not following";
         return copy.database() + ": " + copy.role() + state + (copy.health() == Health.DEGRADED ? ", degraded" : "");
     }
 }

@@ -1,6 +1,5 @@
 package dev.understudy.server.http;
 
-import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -9,7 +8,7 @@ import java.nio.charset.StandardCharsets;
  * @param status the HTTP status code
  * @param type the media type of the body
  */
-record HttpAnswer(int status, String type, byte[] body) implements Serializable {
+record HttpAnswer(int status, String type, byte[] body) {
     static final int OK = 200;
     static final int BAD_REQUEST = 400;
     static final int UNAUTHORIZED = 401;

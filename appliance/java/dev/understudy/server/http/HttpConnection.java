@@ -1,6 +1,8 @@
 package dev.understudy.server.http;
 
+import dev.understudy.net.tls.TlsContext;
 import dev.understudy.net.wire.HalfCloseWriter;
+import dev.understudy.net.wire.TlsHandler;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,14 +19,16 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
-import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,10 +48,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private final BiConsumer<EndpointRequest, Consumer<HttpAnswer>> answers;
     private ChannelHandlerContext context;
     private long sinceNs;
+    /** Null without a client certificate. */
+    private String commonName;
     /** Whether the client will ask for nothing more. */
     private boolean inputEnded;
 
-    /** @param answers is told what is asked and who takes the answer; both on the I/O thread */
+    /** @param answers gets each request, and may pass its answer back on any thread */
     HttpConnection(HttpConnections connections, BiConsumer<EndpointRequest, Consumer<HttpAnswer>> answers) {
         this.connections = connections;
         this.answers = answers;
@@ -74,7 +80,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     /** A client that has shut down its half of the connection still gets the answers. */
     @Override
     public void userEventTriggered(ChannelHandlerContext told, Object event) {
-        if (event instanceof ChannelInputShutdownEvent) {
+        if (event instanceof SslHandshakeCompletionEvent handshake) {
+            completeHandshake(handshake);
+            return;
+        } else if (event instanceof ChannelInputShutdownEvent) {
             HalfCloseWriter.takeOver(context.channel());
         } else if (!(event instanceof SslCloseCompletionEvent)) {
             return;
@@ -85,7 +94,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     /** Closes when the client has asked for nothing that is not answered, and never will. */
     private void closeIfAnswered() {
-        if (inputEnded && context.channel().config().isAutoRead()) {
+        if (inputEnded && !isAnswering()) {
             close();
         }
     }
@@ -131,17 +140,21 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         Authorization.Credentials credentials = new Authorization.Credentials(request.headers().get(HttpHeaderNames.AUTHORIZATION),
-                request.headers().get(HttpHeaderNames.HOST), hasCertificate());
-        answers.accept(new EndpointRequest(uri.rawPath(), parameters, credentials), answer -> send(answer, staysOpen));
+                request.headers().get(HttpHeaderNames.HOST), commonName);
+        answers.accept(new EndpointRequest(uri.rawPath(), parameters, credentials), answer -> context.executor().execute(() -> send(answer, staysOpen)));
     }
 
-    private boolean hasCertificate() {
-        SslHandler tls = context.pipeline().get(SslHandler.class);
+    private void completeHandshake(SslHandshakeCompletionEvent event) {
         try {
-            return tls != null && tls.engine().getSession().getPeerCertificates().length > 0;
-        } catch (SSLPeerUnverifiedException none) {
-            return false;
+            X509Certificate certificate = context.pipeline().get(TlsHandler.class).complete(event);
+            commonName = certificate == null ? null : Objects.requireNonNullElse(TlsContext.commonName(certificate), "");
+        } catch (SSLException e) {
+            exceptionCaught(context, e);
         }
+    }
+
+    boolean isAnswering() {
+        return !context.channel().config().isAutoRead();
     }
 
     private void send(HttpAnswer answer, boolean staysOpen) {

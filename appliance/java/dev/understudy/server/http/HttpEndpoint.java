@@ -1,51 +1,75 @@
 package dev.understudy.server.http;
 
 import dev.understudy.net.tls.Tls;
+import dev.understudy.net.tls.TlsContext;
+import dev.understudy.net.tls.TlsEngines;
+import dev.understudy.net.wire.TlsHandler;
 import dev.understudy.serve.health.HealthFacts;
+import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.server.assembly.Administration;
 import dev.understudy.server.assembly.Observation;
+import dev.understudy.server.metrics.CopyStatus;
+import dev.understudy.server.metrics.Metrics;
 import dev.understudy.server.metrics.ProgramFacts;
+import dev.understudy.server.metrics.Sampler;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers over HTTP. Listening is left to a process of its own, which is given the answers. Neither its end nor a port that somebody else has may keep a
- * database from being served: both are said, and tried again.
+ * Listens for HTTP: in plain text on loopback, and elsewhere over TLS. It has its own I/O thread, so database clients do not delay probes. A port that is
+ * taken does not stop the server: it is reported and retried.
  */
 public final class HttpEndpoint implements AutoCloseable {
-    /** How often it is looked whether the server fares otherwise than before. */
-    private static final int LOOK_MS = 100;
-    /** After so long a process that has ended is replaced. */
-    private static final int PAUSE_MS = 1_000;
-    /** Whoever has started the server can ask it at once; but it does not wait longer than this to be of use to others. */
-    private static final int START_LIMIT_MS = 5_000;
+    /** How often late clients are closed, and a port that was taken is retried. */
+    private static final int LOOK_SECONDS = 1;
+
+    private static final int REQUEST_LINE_LIMIT_BYTES = 4 << 10;
+    private static final int HEADERS_LIMIT_BYTES = 8 << 10;
+    private static final int BACKLOG_CONNECTIONS = 1_024;
+    private static final int END_LIMIT_SECONDS = 2;
+
     private static final Logger LOG = LoggerFactory.getLogger("http");
 
     private final HttpSettings settings;
-    private final Observation server;
+    private final Consumer<List<HealthFacts.DeafRemote>> onDeaf;
     private final Tls tls;
     private final Router answers;
-    private final Thread reader = Thread.ofPlatform().daemon().name("http").unstarted(this::listen);
-    private final ScheduledExecutorService looker = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("http-health", true));
-    private final CountDownLatch begun = new CountDownLatch(1);
-    private volatile HttpProcess process;
-    private volatile int port;
-    private volatile boolean isClosed;
+    private final HttpConnections connections = new HttpConnections();
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("http", true), EpollIoHandler.newFactory());
+    private final ExecutorService handshakes = Executors.newSingleThreadExecutor(new DefaultThreadFactory("http-tls", true));
+    private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
 
-    private HttpEndpoint(HttpSettings settings, Observation server, Router answers) {
+    private volatile int port;
+    private String lastFailure;
+
+    private HttpEndpoint(HttpSettings settings, Tls tls, Consumer<List<HealthFacts.DeafRemote>> onDeaf, Router answers) {
         this.settings = settings;
-        this.server = server;
-        this.tls = settings.isLocal() ? null : server.tls();
+        this.onDeaf = onDeaf;
+        this.tls = settings.isLocal() ? null : tls;
         this.answers = answers;
     }
 
@@ -55,109 +79,94 @@ public final class HttpEndpoint implements AutoCloseable {
      * @param program around this
      */
     public static HttpEndpoint open(HttpSettings settings, Administration server, ProgramFacts program) {
-        HttpEndpoint endpoint = new HttpEndpoint(settings, server.observation(), new Router(settings, server, program));
-        endpoint.reader.start();
-        endpoint.looker.scheduleWithFixedDelay(endpoint::look, 0, LOOK_MS, TimeUnit.MILLISECONDS);
-        return endpoint;
+        Observation observation = server.observation();
+        return new HttpEndpoint(settings, observation.tls(), observation::setDeafHttp, new Router(settings, server, program, Sampler.start(server))).open();
     }
 
     /**
-     * The databases are there that shall be.
+     * The same for a witness, which has probes, a status and metrics.
      *
-     * @param status tells in JSON who has which database, and how they fare
+     * @param onDeaf told why clients cannot connect; the list is empty once they can
+     */
+    public static HttpEndpoint open(HttpSettings settings, Tls tls, Supplier<HealthJudgement> health, Metrics metrics,
+            Consumer<List<HealthFacts.DeafRemote>> onDeaf) {
+        return new HttpEndpoint(settings, tls, onDeaf, new Router(settings, metrics, () -> List.of(CopyStatus.ofWitness(health.get())), () -> { })).open();
+    }
+
+    private HttpEndpoint open() {
+        loop.scheduleWithFixedDelay(this::look, 0, LOOK_SECONDS, TimeUnit.SECONDS);
+        return this;
+    }
+
+    /**
+     * Call when all databases are open.
+     *
+     * @param status returns the status as JSON
      */
     public void started(Supplier<String> status) {
         answers.started(status);
     }
 
-    /** Returns when clients can connect, or it has been said why they cannot yet. */
+    /** Returns when clients can connect, or the reason why they cannot has been reported. */
     public void awaitListening() {
-        try {
-            if (!begun.await(START_LIMIT_MS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("the process that is to listen takes long to start");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Optional.ofNullable(tls).ifPresent(Tls::look);
+        firstAttempt.join();
     }
 
-    /** The port on which this listens; 0 while it does not. */
+    /** Zero while it does not listen. */
     int port() {
         return port;
     }
 
     private void look() {
-        HttpProcess told = process;
-        if (told != null) {
-            try {
-                told.tell(answers.copies(), tls);
-            } catch (RuntimeException e) {
-                LOG.warn("cannot tell how the databases fare", e);
-            }
+        connections.closeLate(System.nanoTime());
+        if (port == 0) {
+            new ServerBootstrap().group(loop).channel(EpollServerSocketChannel.class).option(ChannelOption.SO_BACKLOG, BACKLOG_CONNECTIONS)
+                    .option(ChannelOption.SO_REUSEADDR, true).childOption(ChannelOption.ALLOW_HALF_CLOSURE, true).childHandler(new Initializer())
+                    .bind(settings.address()).addListener((ChannelFuture bound) -> report(bound));
         }
     }
 
-    private void listen() {
-        while (!isClosed) {
-            try (HttpProcess started = HttpProcess.start(settings)) {
-                process = started;
-                while (!isClosed) {
-                    ProcessMessage message = started.receive();
-                    if (!isClosed) {
-                        take(message, started);
-                    }
-                }
-            } catch (IOException ended) {
-                port = 0;
-                pause(ended);
-            }
+    private void report(ChannelFuture bound) {
+        if (bound.isSuccess()) {
+            InetSocketAddress own = new InetSocketAddress(settings.address().getAddress(), ((InetSocketAddress) bound.channel().localAddress()).getPort());
+            onDeaf.accept(List.of());
+            LOG.info("listening on {}://{}", tls == null ? "http" : "https", NetUtil.toSocketAddressString(own));
+            port = own.getPort();
+        } else if (!Objects.equals(bound.cause().getMessage(), lastFailure)) {
+            lastFailure = bound.cause().getMessage();
+            String address = NetUtil.toSocketAddressString(settings.address());
+            LOG.warn("cannot listen on {}, trying again: {}", address, lastFailure);
+            onDeaf.accept(List.of(new HealthFacts.DeafRemote("--http=" + address, HealthFacts.DeafRemote.Cause.ADDRESS, lastFailure)));
         }
+        firstAttempt.complete(null);
     }
 
-    private void pause(IOException reason) {
-        try {
-            if (!isClosed) {
-                LOG.warn("the process that listened has ended, starting another: {}", reason.toString());
-                deaf(HealthFacts.DeafRemote.Cause.PROCESS, "the process that listened has ended");
-                Thread.sleep(PAUSE_MS);
-            }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void take(ProcessMessage message, HttpProcess from) {
-        switch (message) {
-            case ProcessMessage.Asked asked -> answers.make(asked.request(), answer -> from.send(new ProcessMessage.Reply(asked.number(), answer)));
-            case ProcessMessage.Listening now -> {
-                server.setDeafHttp(List.of());
-                LOG.info("listening on {}://{}", settings.isLocal() ? "http" : "https",
-                        NetUtil.toSocketAddressString(new InetSocketAddress(settings.address().getAddress(), now.port())));
-                port = now.port();
-                begun.countDown();
-            }
-            case ProcessMessage.NotListening not -> {
-                LOG.warn("cannot listen on {}, trying again: {}", NetUtil.toSocketAddressString(settings.address()), not.reason());
-                deaf(HealthFacts.DeafRemote.Cause.ADDRESS, not.reason());
-                begun.countDown();
-            }
-            default -> throw new IllegalStateException(message.toString());
-        }
-    }
-
-    private void deaf(HealthFacts.DeafRemote.Cause cause, String reason) {
-        server.setDeafHttp(List.of(new HealthFacts.DeafRemote("--http=" + NetUtil.toSocketAddressString(settings.address()), cause, reason)));
-    }
-
-    /** Listens no more and closes all connections. */
+    /** Closes the port and all connections. */
     @Override
     public void close() {
-        isClosed = true;
-        reader.interrupt();
-        looker.shutdownNow();
-        if (process != null) {
-            process.close();
-        }
+        loop.shutdownGracefully(0, END_LIMIT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly(END_LIMIT_SECONDS, TimeUnit.SECONDS);
+        handshakes.shutdownNow();
         answers.close();
+    }
+
+    private final class Initializer extends ChannelInitializer<Channel> {
+        @Override
+        protected void initChannel(Channel channel) {
+            HttpConnection connection = new HttpConnection(connections, answers::answer);
+            if (tls != null) {
+                TlsContext context = tls.loaded();
+                if (context == null) {
+                    channel.close();
+                    return;
+                }
+                TlsEngines.Session session = context.engines().accept("HTTP " + TlsHandler.host(channel));
+                // A probe has no certificate, and an operator may have the token instead.
+                session.engine().setWantClientAuth(context.verifies());
+                channel.pipeline().addLast(new TlsHandler(session, handshakes, connection::isAnswering, channel::close));
+            }
+            channel.pipeline().addLast(new HttpServerCodec(new HttpDecoderConfig().setMaxInitialLineLength(REQUEST_LINE_LIMIT_BYTES)
+                    .setMaxHeaderSize(HEADERS_LIMIT_BYTES)), new FlowControlHandler(), connection);
+        }
     }
 }

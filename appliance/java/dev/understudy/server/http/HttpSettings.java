@@ -4,14 +4,16 @@ import dev.understudy.serve.configuration.AdministrationException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Set;
 
 /**
  * Where the endpoint listens, and who may see more than whether the server is up.
  *
  * @param address where to listen
  * @param token the file of the token that authorizes, or null when there is none
+ * @param readers the common names of the certificates that authorize
  */
-public record HttpSettings(InetSocketAddress address, Path token) {
+public record HttpSettings(InetSocketAddress address, Path token, Set<String> readers) {
     private static final int PORT_LIMIT = 0xffff;
 
     /**

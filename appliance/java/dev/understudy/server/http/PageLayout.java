@@ -41,7 +41,7 @@ final class PageLayout {
                     + "The browser asks for it as a password, and any user name will do.</p><p><a href=\"\">Ask me again</a></p>");
         } else {
             html.add("<h2>This page needs a token, and the server has none</h2><p>What databases contain is shown only to who has a token, or a client "
-                    + "certificate over TLS. Make a token, and start the server with one more option:</p>"
+                    + "certificate that <code>--http-reader</code> names. Make a token, and start the server with one more option:</p>"
                     + "<pre>(umask 077; openssl rand -hex 32 &gt; /etc/openvswitch/http-token)\novsdb-server … --http-token=/etc/openvswitch/http-token</pre>"
                     + "<p>The browser then asks for the token as a password, and any user name will do.</p>");
         }

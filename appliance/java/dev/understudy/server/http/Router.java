@@ -9,32 +9,41 @@ import dev.understudy.server.metrics.Sampler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes what a server answers to those who may have it, one answer after the other. */
+/** Answers the requests that are authorized. Probes have a thread of their own, so a slow page does not delay them. */
 final class Router implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("http");
 
-    private final Administration server;
+    private final Map<String, Function<PageQuery, HttpAnswer>> healthPages;
     private final Authorization access;
     private final Map<String, Route> routes = new ConcurrentHashMap<>(PageLayout.files());
-    private final Sampler samples;
-    private final ExecutorService worker = Executors.newSingleThreadExecutor(new DefaultThreadFactory("http-worker", true));
+    private final Runnable onClose;
+    private final ExecutorService worker = newWorker("http-worker");
+    private final ExecutorService prober = newWorker("http-health");
     private volatile boolean isStarted;
 
-    Router(HttpSettings settings, Administration server, ProgramFacts program) {
-        this.server = server;
+    Router(HttpSettings settings, Metrics metrics, Supplier<List<CopyStatus>> copies, Runnable onClose) {
+        this.healthPages = HealthPages.all(() -> isStarted ? copies.get() : null);
+        this.onClose = onClose;
         access = new Authorization(settings);
-        samples = Sampler.start(server);
-        Metrics metrics = new Metrics(server, program, samples);
         routes.put("/metrics", new Route(Authorization.Audience.OPERATORS, false,
                 question -> new HttpAnswer(HttpAnswer.OK, Metrics.CONTENT_TYPE, metrics.text(question.isAuthorized()))));
+    }
+
+    /** For a server, which also has pages. */
+    Router(HttpSettings settings, Administration server, ProgramFacts program, Sampler samples) {
+        this(settings, new Metrics(server, program, samples), () -> CopyStatus.all(server), samples::close);
         routes.put("/", new Route(Authorization.Audience.OPERATORS, true, new OverviewPage(server, samples, HostFacts.find().name())::answer));
         routes.putAll(new ContentPages(server.observation(), server.audits()).routes());
     }
@@ -45,17 +54,21 @@ final class Router implements AutoCloseable {
         isStarted = true;
     }
 
-    /** What the server is for each database; null before it has started. */
-    List<CopyStatus> copies() {
-        return isStarted ? CopyStatus.all(server) : null;
+    private static ExecutorService newWorker(String name) {
+        return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(HttpConnections.LIMIT), new DefaultThreadFactory(name, true));
     }
 
-    /** Makes an answer on another thread, which then gives it to the taker. */
-    void make(EndpointRequest request, Consumer<HttpAnswer> taker) {
-        worker.execute(() -> taker.accept(answer(request)));
+    /** Does not block. The taker may be called on another thread. */
+    void answer(EndpointRequest request, Consumer<HttpAnswer> taker) {
+        Function<PageQuery, HttpAnswer> probe = healthPages.get(request.path());
+        try {
+            (probe == null ? worker : prober).execute(() -> taker.accept(probe == null ? authorize(request) : make(probe, request, false)));
+        } catch (RejectedExecutionException full) {
+            taker.accept(HttpAnswer.text(HttpAnswer.UNAVAILABLE, "too many requests are waiting"));
+        }
     }
 
-    private HttpAnswer answer(EndpointRequest request) {
+    private HttpAnswer authorize(EndpointRequest request) {
         Route route = routes.get(request.path());
         if (route == null) {
             return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such page");
@@ -65,8 +78,12 @@ final class Router implements AutoCloseable {
             HttpAnswer refusal = access.refusal();
             return route.isForPeople() && !request.parameters().containsKey("part") ? PageLayout.refusal(refusal) : refusal;
         }
+        return make(route.page(), request, isAuthorized);
+    }
+
+    private static HttpAnswer make(Function<PageQuery, HttpAnswer> page, EndpointRequest request, boolean isAuthorized) {
         try {
-            return route.page().apply(new PageQuery(request.parameters(), isAuthorized));
+            return page.apply(new PageQuery(request.parameters(), isAuthorized));
         } catch (RuntimeException | Error bug) {
             LOG.error("internal error in the answer to {}", request.path(), bug);
             return HttpAnswer.text(HttpAnswer.FAILED, "internal error; the log of the server has more");
@@ -75,7 +92,8 @@ final class Router implements AutoCloseable {
 
     @Override
     public void close() {
-        samples.close();
+        onClose.run();
         worker.shutdownNow();
+        prober.shutdownNow();
     }
 }

@@ -1,11 +1,6 @@
 /**
  * The server seen from outside: answers over HTTP for load balancers, probes and people.
  *
- * <p>A process of its own speaks HTTP ({@link dev.understudy.server.http.HttpMain}): a server that collects garbage stops as a whole, and whoever asks whether
- * it is well does not wait for that. {@link dev.understudy.server.http.HttpEndpoint} keeps that process, and tells it how the databases fare; by this it
- * answers load balancers and probes at once ({@link dev.understudy.server.http.HealthPages}). All else it asks of the server
- * ({@link dev.understudy.server.http.Router}).
- *
  * <p>What holds always:
  * <ul>
  * <li>Nobody here waits for a database, its writer or an I/O loop of its clients, and none of them ever waits for anybody here.

@@ -7,10 +7,10 @@ import dev.understudy.net.group.Member;
 import dev.understudy.pair.host.SyncState;
 import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.role.DatabaseStatus;
+import dev.understudy.serve.role.PeerStatus;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.server.assembly.Administration;
 import dev.understudy.server.assembly.ObservedDatabase;
-import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * @param trouble what is the matter and what to do about it, in one line; empty when nothing is
  */
 public record CopyStatus(String database, String role, boolean follows, boolean isInSync, long lagRecords, Health health, boolean isReady, String trouble)
-        implements Serializable {
+        {
     public static final long UNKNOWN = -1;
 
     /** All databases, in the order of their names. */
@@ -48,6 +48,10 @@ public record CopyStatus(String database, String role, boolean follows, boolean 
 
     private CopyStatus(String database, String role, boolean follows, boolean isInSync, long lagRecords, HealthJudgement judgement) {
         this(database, role, follows, isInSync, lagRecords, judgement.health(), judgement.isServing(), judgement.trouble());
+    }
+
+    public static CopyStatus ofWitness(HealthJudgement judgement) {
+        return new CopyStatus("vote", PeerStatus.WITNESS, false, false, UNKNOWN, judgement);
     }
 
     public boolean isActive() {

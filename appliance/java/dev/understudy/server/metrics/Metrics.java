@@ -1,5 +1,9 @@
 package dev.understudy.server.metrics;
 
+import dev.understudy.net.tls.Tls;
+import dev.understudy.pair.vote.VoteStatus;
+import dev.understudy.serve.health.HealthJudgement;
+import dev.understudy.serve.role.PeerStatus;
 import dev.understudy.server.assembly.Administration;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
@@ -11,23 +15,43 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /** All figures in Prometheus' text format. One thread at a time. */
 public final class Metrics {
     public static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
 
-    private final OwnMetrics own;
-    private final OvnMetrics ovn;
-    private final OvnContents contents;
+    /** Adds the figures of this process, given whether the client may see what databases contain. */
+    private final BiConsumer<Scrape, Boolean> source;
     private final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
     /** Heap, collections, threads and the process, by the client library. */
     private PrometheusRegistry machine;
 
     public Metrics(Administration server, ProgramFacts program, Sampler samples) {
-        own = new OwnMetrics(server);
+        OwnMetrics own = new OwnMetrics(server);
         HostFacts host = HostFacts.find();
-        contents = new OvnContents(server.observation(), host);
-        ovn = new OvnMetrics(server, program, samples, contents, host);
+        OvnContents contents = new OvnContents(server.observation(), host);
+        OvnMetrics ovn = new OvnMetrics(server, program, samples, contents, host);
+        source = (scrape, isAuthorized) -> {
+            own.add(scrape);
+            if (isAuthorized) {
+                contents.add(scrape);
+            }
+            ovn.add(scrape);
+        };
+    }
+
+    /** For a witness. Its health has the metrics of a database's, so that the same alerts cover it. */
+    public Metrics(Supplier<HealthJudgement> health, Supplier<VoteStatus> votes, Tls tls) {
+        source = (scrape, _) -> {
+            VoteStatus vote = votes.get();
+            OwnMetrics.add(PeerStatus.WITNESS, health.get(), scrape);
+            scrape.add("understudy_vote_term", vote.term());
+            scrape.add("understudy_vote_leader", vote.state() == VoteStatus.State.LEADING);
+            Optional.ofNullable(tls.certificateValidUntil()).ifPresent(end -> scrape.add("understudy_certificate_expiry_seconds", end.getEpochSecond()));
+        };
     }
 
     /** @param isAuthorized whether whoever asks may be told what databases contain */
@@ -37,11 +61,7 @@ public final class Metrics {
             JvmMetrics.builder().register(machine);
         }
         Scrape scrape = new Scrape();
-        own.add(scrape);
-        if (isAuthorized) {
-            contents.add(scrape);
-        }
-        ovn.add(scrape);
+        source.accept(scrape, isAuthorized);
         List<MetricSnapshot> all = new ArrayList<>(scrape.snapshots());
         machine.scrape().forEach(all::add);
         try {

@@ -92,7 +92,8 @@ final class OwnMetrics {
         }
     }
 
-    private static void add(String database, HealthJudgement judgement, Scrape to) {
+    static void add(String database, HealthJudgement judgement, Scrape to) {
+        to.add("understudy_failover_ready", judgement.resilience().isReady(), DATABASE, database);
         to.add("understudy_health", judgement.health().ordinal(), DATABASE, database);
         for (Finding finding : judgement.findings()) {
             to.add("understudy_finding", finding.health().ordinal(), DATABASE, database, "subject", finding.subject());

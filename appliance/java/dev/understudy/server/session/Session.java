@@ -14,6 +14,7 @@ import dev.understudy.net.wire.JsonRpcWriter;
 import dev.understudy.pair.peering.PeerLink;
 import dev.understudy.pair.peering.PeerMethod;
 import dev.understudy.relay.replication.Follower;
+import dev.understudy.serve.readiness.RemoteProbe;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.Watcher;
@@ -235,6 +236,13 @@ final class Session implements ConnectionHandler, Watcher {
             case "set_db_change_aware" -> setDatabaseChangeAware(request);
             case "convert" -> new SchemaConversion(all, this, connection).run(request, options);
             case PeerMethod.HELLO -> meet(request);
+            case RemoteProbe.METHOD -> {
+                if (isRestricted() || connection.serverProof().isStranger()) {
+                    refuse(request, "the remote is read-only, has a role, or does not know this certificate as a server's");
+                } else {
+                    reply(request, writer -> writer.value(all.means().profile().get().withoutSecrets().encode()));
+                }
+            }
             case Follower.VERIFY -> verify(request);
             default -> refuse(request, "unknown method");
         }
@@ -407,6 +415,11 @@ final class Session implements ConnectionHandler, Watcher {
     @Override
     public void onInputEnd(Connection from) {
         transactions.endInput();
+    }
+
+    @Override
+    public boolean owesReplies() {
+        return transactions.owesReplies();
     }
 
     @Override

@@ -363,6 +363,10 @@ final class SessionTransactions implements PendingTransaction.Client {
         }
     }
 
+    boolean owesReplies() {
+        return !order.isEmpty() || pending.values().stream().anyMatch(place -> !place.transaction().isBlocked());
+    }
+
     /** The session is over. */
     void close() {
         isGone = pending.values().stream().mapToLong(place -> place.transaction().heldBytes()).sum() > ORPHANS_LIMIT_BYTES;

@@ -6,6 +6,7 @@ import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
 import dev.understudy.pair.peering.Peers;
+import dev.understudy.serve.readiness.Profile;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.FairExecutor;
 import dev.understudy.serve.transact.LockTable;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +38,8 @@ public final class Sessions {
      * @param encoders where work is done whose length grows with a database
      * @param peers who speaks with other Understudy servers
      */
-    public record Means(UuidAtom serverId, Databases databases, LockTable locks, FairExecutor encoders, Peers peers, Converter converter) {}
+    public record Means(UuidAtom serverId, Databases databases, LockTable locks, FairExecutor encoders, Peers peers, Converter converter,
+            Supplier<Profile> profile) {}
 
     /** Brings databases under other schemas. */
     public interface Converter {

@@ -63,7 +63,7 @@ public final class TlsConfiguration {
             recall(memory);
             look();
         }
-        return new Credentials(tls.keyManager(), tls.trustManager());
+        return Credentials.ofCertificates(tls);
     }
 
     private void recall(SmallFile memory) {
@@ -131,7 +131,7 @@ public final class TlsConfiguration {
         String caCert = value(names.caCert());
         tls.configure(new TlsSettings(file(names.privateKey()), file(names.certificate()), caCert == null ? null : trust(caCert),
                 file(names.peerCaCert()), value(names.protocols()), value(names.ciphers()), value(names.ciphersuites()),
-                value(names.serverName()), names.serverCertificates()));
+                value(names.serverName()), names.serverCertificates(), file(names.crl())));
     }
 
     private TlsSettings.Trust trust(String caCert) {

@@ -14,13 +14,20 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** An archive as it was when it was opened for reading. It needs no server, and a server may write to it meanwhile. Used by one thread. */
 public final class Archive {
@@ -32,9 +39,10 @@ public final class Archive {
     /** What is wrong where a {@link Segment.Start#FAULT} stands, by index. */
     private final Map<Integer, String> faults = new HashMap<>();
     private final Map<ByteBuffer, RowParser> parsers = new HashMap<>();
+    private final Map<Integer, Tally> countedTallies = new HashMap<>();
     private NavigableSet<Long> snapshots;
-    /** The text of the open segment; null if there is none. */
-    private byte[] openText;
+    /** Null if there is no open segment. */
+    private OpenSegment.Stored openFile;
     /** The segment that was read last, and its parser. */
     private int readIndex = -1;
     private SegmentText readText;
@@ -52,22 +60,22 @@ public final class Archive {
         /** The start of a segment that does not continue the one before it. */
         default void boundary(int segment) {
         }
+
+        /** A segment cannot be read. The scan continues if this returns. */
+        default void damaged(ArchiveException fault) {
+            throw fault;
+        }
     }
 
     /**
      * Narrows a scan to the transactions that may concern something.
      *
-     * @param key as in {@link SearchKeys}; null if segments cannot be told by a key
+     * @param key as in {@link SearchKeys}
      * @param text stands in each such transaction
      */
-    public record Clue(Long key, String text) {
+    public record Clue(long key, String text) {
         public static Clue ofRow(UuidAtom uuid) {
             return new Clue(SearchKeys.ofRow(uuid), "\"" + uuid + "\":");
-        }
-
-        /** For a row, and for references to it. */
-        public static Clue ofMention(UuidAtom uuid) {
-            return new Clue(null, uuid.toString());
         }
 
         public static Clue ofLabel(String label) {
@@ -86,7 +94,7 @@ public final class Archive {
         copy.segments.addAll(segments);
         copy.faults.putAll(faults);
         copy.snapshots = snapshots;
-        copy.openText = openText;
+        copy.openFile = openFile;
         return copy;
     }
 
@@ -140,7 +148,7 @@ public final class Archive {
                 addFault(number, file + " does not follow the segment before it: one of the two was altered, or belongs to another archive");
             }
             segments.add(segment);
-            openText = isClosed ? null : stored.text();
+            openFile = stored;
             if (!isClosed && stored.isDamaged()) {
                 addFault(number, file + " is damaged after byte " + stored.lengthBytes());
             }
@@ -160,6 +168,14 @@ public final class Archive {
         segments.add(Segment.empty(number, Segment.Start.FAULT, UuidAtom.ZERO, segments.isEmpty() ? 0 : segments.getLast().endMs() + 1, ""));
     }
 
+    ArchiveFiles files() {
+        return files;
+    }
+
+    OpenSegment.Stored openFile() {
+        return openFile;
+    }
+
     public List<Segment> segments() {
         return segments;
     }
@@ -172,38 +188,60 @@ public final class Archive {
         return new Point(segments.size() - 1, segments.getLast().count());
     }
 
-    /** The place after the transactions up to a time. A time before the archive's start gives that start, and one in a gap the place before the gap. */
-    public Point upTo(long dateMs) {
+    /** Differs from {@link #end} if the last files are missing or damaged. */
+    public Point intactEnd() {
         int index = segments.size() - 1;
-        while (index > 0 && segments.get(index).startMs() > dateMs) {
+        while (index > 0 && faults.containsKey(index)) {
             index--;
         }
-        Segment segment = segments.get(index);
-        if (dateMs >= segment.endMs() || segment.count() == 0) {
-            return new Point(index, segment.count());
-        }
-        SegmentText text = text(index);
-        int count = 0;
-        while (count < text.count() && text.transaction(count).provenance().dateMs() <= dateMs) {
-            count++;
-        }
-        return new Point(index, count);
+        return new Point(index, segments.get(index).count());
     }
 
-    /** @param id as {@link TransactionId#parse} returns it */
+    /** Reads the segment if its summary has none. */
+    public Tally tally(int index) {
+        return segments.get(index).tally() != null ? segments.get(index).tally() : countedTallies.computeIfAbsent(index, _ ->
+                transactions(index).map(each -> Tally.of(each.provenance(), each.rows(parser(index)))).reduce(Tally.EMPTY, Tally::plus));
+    }
+
+    /** Those of one segment, oldest first. */
+    public Stream<ArchivedTransaction> transactions(int index) {
+        return IntStream.range(0, segments.get(index).count()).mapToObj(place -> text(index).transaction(place));
+    }
+
+    /**
+     * Damage in other segments does not matter.
+     *
+     * @param id as {@link TransactionId#parse} returns it
+     */
     public ArchivedTransaction find(String id) {
         List<ArchivedTransaction> found = new ArrayList<>();
-        scan(start(), end(), true, List.of(new Clue(SearchKeys.ofTransaction(id), "[\"" + id)), (transaction, parser) -> {
+        List<String> reasons = new ArrayList<>(List.of("the archive has no transaction " + id));
+        scan(start(), end(), true, List.of(new Clue(SearchKeys.ofTransaction(id), "[\"" + id)), tolerating(reasons::add, (transaction, parser) -> {
             if (transaction.id().startsWith(id)) {
                 found.add(transaction);
             }
             return found.isEmpty() || id.length() < TransactionId.DIGITS;
-        });
+        }));
         if (found.size() != 1) {
-            throw new ArchiveException(found.isEmpty() ? "the archive has no transaction " + id
+            throw new ArchiveException(found.isEmpty() ? String.join("; ", reasons)
                     : id + " is ambiguous: " + found.stream().map(ArchivedTransaction::id).collect(Collectors.joining(", ")));
         }
         return found.getFirst();
+    }
+
+    /** A visitor of transactions that passes over damaged segments. */
+    public static Visitor tolerating(Consumer<String> onDamage, Visitor visitor) {
+        return new Visitor() {
+            @Override
+            public boolean transaction(ArchivedTransaction transaction, RowParser parser) {
+                return visitor.transaction(transaction, parser);
+            }
+
+            @Override
+            public void damaged(ArchiveException fault) {
+                onDamage.accept(fault.getMessage());
+            }
+        };
     }
 
     /**
@@ -219,15 +257,24 @@ public final class Archive {
         try (LongWork work = LongWork.begin("reading the archive", count)) {
             for (int done = 0; done < count; work.reach(++done)) {
                 int index = isNewestFirst ? to.segment() - done : from.segment() + done;
-                boolean isBoundary = index > from.segment() && segments.get(index).start() != Segment.Start.CONTINUES;
-                requireIntact(index);
+                boolean isBoundary = index > from.segment() && segments.get(index).start() != Segment.Start.CONTINUES && !faults.containsKey(index);
                 if (isBoundary && !isNewestFirst) {
                     visitor.boundary(index);
                 }
                 BitSet wanted = new BitSet();
                 wanted.set(0, index == to.segment() ? to.count() : segments.get(index).count());
                 wanted.clear(0, index == from.segment() ? from.count() : 0);
-                if (!visit(index, narrow(index, wanted, clues, ahead), isNewestFirst, visitor)) {
+                try {
+                    requireIntact(index);
+                    wanted = narrow(index, wanted, clues, ahead);
+                    if (!wanted.isEmpty()) {
+                        text(index);
+                    }
+                } catch (ArchiveException e) {
+                    visitor.damaged(e);
+                    continue;
+                }
+                if (!visit(index, wanted, isNewestFirst, visitor)) {
                     return;
                 } else if (isBoundary && isNewestFirst) {
                     visitor.boundary(index);
@@ -255,7 +302,7 @@ public final class Archive {
     private List<Clue> matching(int index, List<Clue> clues) {
         Path file = files.path(segments.get(index).number(), ArchiveFiles.Kind.CLOSED);
         byte[] filter = segments.get(index).isOpen() ? null : read(file, () -> ClosedSegment.filter(file));
-        return clues.stream().filter(clue -> filter == null || clue.key() == null || SearchKeys.mayHold(filter, clue.key())).toList();
+        return clues.stream().filter(clue -> filter == null || SearchKeys.mayHold(filter, clue.key())).toList();
     }
 
     private boolean visit(int index, BitSet wanted, boolean isNewestFirst, Visitor visitor) {
@@ -268,7 +315,7 @@ public final class Archive {
         return true;
     }
 
-    void requireIntact(int index) {
+    public void requireIntact(int index) {
         if (faults.containsKey(index)) {
             throw new ArchiveException(faults.get(index) + afterFault(index));
         }
@@ -278,7 +325,7 @@ public final class Archive {
         return index + 1 < segments.size() ? "; the next segment starts at " + Instant.ofEpochMilli(segments.get(index + 1).startMs()) : "";
     }
 
-    private SegmentText text(int index) {
+    SegmentText text(int index) {
         if (index != readIndex) {
             requireIntact(index);
             remember(index, load(index));
@@ -290,7 +337,7 @@ public final class Archive {
     private SegmentText load(int index) {
         Segment segment = segments.get(index);
         Path file = files.path(segment.number(), ArchiveFiles.Kind.CLOSED);
-        return new SegmentText(index, segment.isOpen() ? openText : read(file, () -> ClosedSegment.text(file, segment)));
+        return new SegmentText(index, segment.isOpen() ? openFile.text() : read(file, () -> ClosedSegment.text(file, segment)));
     }
 
     private void remember(int index, SegmentText text) {
@@ -311,32 +358,52 @@ public final class Archive {
         return segment.start() != Segment.Start.FAULT && snapshots.contains(segment.number()) ? files.path(segment.number(), ArchiveFiles.Kind.SNAPSHOT) : null;
     }
 
-    /** Reads every file. Returns what is damaged or missing. */
-    public List<String> check() {
-        List<String> found = new ArrayList<>();
+    /** The last segment up to this one that does not continue another. */
+    private int lastBoundary(int segment) {
+        int index = segment;
+        while (index > 0 && segments.get(index).start() == Segment.Start.CONTINUES) {
+            index--;
+        }
+        return index;
+    }
+
+    /** The segments whose snapshots lead to a segment by transactions alone, the nearest first. */
+    List<Integer> bases(int index) {
+        return IntStream.range(lastBoundary(index), segments.size()).takeWhile(each -> each <= index || segments.get(each).start() == Segment.Start.CONTINUES)
+                .filter(each -> snapshot(each) != null).boxed().sorted(Comparator.comparingInt(each -> Math.abs(each - index))).toList();
+    }
+
+    /** Reads every file. Returns what is damaged or missing, by the numbers of the files. */
+    public NavigableMap<Long, String> check() {
+        NavigableMap<Long, String> found = new TreeMap<>();
         try (LongWork work = LongWork.begin("checking the archive", segments.size())) {
             for (int index = 0; index < segments.size(); work.reach(++index)) {
-                try {
-                    text(index);
-                    checkSnapshot(index);
-                } catch (ArchiveException e) {
-                    found.add(e.getMessage());
-                }
+                long number = segments.get(index).number();
+                check(index).ifPresent(fault -> found.put(number, fault));
             }
         }
         return found;
     }
 
-    private void checkSnapshot(int index) {
-        Segment segment = segments.get(index);
-        if (snapshot(index) != null) {
-            readSnapshot(index, new SnapshotFile.Visitor() { });
-        } else if (segment.start() != Segment.Start.CONTINUES || index == 0) {
-            throw missingSnapshot(index);
+    /** Reads a segment and its snapshot, and returns what is wrong with them. */
+    public Optional<String> check(int index) {
+        try {
+            text(index);
+            if (snapshot(index) != null) {
+                readSnapshot(index, new SnapshotFile.Visitor() { });
+            } else if (segments.get(index).start() != Segment.Start.CONTINUES || index == 0 && bases(index).isEmpty()) {
+                throw missingSnapshot(index);
+            }
+            return Optional.empty();
+        } catch (ArchiveException e) {
+            return Optional.of(e.getMessage());
         }
     }
 
-    ArchiveException missingSnapshot(int index) {
+    /** Why no snapshot leads to a segment. */
+    ArchiveException missingSnapshot(int segment) {
+        int index = lastBoundary(segment);
+        requireIntact(index);
         return new ArchiveException(files.path(segments.get(index).number(), ArchiveFiles.Kind.SNAPSHOT) + " is missing");
     }
 

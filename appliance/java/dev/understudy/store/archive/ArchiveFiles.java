@@ -87,6 +87,20 @@ final class ArchiveFiles {
         }
     }
 
+    /** Keeps other writers out until the result is closed. */
+    FileChannel lock() throws IOException {
+        FileChannel lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            if (lock.tryLock() == null) {
+                throw new IOException("another server or backup writes to this directory");
+            }
+            return lock;
+        } catch (IOException | RuntimeException e) {
+            lock.close();
+            throw e;
+        }
+    }
+
     /** Removes what a crash has left of files that were being created. */
     void deleteUnfinished() throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "[0-9]*" + UNFINISHED)) {

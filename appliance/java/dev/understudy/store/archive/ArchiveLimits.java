@@ -14,7 +14,7 @@ public record ArchiveLimits(long ageMs, long sizeBytes) {
     private static final long SNAPSHOT_PERIOD_MS = TimeUnit.DAYS.toMillis(1);
     /** Snapshots are this many times their own size apart, so a restore reads at most as much again as the snapshot, unless it is after the last one. */
     private static final int SNAPSHOT_DISTANCE_SIZES = 2;
-    private static final long SNAPSHOT_DISTANCE_MIN_BYTES = 64 << 20;
+    private static final long SNAPSHOT_DISTANCE_MIN_BYTES = 256 << 20;
     /** Retention removes a snapshot with the segments up to the next one, which should be at most this share of a limit. */
     private static final int STEPS = 4;
 

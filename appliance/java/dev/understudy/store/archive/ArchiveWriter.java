@@ -14,7 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -30,7 +29,10 @@ public final class ArchiveWriter implements Closeable {
     private final ArchiveLimits limits;
     private final Retention retention;
     private final LongSupplier dateMs;
+    private final LongSupplier clockMs;
     private final FileChannel lock;
+    /** Turns the clock into the uptime of {@link Segment}. */
+    private long uptimeOffsetMs;
     /** Null if the next segment cannot continue what is there. */
     private OpenSegment open;
     /** When the open segment got its first transaction, or was found with one. */
@@ -45,17 +47,20 @@ public final class ArchiveWriter implements Closeable {
         void write(Pace pace) throws IOException;
     }
 
-    /** @param directory must exist */
-    public ArchiveWriter(Path directory, ArchiveLimits limits, LongSupplier dateMs) throws IOException {
+    /**
+     * @param directory must exist
+     * @param clockMs never jumps
+     */
+    public ArchiveWriter(Path directory, ArchiveLimits limits, LongSupplier dateMs, LongSupplier clockMs) throws IOException {
         this.files = new ArchiveFiles(directory);
         this.limits = limits;
         this.retention = new Retention(files, limits);
         this.dateMs = dateMs;
-        this.lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        this.clockMs = clockMs;
+        this.uptimeOffsetMs = -clockMs.getAsLong();
+        this.lock = files.lock();
         try {
-            if (lock.tryLock() == null) {
-                throw new IOException("another server writes to this directory");
-            }
+            ClosedSegment.loadCodec();
             recover();
         } catch (IOException | RuntimeException e) {
             close();
@@ -97,7 +102,7 @@ public final class ArchiveWriter implements Closeable {
         try {
             lastClosed = ClosedSegment.summary(file);
             textBytes = lastClosed.textBytes();
-            retention.started(lastClosed);
+            note(lastClosed);
         } catch (IOException e) {
             LOG.warn("{} cannot be used: {}", file, IoErrors.reason(e));
         }
@@ -132,9 +137,18 @@ public final class ArchiveWriter implements Closeable {
 
     private void use(OpenSegment next) {
         open = next;
-        openedMs = dateMs.getAsLong();
+        openedMs = clockMs.getAsLong();
         lastNumber = next.segment().number();
-        retention.started(next.segment());
+        note(next.segment());
+    }
+
+    private void note(Segment segment) {
+        uptimeOffsetMs += Math.max(0, segment.uptimeMs() - uptimeMs());
+        retention.note(segment);
+    }
+
+    private long uptimeMs() {
+        return clockMs.getAsLong() + uptimeOffsetMs;
     }
 
     public boolean isEmpty() {
@@ -146,25 +160,20 @@ public final class ArchiveWriter implements Closeable {
         return open == null ? null : open.segment().after();
     }
 
-    /** No transaction in the archive is later than this, in ms since 1970. */
-    public long endMs() {
-        return open != null ? open.segment().endMs() : lastClosed != null ? lastClosed.endMs() : 0;
-    }
-
     /** Whether its files are still where they were. */
     public boolean isInPlace() {
         return open == null || open.isInPlace();
     }
 
-    /** Whether the newest snapshot and its segments alone take more than the limit. */
-    public boolean isOversized() {
-        return retention.sizeBytes() > limits.sizeBytes() && !retention.needsSnapshot(dateMs.getAsLong());
+    /** Null while nothing can be restored. */
+    public Window window() {
+        return open == null ? null : retention.window(open.lastDateMs(), dateMs.getAsLong(), uptimeMs());
     }
 
     /** Continues from contents that do not follow from the last transaction. Takes a time that grows with them. */
     public void begin(Segment.Start start, UuidAtom id, long startMs, DatabaseSchema schema, PastRows rows, Pace pace) throws IOException {
         snapshot(lastNumber + 1, id, rows).write(pace);
-        next(start, id, Math.max(startMs, endMs()), schema);
+        next(start, id, startMs, schema);
     }
 
     /**
@@ -176,7 +185,7 @@ public final class ArchiveWriter implements Closeable {
      */
     public void append(UuidAtom after, String id, Provenance provenance, List<RowDelta> rows) throws IOException {
         if (open.segment().count() == 0) {
-            openedMs = dateMs.getAsLong();
+            openedMs = clockMs.getAsLong();
         }
         open.add(after, id, provenance, rows);
         if (limits.isFull(open.segment(), 0, openedMs, openedMs)) {
@@ -187,12 +196,13 @@ public final class ArchiveWriter implements Closeable {
     /** Writes what has been added, and removes what is old. */
     public void flush() throws IOException {
         if (open != null) {
-            open.flush();
-            if (limits.isFull(open.segment(), open.sizeBytes(), openedMs, dateMs.getAsLong())) {
+            open.flush(uptimeMs());
+            retention.note(open.segment());
+            if (limits.isFull(open.segment(), open.sizeBytes(), openedMs, clockMs.getAsLong())) {
                 roll();
             }
         }
-        retention.removeOld(dateMs.getAsLong());
+        retention.removeOld(dateMs.getAsLong(), uptimeMs());
     }
 
     /** The archive with all that has been added. */
@@ -201,15 +211,14 @@ public final class ArchiveWriter implements Closeable {
         return Archive.open(files.directory());
     }
 
-    public boolean needsSnapshot() {
-        return open != null && retention.needsSnapshot(dateMs.getAsLong());
+    /** @param damagedNumber that of the last damaged file, or 0 */
+    public boolean needsSnapshot(long damagedNumber) {
+        return open != null && retention.needsSnapshot(uptimeMs(), damagedNumber);
     }
 
     /** Starts a segment that gets a snapshot. The rows must be those at {@link #end}. */
     public PendingSnapshot beginSnapshot(PastRows rows) throws IOException {
-        if (!open.segment().before().equals(end())) {
-            roll();
-        }
+        roll();
         return snapshot(lastNumber, end(), rows);
     }
 
@@ -221,7 +230,7 @@ public final class ArchiveWriter implements Closeable {
     }
 
     private void roll() throws IOException {
-        next(Segment.Start.CONTINUES, end(), endMs(), open.schema());
+        next(Segment.Start.CONTINUES, end(), open.lastDateMs(), open.schema());
     }
 
     /** There is an open file at all times, so readers can tell when the last segments are missing. */
@@ -229,10 +238,11 @@ public final class ArchiveWriter implements Closeable {
         OpenSegment last = open;
         if (last != null) {
             lastClosed = last.seal();
+            retention.note(lastClosed);
             retention.addSegment(lastNumber, lastClosed.textBytes());
         }
         String previousHash = lastClosed != null && lastClosed.number() == lastNumber ? lastClosed.hash() : "";
-        use(OpenSegment.create(files, Segment.empty(lastNumber + 1, start, id, startMs, previousHash), schema));
+        use(OpenSegment.create(files, Segment.empty(lastNumber + 1, start, id, startMs, previousHash).stamped(uptimeMs(), ""), schema, last));
         if (last != null) {
             last.close();
             Files.deleteIfExists(files.path(lastClosed.number(), ArchiveFiles.Kind.OPEN));

@@ -1,5 +1,8 @@
 package dev.understudy.store.archive;
 
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
+import com.github.luben.zstd.util.Native;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.store.disk.LogFile;
 import dev.understudy.store.record.Sha1;
@@ -16,19 +19,31 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
 
-/** The file of a closed segment: a {@link SummaryLine}, the filter of its {@link SearchKeys}, and its {@link SegmentText} in gzip's format. */
+/** The file of a closed segment: a {@link SummaryLine}, the filter of its {@link SearchKeys}, and its compressed {@link SegmentText}. */
 final class ClosedSegment {
+    /** Higher levels are slower, and no better on random ids. */
+    private static final int ZSTD_LEVEL = 1;
+
     private ClosedSegment() {
+    }
+
+    /** Loads the native library now, because an upgrade may replace its file before the first segment is full. */
+    static void loadCodec() throws IOException {
+        try {
+            Native.load();
+        } catch (LinkageError e) {
+            throw new IOException("cannot load the Zstandard library: " + e.getMessage(), e);
+        }
     }
 
     /** Returns the summary of what it has written. */
     static Segment write(ArchiveFiles files, Segment open, byte[] filter, JsonWriter text) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         body.write(filter);
-        try (OutputStream compressed = ArchiveFiles.compress(body)) {
+        try (OutputStream compressed = new ZstdOutputStreamNoFinalizer(body, ZSTD_LEVEL)) {
             compressed.write(text.array(), 0, text.length());
         }
-        Segment closed = open.with(open.after(), open.endMs(), open.count(), open.textBytes(), hash(open, body.toByteArray(), 0));
+        Segment closed = open.stamped(open.uptimeMs(), hash(open, body.toByteArray(), 0));
         JsonWriter summary = closed.writeMembers(new JsonWriter().beginObject());
         summary.name("filter_bytes").value(filter.length).name("filter_crc").value(SummaryLine.crc(filter, 0, filter.length)).endObject();
         files.create(open.number(), ArchiveFiles.Kind.CLOSED, out -> {
@@ -81,7 +96,9 @@ final class ClosedSegment {
             throw new IOException("it is damaged: its contents do not have the hash that it states");
         }
         int from = bodyStart(bytes) + (int) summaryLine(bytes).number("filter_bytes");
-        try (InputStream text = new GZIPInputStream(new ByteArrayInputStream(bytes, from, bytes.length - from), ArchiveFiles.BUFFER_BYTES)) {
+        InputStream body = new ByteArrayInputStream(bytes, from, bytes.length - from);
+        try (InputStream text = summaryLine(bytes).number("format") == 1 ? new GZIPInputStream(body, ArchiveFiles.BUFFER_BYTES)
+                : new ZstdInputStreamNoFinalizer(body)) {
             return text.readAllBytes();
         }
     }

@@ -10,26 +10,28 @@ import dev.understudy.store.disk.FileIdentity;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * The segment that is being written. Its file is not compressed, and not synced: after a power failure, the archive continues from the database's own file.
  * Each write ends with a {@link SummaryLine} that holds the CRC of the lines before it, and only such lines count.
  */
 final class OpenSegment implements Closeable {
+    private static final int REUSE_LIMIT_BYTES = 3 << 20;
+
     private final ArchiveFiles files;
     private final DatabaseSchema schema;
     private final SearchKeys keys;
     /** All of it as a {@link SegmentText}. */
-    private final JsonWriter text = new JsonWriter();
+    private final JsonWriter text;
     private Segment segment;
+    private long lastDateMs;
     private int writtenBytes;
     /** The summary as of the last write. */
     private Segment written;
@@ -40,32 +42,42 @@ final class OpenSegment implements Closeable {
      * The part of a file that counts.
      *
      * @param text as a {@link SegmentText}
+     * @param file all that was read
      * @param isDamaged whether intact lines follow that part, so that it does not just end in a torn write
      */
-    record Stored(Segment segment, byte[] text, long lengthBytes, boolean isDamaged) {}
+    record Stored(Segment segment, byte[] text, byte[] file, int lengthBytes, boolean isDamaged) {}
 
-    private OpenSegment(ArchiveFiles files, Segment segment, DatabaseSchema schema) {
+    private OpenSegment(ArchiveFiles files, Segment segment, DatabaseSchema schema, JsonWriter text) {
+        this.text = text;
         this.files = files;
         this.segment = segment;
+        this.lastDateMs = segment.startMs();
         this.schema = schema;
         this.keys = new SearchKeys(schema);
     }
 
-    static OpenSegment create(ArchiveFiles files, Segment empty, DatabaseSchema schema) throws IOException {
-        OpenSegment open = new OpenSegment(files, empty, schema);
+    /** @param sealed the segment before it, whose buffer it takes; or null */
+    static OpenSegment create(ArchiveFiles files, Segment empty, DatabaseSchema schema, OpenSegment sealed) throws IOException {
+        OpenSegment open = new OpenSegment(files, empty, schema, sealed == null || sealed.text.length() > REUSE_LIMIT_BYTES ? new JsonWriter() : sealed.text);
+        open.text.truncate(0);
         open.text.append(schema.text(), 0, schema.text().length).put('\n');
-        byte[] first = open.unwritten();
-        files.create(empty.number(), ArchiveFiles.Kind.OPEN, out -> out.write(first));
-        open.attach(first.length);
+        files.create(empty.number(), ArchiveFiles.Kind.OPEN, open::writeRest);
+        open.attach(Files.size(files.path(empty.number(), ArchiveFiles.Kind.OPEN)));
         return open;
     }
 
     /** Continues a file behind the part that counts. */
     static OpenSegment resume(ArchiveFiles files, Stored stored) throws IOException {
         SegmentText lines = new SegmentText(0, stored.text());
-        OpenSegment open = new OpenSegment(files, stored.segment(), SchemaReader.read(lines.schemaText()));
+        OpenSegment open = new OpenSegment(files, stored.segment(), SchemaReader.read(lines.schemaText()), new JsonWriter());
         RowParser parser = new RowParser(open.schema);
-        IntStream.range(0, lines.count()).mapToObj(lines::transaction).forEach(transaction -> open.keys.add(transaction.id(), transaction.rows(parser)));
+        Tally tally = Tally.EMPTY;
+        for (int index = 0; index < lines.count(); index++) {
+            ArchivedTransaction transaction = lines.transaction(index);
+            List<RowDelta> rows = transaction.rows(parser);
+            tally = tally.plus(open.note(transaction.id(), transaction.provenance(), rows));
+        }
+        open.segment = open.segment.with(open.segment.after(), open.segment.count(), open.segment.textBytes(), tally);
         open.text.append(stored.text(), 0, stored.text().length);
         open.attach(stored.lengthBytes());
         return open;
@@ -98,7 +110,7 @@ final class OpenSegment implements Closeable {
         if (segment == null) {
             throw new DamagedFileException(file, "its first lines are damaged");
         }
-        return new Stored(segment, text.toByteArray(), counted, isDamaged);
+        return new Stored(segment, text.toByteArray(), bytes, counted, isDamaged);
     }
 
     Segment segment() {
@@ -117,24 +129,37 @@ final class OpenSegment implements Closeable {
     /** @param rows empty for a record that only moves the position */
     void add(UuidAtom after, String id, Provenance provenance, List<RowDelta> rows) {
         int start = text.length();
+        Tally tally = segment.tally();
         if (!rows.isEmpty()) {
             ArchivedTransaction.write(text, id, provenance, rows);
-            keys.add(id, rows);
+            tally = tally.plus(note(id, provenance, rows));
         }
-        segment = segment.with(after, Math.max(segment.endMs(), provenance.dateMs()), segment.count() + (rows.isEmpty() ? 0 : 1),
-                segment.textBytes() + text.length() - start, "");
+        segment = segment.with(after, segment.count() + (rows.isEmpty() ? 0 : 1), segment.textBytes() + text.length() - start, tally);
     }
 
-    private byte[] unwritten() {
+    private Tally note(String id, Provenance provenance, List<RowDelta> rows) {
+        keys.add(id, rows);
+        lastDateMs = provenance.dateMs() > 0 ? provenance.dateMs() : lastDateMs;
+        return Tally.of(provenance, rows);
+    }
+
+    /** The date of the last transaction, or of the start. */
+    long lastDateMs() {
+        return lastDateMs;
+    }
+
+    private void writeRest(OutputStream out) throws IOException {
         JsonWriter summary = segment.writeMembers(new JsonWriter().beginObject());
         byte[] line = SummaryLine.encode(summary.name("crc").value(SummaryLine.crc(text.array(), writtenBytes, text.length())).endObject());
-        return ByteBuffer.allocate(text.length() - writtenBytes + line.length).put(text.array(), writtenBytes, text.length() - writtenBytes).put(line).array();
+        out.write(text.array(), writtenBytes, text.length() - writtenBytes);
+        out.write(line);
     }
 
     /** Writes what has been added. After a failure, this object is of no more use. */
-    void flush() throws IOException {
+    void flush(long uptimeMs) throws IOException {
         if (!segment.equals(written)) {
-            Channels.newOutputStream(channel).write(unwritten());
+            segment = segment.stamped(uptimeMs, "");
+            writeRest(Channels.newOutputStream(channel));
             writtenBytes = text.length();
             written = segment;
         }

@@ -12,49 +12,46 @@ import dev.understudy.store.record.SnapshotWriter;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * The database at a point of its archive: the nearest snapshot, and the net changes from there, forward or backward. Only those changes are held in memory.
  */
 public final class PastContents implements Contents {
+    private static final int ATTEMPTS_LIMIT = 3;
+
     private final Archive archive;
     private final RowParser parser;
     /** The index of the segment before which the snapshot is. */
     private final int base;
     private final NetDeltas changes;
 
-    /** @param parser says under which schema the rows are wanted */
-    public PastContents(Archive archive, Point point, RowParser parser) {
+    PastContents(Archive archive, int base, Point point, RowParser parser) {
         this.archive = archive;
         this.parser = parser;
-        this.base = nearestSnapshot(point);
+        this.base = base;
         this.changes = NetDeltas.between(archive, new Point(base, 0), point, parser);
     }
 
-    private int nearestSnapshot(Point point) {
-        List<Segment> segments = archive.segments();
+    /**
+     * Passes the contents at a point to a reader. If that meets damage, it starts again from another snapshot.
+     *
+     * @param parser says under which schema the rows are wanted
+     */
+    public static <T> T read(Archive archive, Point point, RowParser parser, Function<PastContents, T> reader) {
         archive.requireIntact(point.segment());
-        int earlier = point.segment();
-        while (archive.snapshot(earlier) == null && earlier > 0 && segments.get(earlier).start() == Segment.Start.CONTINUES) {
-            earlier--;
+        ArchiveException first = null;
+        for (int base : archive.bases(point.segment()).stream().limit(ATTEMPTS_LIMIT).toList()) {
+            try {
+                return reader.apply(new PastContents(archive, base, point, parser));
+            } catch (ArchiveException e) {
+                first = first == null ? e : first;
+            }
         }
-        int later = point.segment() + 1;
-        while (later < segments.size() && archive.snapshot(later) == null && segments.get(later).start() == Segment.Start.CONTINUES) {
-            later++;
-        }
-        boolean hasLater = later < segments.size() && segments.get(later).start() == Segment.Start.CONTINUES;
-        if (hasLater && (archive.snapshot(earlier) == null || later - point.segment() <= point.segment() - earlier)) {
-            return later;
-        }
-        archive.requireIntact(earlier);
-        if (archive.snapshot(earlier) == null) {
-            throw archive.missingSnapshot(earlier);
-        }
-        return earlier;
+        throw first != null ? first : archive.missingSnapshot(point.segment());
     }
 
     @Override

@@ -179,11 +179,12 @@ public record RowDelta(TableSchema table, UuidAtom uuid, Datum[] removed, Datum[
         return between(table, uuid, went, came);
     }
 
-    private static Datum minus(Datum value, Datum elements) {
+    public static Datum minus(Datum value, Datum elements) {
         return value instanceof AtomMap map ? map.minusPairs((AtomMap) elements) : AtomSet.minus(value, elements);
     }
 
-    private static Datum plus(Datum value, Datum elements) {
+    /** A map keeps the values of the keys that it has. */
+    public static Datum plus(Datum value, Datum elements) {
         return value instanceof AtomMap map ? map.plusMissing((AtomMap) elements) : AtomSet.union(value, elements);
     }
 }

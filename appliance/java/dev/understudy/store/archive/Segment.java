@@ -15,10 +15,12 @@ import java.util.Locale;
  * @param textBytes the size of its transactions before compression
  * @param previousHash the hash of the segment before it; empty if that is not known
  * @param hash covers its contents and the previous hash; empty while it is open
+ * @param uptimeMs for how long servers had kept the archive when the summary was written. Unlike a date, it never jumps
+ * @param tally null in a segment of version 1, whose uptime is 0
  */
 public record Segment(long number, Start start, UuidAtom before, UuidAtom after, long startMs, long endMs, int count, long textBytes, String previousHash,
-        String hash) {
-    private static final int FORMAT_VERSION = 1;
+        String hash, long uptimeMs, Tally tally) {
+    private static final int FORMAT_VERSION = 2;
 
     /** How a segment follows the one before it. Unless it continues that one, it has a snapshot. */
     public enum Start {
@@ -35,11 +37,16 @@ public record Segment(long number, Start start, UuidAtom before, UuidAtom after,
 
     /** A segment without transactions. */
     static Segment empty(long number, Start start, UuidAtom id, long dateMs, String previousHash) {
-        return new Segment(number, start, id, id, dateMs, dateMs, 0, 0, previousHash, "");
+        return new Segment(number, start, id, id, dateMs, dateMs, 0, 0, previousHash, "", 0, Tally.EMPTY);
     }
 
-    Segment with(UuidAtom nextAfter, long nextEndMs, int nextCount, long nextTextBytes, String nextHash) {
-        return new Segment(number, start, before, nextAfter, startMs, nextEndMs, nextCount, nextTextBytes, previousHash, nextHash);
+    Segment with(UuidAtom nextAfter, int nextCount, long nextTextBytes, Tally nextTally) {
+        return new Segment(number, start, before, nextAfter, startMs, Math.max(endMs, nextTally.latestMs()), nextCount, nextTextBytes, previousHash, hash,
+                uptimeMs, nextTally);
+    }
+
+    Segment stamped(long nextUptimeMs, String nextHash) {
+        return new Segment(number, start, before, after, startMs, endMs, count, textBytes, previousHash, nextHash, nextUptimeMs, tally);
     }
 
     boolean isOpen() {
@@ -47,17 +54,19 @@ public record Segment(long number, Start start, UuidAtom before, UuidAtom after,
     }
 
     JsonWriter writeMembers(JsonWriter out) {
-        return out.name("format").value(FORMAT_VERSION).name("number").value(number).name("start").value(start.name().toLowerCase(Locale.ROOT))
+        out.name("format").value(FORMAT_VERSION).name("number").value(number).name("start").value(start.name().toLowerCase(Locale.ROOT))
                 .name("before").value(before.toString()).name("after").value(after.toString()).name("start_ms").value(startMs).name("end_ms").value(endMs)
                 .name("count").value(count).name("text_bytes").value(textBytes).name("previous").value(previousHash).name("hash").value(hash);
+        return tally.writeMembers(out.name("uptime_ms").value(uptimeMs));
     }
 
     static Segment of(SummaryLine line) throws IOException {
-        if (line.number("format") != FORMAT_VERSION) {
+        if (line.number("format") > FORMAT_VERSION) {
             throw new IOException("it has format version " + line.number("format") + ", which needs a later Understudy");
         }
+        boolean hasTally = line.number("format") > 1;
         return new Segment(line.number("number"), Start.valueOf(line.text("start").toUpperCase(Locale.ROOT)), UuidAtom.parse(line.text("before")),
                 UuidAtom.parse(line.text("after")), line.number("start_ms"), line.number("end_ms"), (int) line.number("count"), line.number("text_bytes"),
-                line.text("previous"), line.text("hash"));
+                line.text("previous"), line.text("hash"), hasTally ? line.number("uptime_ms") : 0, hasTally ? Tally.read(line) : null);
     }
 }

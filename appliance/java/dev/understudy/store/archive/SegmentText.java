@@ -27,6 +27,10 @@ final class SegmentText {
         return Arrays.copyOf(text, starts[0] - 1);
     }
 
+    boolean startsWith(SegmentText other) {
+        return searched.startsWith(other.searched);
+    }
+
     int count() {
         return starts.length - 1;
     }

@@ -37,19 +37,24 @@ public record RowDifference(TableSchema table, UuidAtom uuid, Datum[] before, Da
         }
     }
 
-    /** Writes an operation that fails the transaction unless the values that {@link #writeOperations} touches are those of the first version. */
-    public void writeGuard(JsonWriter writer) {
-        if (before == null) {
+    /**
+     * Writes an operation that fails the transaction unless the values that {@link #writeOperations} touches are those of the first version.
+     *
+     * @param guarded the part of the first version that matters. A map may lack keys, and a column or the whole may be null
+     */
+    public void writeGuard(JsonWriter writer, Datum[] guarded) {
+        if (guarded == null) {
             return;
         }
         writer.beginObject().name("op").value("wait").name("table").value(table.name()).name("timeout").value(0).name("where").beginArray();
         clause(writer, ColumnSchema.UUID, "==", uuid);
         for (ColumnSchema column : table.columns()) {
             Datum was = before[column.index()];
-            if (column.isEphemeral() || after != null && was.equals(after[column.index()])) {
+            Datum part = guarded[column.index()];
+            if (column.isEphemeral() || part == null || after != null && was.equals(after[column.index()])) {
                 continue;
             } else if (after == null || !isMutable(column.type())) {
-                clause(writer, column, "==", was);
+                clause(writer, column, part.size() == was.size() ? "==" : "includes", part);
             } else {
                 clause(writer, column, "includes", minus(was, after[column.index()]));
                 clause(writer, column, "excludes", minus(after[column.index()], was));

@@ -1,11 +1,12 @@
-// Asks for the body of this page once a second and puts what has changed in the place of what was there.
+// Asks for the body of this page at intervals and puts what has changed in the place of what was there.
 "use strict";
 const MARKED_MS = 8000;
+const PERIOD_MS = location.pathname === "/history" ? 5000 : 1000;
 const main = document.querySelector("main");
 const lost = document.getElementById("lost");
 let answered = new Date();
 let seen = location.search;
-let next = setTimeout(ask, 1000);
+let next = setTimeout(ask, PERIOD_MS);
 
 /** What tells a part from those beside it, or nothing. */
 function key(node) {
@@ -33,7 +34,8 @@ function renew(now, then) {
         mark(now);
     }
     now.getAttributeNames().filter(name => name !== "open" && !then.hasAttribute(name)).forEach(name => now.removeAttribute(name));
-    then.getAttributeNames().filter(name => now.getAttribute(name) !== then.getAttribute(name)).forEach(name => now.setAttribute(name, then.getAttribute(name)));
+    then.getAttributeNames().filter(name => name !== "open" && now.getAttribute(name) !== then.getAttribute(name))
+        .forEach(name => now.setAttribute(name, then.getAttribute(name)));
     const keys = new Set([...then.children].map(key));
     [...now.children].filter(child => key(child) && !keys.has(key(child))).forEach(child => child.remove());
     const before = new Map([...now.children].map(child => [key(child), child]));
@@ -89,7 +91,7 @@ async function ask() {
     lost.hidden = !trouble;
     main.classList.toggle("old", !lost.hidden);
     clearTimeout(next);
-    next = setTimeout(ask, 1000);
+    next = setTimeout(ask, PERIOD_MS);
 }
 
 // What a form asks for is shown at once, and stands in the address.
@@ -100,4 +102,35 @@ document.addEventListener("input", event => {
     }
     history.replaceState(null, "", "?" + wanted);
     ask();
+});
+
+// A drag over the bars of the activity chart selects their range.
+let firstBar = null;
+function barsUpTo(event) {
+    const bars = [...document.querySelectorAll("#activity a")];
+    const ends = [bars.indexOf(firstBar), bars.indexOf(event.target.closest("a"))];
+    const chosen = ends.includes(-1) ? [] : bars.slice(Math.min(...ends), Math.max(...ends) + 1);
+    bars.forEach(bar => bar.classList.toggle("chosen", chosen.includes(bar)));
+    return chosen.map(bar => new URL(bar.getAttribute("href"), location.href));
+}
+document.addEventListener("mousedown", event => {
+    firstBar = event.target.closest("#activity a");
+    if (firstBar) {
+        event.preventDefault();
+    }
+});
+document.addEventListener("mouseover", barsUpTo);
+document.addEventListener("mouseup", event => {
+    const addresses = barsUpTo(event);
+    firstBar = null;
+    if (addresses.length > 1) {
+        addresses[0].searchParams.set("until", addresses.at(-1).searchParams.get("until"));
+        location.search = addresses[0].search;
+    }
+});
+
+document.addEventListener("click", event => {
+    if (event.target.matches(".copy")) {
+        navigator.clipboard.writeText(event.target.previousElementSibling.textContent).then(() => event.target.textContent = "Copied");
+    }
 });

@@ -1,7 +1,11 @@
 package dev.understudy.bench;
 
-import dev.understudy.net.tls.OpenSslProvider;
 import dev.understudy.support.Certificates;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.OpenSslContextOption;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -10,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.KeyStore;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.Signature;
@@ -21,11 +24,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
@@ -38,29 +37,23 @@ final class FleetCertificates extends X509ExtendedKeyManager {
     private final Certificates files;
     private final PrivateKey key;
     private final X509Certificate[] certificates;
-    private final SSLContext context;
+    private final SslContext context;
     private final Map<SSLEngine, Integer> hypervisors = new WeakHashMap<>();
 
     FleetCertificates(Path directory, int count) throws IOException {
         files = Certificates.makeWithRsa(directory);
         files.sign(MODEL);
         try {
-            // Real clients calculate on their own machines. With the JDK's arithmetic the generator would take more CPU time than the server.
-            OpenSslProvider.install();
-            key = OpenSslProvider.adopt(readKey(MODEL));
+            key = readKey(MODEL);
             certificates = new X509Certificate[count];
             X509Certificate model = parse(Files.readAllBytes(files.certificate(MODEL)));
             PrivateKey authority = readKey("authority");
             for (int i = 0; i < count; i++) {
                 certificates[i] = rename(model, FleetCloud.chassisName(i), authority);
             }
-            KeyStore trusted = KeyStore.getInstance("PKCS12");
-            trusted.load(null, null);
-            trusted.setCertificateEntry("authority", parse(Files.readAllBytes(files.authority())));
-            TrustManagerFactory trust = TrustManagerFactory.getInstance("SunX509");
-            trust.init(trusted);
-            context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[] {this}, trust.getTrustManagers(), null);
+            // Real clients calculate on their own machines. With the JDK's engine the generator would take more CPU time than the server.
+            context = SslContextBuilder.forClient().sslProvider(SslProvider.OPENSSL).keyManager(this).trustManager(files.authority().toFile())
+                    .endpointIdentificationAlgorithm(null).option(OpenSslContextOption.GROUPS, new String[] {"x25519"}).build();
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
@@ -95,11 +88,7 @@ final class FleetCertificates extends X509ExtendedKeyManager {
     }
 
     SSLEngine engine(int hypervisor) throws IOException {
-        SSLEngine engine = context.createSSLEngine();
-        engine.setUseClientMode(true);
-        SSLParameters parameters = engine.getSSLParameters();
-        parameters.setNamedGroups(new String[] {"x25519"});
-        engine.setSSLParameters(parameters);
+        SSLEngine engine = context.newEngine(ByteBufAllocator.DEFAULT);
         hypervisors.put(engine, hypervisor);
         engine.beginHandshake();
         return engine;

@@ -82,7 +82,8 @@ final class FleetLink {
 
     private ByteBuffer unwrap(ByteBuffer in) throws IOException {
         ByteBuffer plain = buffers.plain().clear();
-        for (boolean moves = true; moves && in.hasRemaining(); ) {
+        // After a task, the native engine continues only if it is called again, even without input.
+        for (boolean moves = true; moves; ) {
             boolean hasConsumed = tls.unwrap(in, plain).bytesConsumed() > 0;
             moves = handshake() || hasConsumed;
         }

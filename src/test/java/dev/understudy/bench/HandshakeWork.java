@@ -23,23 +23,19 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/**
- * What a server meets when it takes over: clients connect by TLS, with RSA keys as OVN's are, and begin to monitor. Each round has a new server.
- *
- * @param hasWaited whether the server has had time to warm up
- */
-record HandshakeWork(String name, boolean hasWaited) implements Work {
+/** What a server meets when it takes over: clients connect by TLS, with RSA keys as OVN's are, and begin to monitor. Each round has a new server. */
+record HandshakeWork(String name) implements Work {
     private static final int CLIENTS = 1_000;
     private static final int AT_ONCE = 16;
     private static final int READ_BYTES = 16 << 10;
-    /** The compilers are still busy for a moment when a warm-up ends. */
+    /** The compilers are still busy for a moment when a start ends. */
     private static final int SETTLE_MS = 3_000;
     private static final List<String> REQUESTS = List.of("'get_schema','params':['_Server']", "'monitor_cond','params':['_Server',1,{'Database':[{}]}]",
             "'monitor_cond_since','params':['Bench',2,{'Port':[{}],'Switch':[{}],'Datapath':[{}],'Flow':[{}]},'00000000-0000-0000-0000-000000000000']",
             "'set_db_change_aware','params':[true]");
 
     private String label() {
-        return "1,000 clients connect by TLS and monitor, at a server that has " + (hasWaited ? "waited" : "just started");
+        return "1,000 clients connect by TLS and monitor, at a server that has just started";
     }
 
     private Figure time() {
@@ -65,21 +61,17 @@ record HandshakeWork(String name, boolean hasWaited) implements Work {
         SeedFile.EMPTY.write(directory.resolve("db"));
         Certificates certificates = Certificates.makeWithRsa(directory);
         // The generator warms up on a server that is not measured.
-        round(kind, directory, certificates, false, (figure, value) -> { });
-        return sample -> round(kind, directory, certificates, hasWaited && kind.isOurs(), sample);
+        round(kind, directory, certificates, (figure, value) -> { });
+        return sample -> round(kind, directory, certificates, sample);
     }
 
-    private void round(ServerKind kind, Path directory, Certificates certificates, boolean warmsUp, Sample sample) throws IOException {
+    private void round(ServerKind kind, Path directory, Certificates certificates, Sample sample) throws IOException {
         Endpoint.Tls endpoint = new Endpoint.Tls(Ports.free(), certificates);
         List<String> options = new ArrayList<>(certificates.options("server"));
         options.add("--remote=" + endpoint.passive());
         Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
         try (MeasuredServer server = MeasuredServer.start(kind, directory, options.toArray(String[]::new))) {
             Pause.millis(SETTLE_MS);
-            if (warmsUp) {
-                server.control("understudy/warm-up");
-                Pause.millis(SETTLE_MS);
-            }
             SSLContext context = certificates.context("client");
             double cpuMicros = server.figures().cpuMicros();
             long startNs = System.nanoTime();

@@ -51,19 +51,13 @@ class LauncherTest {
     }
 
     @Test
-    void aLargeDatabaseGetsG1UnlessTheUserHasChosenACollector() throws Exception {
-        String java = javaSaying("25", "for argument; do echo \"<$argument>\"; done").toString();
-        Path small = Files.writeString(directory.resolve("small.db"), "OVSDB JSON\n");
-        Path large = Files.writeString(directory.resolve("large.db"), "OVSDB JSON\n");
+    void aServersJvmDoesNotDependOnItsArguments() throws Exception {
+        Map<String, String> environment = Map.of("UNDERSTUDY_JAVA", javaSaying("25", "all=$*; echo \"${all%%ServerMain*}\"").toString());
+        Path large = Files.writeString(directory.resolve("large.db"), "OVSDB CLUSTER 3 x\n");
         try (RandomAccessFile file = new RandomAccessFile(large.toFile(), "rw")) {
-            file.setLength(401L << 20);
+            file.setLength(1L << 30);
         }
-        String g1 = "<-XX:-UseSerialGC>\n<-XX:+UseG1GC>";
-        assertFalse(run(Map.of("UNDERSTUDY_JAVA", java), "ovsdb-server", small.toString()).output().contains(g1));
-        assertTrue(run(Map.of("UNDERSTUDY_JAVA", java), "ovsdb-server", large.toString(), small.toString()).output().contains(g1));
-        assertTrue(run(Map.of("UNDERSTUDY_JAVA", java, "UNDERSTUDY_JVM_OPTIONS", "-XX:+UseG1GC"), "ovsdb-server", small.toString()).output().contains(g1));
-        Map<String, String> another = Map.of("UNDERSTUDY_JAVA", java, "UNDERSTUDY_JVM_OPTIONS", "-XX:-UseSerialGC -XX:+UseZGC");
-        assertFalse(run(another, "ovsdb-server", large.toString()).output().contains(g1));
+        assertEquals(run(environment, "ovsdb-server", "--config-file=a.json"), run(environment, "ovsdb-server", "--group=a=h:1", large.toString()));
     }
 
     @Test
@@ -116,7 +110,7 @@ class LauncherTest {
     void theManualOfUnderstudyHasTheCommandsOfItsLauncher() {
         ManualCheck.commands("understudy", Section.Kind.COMMANDS, List.of("server", "tool", "client", "appctl", "witness", "setup", "remove", "migrate",
                 "status", "history", "promote", "demote", "switchover", "rejoin", "top", "clients", "mirror", "replay", "help",
-                "log", "show", "diff", "undo", "restore", "verify"));
+                "log", "show", "diff", "undo", "restore", "backup", "verify", "check", "reset-votes"));
     }
 
     @Test
@@ -202,53 +196,15 @@ class LauncherTest {
     }
 
     @Test
-    void membersOfGroupsAndOfClustersHaveCachesOfTheirOwn() throws Exception {
-        Map<String, String> environment = Map.of("UNDERSTUDY_JAVA", javaSaying("25", "for argument; do echo \"<$argument>\"; done").toString());
-        for (String cache : List.of("server", "member", "cluster")) {
-            Files.setLastModifiedTime(Files.createFile(target().resolve(cache + ".aot")), FileTime.fromMillis(1_000));
-        }
-        Files.setLastModifiedTime(target().resolve("understudy.jar"), FileTime.fromMillis(500));
-        assertTrue(run(environment, "ovsdb-server", "--group-secret=x").output().contains("/server.aot>"));
-        String clustered = Files.writeString(target().resolve("clustered.db"), "OVSDB CLUSTER 3 x\n{}\n").toString();
-        assertTrue(run(environment, "ovsdb-server", "--detach", clustered).output().contains("/cluster.aot>"));
-        for (List<String> arguments : List.of(List.of("--group=a=h:1"), List.of("a.db", "--group", "a=h:1"), List.of("--group=a=h:1", clustered))) {
-            assertTrue(run(environment, "ovsdb-server", arguments.toArray(String[]::new)).output().contains("/member.aot>"));
-        }
-        assertTrue(run(environment, "ovsdb-server", "--", "--group=a=h:1").output().contains("/server.aot>"));
-    }
-
-    @Test
-    void aClientOverTlsHasACacheOfItsOwn() throws Exception {
-        Map<String, String> environment = Map.of("UNDERSTUDY_JAVA", javaSaying("25", "for argument; do echo \"<$argument>\"; done").toString());
-        for (String cache : List.of("client", "client-tls")) {
-            Files.setLastModifiedTime(Files.createFile(target().resolve(cache + ".aot")), FileTime.fromMillis(1_000));
-        }
-        Files.setLastModifiedTime(target().resolve("understudy.jar"), FileTime.fromMillis(500));
-        assertTrue(run(environment, "ovsdb-client", "list-dbs", "unix:db.sock").output().contains("/client.aot>"));
-        assertTrue(run(environment, "ovsdb-client", "list-dbs", "ssl:127.0.0.1:6641").output().contains("/client-tls.aot>"));
-    }
-
-    @Test
     void aCacheIsUsedOnlyWhenItWasMadeFromTheJar() throws Exception {
         Path home = javaSaying("25.0.3", "for argument; do echo \"<$argument>\"; done");
         Map<String, String> environment = Map.of("UNDERSTUDY_JAVA", home.toString());
         assertTrue(!run(environment, "ovsdb-server").output().contains("AOTCache"));
-        Path cache = Files.createFile(target().resolve("server.aot"));
+        Path cache = Files.createFile(target().resolve("server.jsa"));
         Files.setLastModifiedTime(cache, FileTime.fromMillis(1_000));
         assertTrue(!run(environment, "ovsdb-server").output().contains("AOTCache"));
         Files.setLastModifiedTime(target().resolve("understudy.jar"), FileTime.fromMillis(500));
-        assertTrue(run(environment, "ovsdb-server").output().contains("<-XX:AOTCache=" + target() + "/server.aot>"));
-    }
-
-    @Test
-    void noProgramWritesMachineCodeToACacheOrReadsItFromOne() throws Exception {
-        String java = javaSaying("25", "echo \"$*\"").toString();
-        for (String training : List.of("", "new.aot")) {
-            for (String command : List.of("server", "witness", "tool", "client", "appctl", "status")) {
-                String options = run(Map.of("UNDERSTUDY_JAVA", java, "UNDERSTUDY_AOT_OUTPUT", training), "understudy", command).output();
-                assertTrue(options.contains("-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching"), options);
-            }
-        }
+        assertTrue(run(environment, "ovsdb-server").output().contains("<-XX:AOTCache=" + target() + "/server.jsa>"));
     }
 
     @Test
@@ -261,7 +217,7 @@ class LauncherTest {
                 Files.copy(file, libraries.resolve(file.getFileName()));
             }
         }
-        Path cache = target().resolve("appctl.aot");
+        Path cache = target().resolve("tool.jsa");
         for (String content : List.of("", "half a cache")) {
             Files.writeString(cache, content);
             Files.setLastModifiedTime(cache, FileTime.fromMillis(System.currentTimeMillis() + 60_000));

@@ -27,12 +27,12 @@ class LayersTest {
             "data value,json schema engine monitor",
             "store disk record storage archive",
             "net socket tls wire client,rpc,group",
-            "serve role configuration transact timeline,verify health",
+            "serve role configuration transact timeline,verify health readiness",
             "relay replication host",
             "cluster file raft host",
             "pair protocol peering,vote,register host",
             "server session assembly control,metrics http",
-            "cli manual . instance agent,appctl,client,migrate,server,tool,understudy,witness");
+            "cli manual . instance agent,appctl,client,migrate,server,tool,witness understudy");
     private static final Map<String, Integer> LAYERS = layers();
 
     /** Any mention of a class of ours, whether as a class, in a descriptor or in a generic signature. */

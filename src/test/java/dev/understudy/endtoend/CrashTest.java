@@ -65,6 +65,10 @@ class CrashTest {
                 sent = recovered;
                 acknowledged = recovered;
             }
+            // If the last kill has torn a record, only the next write cuts it off.
+            try (JsonRpcClient client = server.connect()) {
+                acknowledge(client.reply(client.request("transact", write(sent + 1, random))));
+            }
             server.stop();
             peersToolReads(file);
         }

@@ -1,5 +1,6 @@
 package dev.understudy.endtoend;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.pair.ManualPair;
@@ -11,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -54,7 +56,9 @@ class HealthTest {
             Member backup = stage.pair(Product.OURS, "--http=0").backup();
             Waiting.until(PairStage.LIMIT, () -> status(backup, "/livez") == 200, () -> "not alive");
             backup.pause();
-            Waiting.until(PairStage.LIMIT, () -> status(backup, "/livez") == 503, () -> "well although it does nothing");
+            HttpURLConnection probe = connection(backup, "/livez");
+            probe.setReadTimeout(1_000);
+            assertThrows(SocketTimeoutException.class, probe::getResponseCode);
             backup.resume();
             Waiting.until(PairStage.LIMIT, () -> status(backup, "/livez") == 200, () -> "not alive again");
             int port = port(backup);
@@ -141,6 +145,7 @@ class HealthTest {
     private static HttpURLConnection connection(Member member, String path) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) URI.create("http://127.0.0.1:" + port(member) + path).toURL().openConnection();
         connection.setRequestProperty("connection", "close");
+        connection.setReadTimeout((int) PairStage.LIMIT.toMillis());
         return connection;
     }
 

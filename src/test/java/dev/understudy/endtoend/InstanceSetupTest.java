@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.Json;
 import dev.understudy.support.Program;
 import dev.understudy.support.Program.Outcome;
 import dev.understudy.support.ServerKind;
@@ -53,6 +54,39 @@ class InstanceSetupTest {
 
     private List<String> options(String name) throws IOException {
         return Files.readAllLines(directory.resolve(name + ".conf")).stream().filter(line -> !line.startsWith("#")).toList();
+    }
+
+    private String group() throws IOException {
+        Files.writeString(directory.resolve("group.secret"), "known to the members alone");
+        return "--group=a=127.0.0.1:%d,b=127.0.0.1:%d,w=127.0.0.1:%d".formatted(Ports.free(), Ports.free(), Ports.free());
+    }
+
+    @Test
+    void purgingAnInstanceLeavesTheVotesOfAnotherWithTheSameServerName() throws IOException {
+        for (String name : List.of("nb", "sb")) {
+            setup(name, "--listen=" + Ports.free(), "--server-name=a", group()).expectSuccess();
+        }
+        List<String> lines = new ArrayList<>(options("sb"));
+        assertTrue(lines.removeIf(line -> line.startsWith("--vote-directory=")), lines::toString);
+        // As an earlier release has left them.
+        Files.write(directory.resolve("sb.conf"), lines);
+        Path votes = Files.createDirectory(directory.resolve("a.vote"));
+        understudy("remove", "sb", "--purge").output();
+        assertTrue(Files.exists(votes));
+        understudy("remove", "nb", "--purge").output();
+        assertFalse(Files.exists(votes));
+    }
+
+    @Test
+    void anInstanceIsCheckedBeforeItsFirstStart() throws IOException {
+        setup("nb", "--listen=" + Ports.free(), "--server-name=a", group()).expectSuccess();
+        String report = understudy("check").output();
+        assertTrue(report.startsWith("nb: ok\n") && report.contains("note: b is not running"), report);
+        assertFalse(Files.exists(directory.resolve("a.vote")));
+        Files.writeString(directory.resolve("group.secret"), "short");
+        Outcome outcome = understudy("check", "--json").run();
+        assertEquals(4, outcome.status(), outcome::toString);
+        assertTrue(Json.parse(outcome.out()).at("/checked/0/findings/0/reason").asText().contains("holds 5 bytes"), outcome::toString);
     }
 
     @Test

@@ -38,9 +38,7 @@ class LibovsdbTest {
 
     @BeforeAll
     static void build() {
-        if (CLIENT.toFile().lastModified() < Path.of("src/test/go/leader.go").toFile().lastModified()) {
-            Program.of(Path.of("src/test/bin/build-libovsdb-client").toAbsolutePath().toString(), CLIENT.toString()).limit(BUILD_LIMIT).output();
-        }
+        Program.of(Path.of("src/test/bin/build-libovsdb-client").toAbsolutePath().toString(), CLIENT.getParent().toString()).limit(BUILD_LIMIT).output();
     }
 
     @BeforeEach

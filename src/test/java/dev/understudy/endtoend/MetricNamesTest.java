@@ -47,7 +47,8 @@ class MetricNamesTest {
             Waiting.until(LIMIT, () -> scrape(active, "Bearer " + TOKEN).contains("understudy_backups_in_sync{database=\"OVN_Southbound\"} 1"),
                     () -> "the backup is not in sync: " + backup.logText());
             String told = scrape(active, "Bearer " + TOKEN);
-            assertEquals(String.join("\n", names(ROW, Files.readString(DOCUMENTATION))), String.join("\n", names(TYPE, told)));
+            String documented = Files.readString(DOCUMENTATION).replaceAll(".* \\| on a witness: .*", "");
+            assertEquals(String.join("\n", names(ROW, documented)), String.join("\n", names(TYPE, told)));
             assertTrue(told.contains("ovn_chassis_info{ip=\"192.0.2.1\",name=\"c1\""), told);
             assertTrue(told.contains("ovn_db_cluster_server_role{cluster_id=") && told.contains("server_role=\"leader\""), told);
             assertTrue(told.contains("peer_address=\"unix\""), told);

@@ -76,7 +76,18 @@ class OvnPagesTest {
         String deletion = "[...document.querySelectorAll('#history article')].find(entry => entry.textContent.includes('Logical_Switch_Port: 6 deleted'))";
         browser.await(deletion + " != null");
         assertEquals("true true", browser.ask(deletion + ".textContent.includes('<img src=x') + ' ' + !window.markup"));
+        assertEquals("true", browser.ask("/^understudy undo \\w{12} --db=OVN_Northbound$/.test(" + deletion + ".querySelector('code').textContent)"));
+        assertEquals("false", browser.ask("document.querySelector('#history').textContent.includes('sb_cfg') || !document.querySelector('.fold')"));
+        assertTrue(Integer.parseInt(browser.ask(deletion + ".offsetHeight")) < LINE_PIXELS, "a transaction takes more than a line");
+        browser.ask(deletion + ".querySelector('details').open = true");
         PageTest.photograph(browser, "ovn-changes");
+        browser.ask("bar = document.querySelector('#activity rect.deleted').parentNode, [[bar.previousSibling, 'mousedown'], [bar, 'mouseup']]"
+                + ".forEach(([target, type]) => target.dispatchEvent(new MouseEvent(type, {bubbles: true})))");
+        browser.await("location.search.includes('until') && document.readyState == 'complete' && " + deletion + " != null");
+        browser.ask("filters.table.value = 'Logical_Switch', filters.table.dispatchEvent(new Event('input', {bubbles: true}))");
+        browser.await("document.querySelector('#activity .deleted')?.textContent == '1 deleted'");
+        browser.open(address + "/history?db=OVN_Northbound&client=java");
+        browser.await(deletion + " != null && !document.querySelector('#history').textContent.includes('ovn-northd')");
         browser.ask(deletion + ".querySelector('a.id').click()");
         browser.await("document.querySelector('#history pre')?.textContent.includes('deleted Logical_Switch net-0042')");
         browser.ask("[...document.querySelectorAll('#history a')].find(link => link.textContent == 'net-0042').click()");

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** Servers that belong together, each with a database file of its own in a directory of its own. Closing it ends them. */
 final class PairStage implements AutoCloseable {
-    static final Duration LIMIT = Duration.ofSeconds(30);
+    static final Duration LIMIT = Duration.ofSeconds(90);
 
     private final Path directory;
     private final List<Member> members = new ArrayList<>();

@@ -42,15 +42,19 @@ class StoredExamplesTest {
     @TempDir
     Path directory;
 
-    static List<Path> versions() throws IOException {
+    private static List<Path> versionsWith(String file) throws IOException {
         try (Stream<Path> versions = Files.list(EXAMPLES)) {
-            return versions.sorted().toList();
+            return versions.filter(version -> Files.exists(version.resolve(file))).sorted().toList();
         }
     }
 
-    /** Format version 2 is older than archives. */
+    static List<Path> versions() throws IOException {
+        return versionsWith("standalone.tgz");
+    }
+
+    /** Archives have versions of their own. */
     static List<Path> versionsWithArchives() throws IOException {
-        return versions().stream().filter(version -> Files.exists(version.resolve("archive.tgz"))).toList();
+        return versionsWith("archive.tgz");
     }
 
     /** Users write these files, so {@code store-examples} makes none. */
@@ -127,8 +131,11 @@ class StoredExamplesTest {
         IntStream.rangeClosed(1, 200).forEach(number -> cast.add("extra " + number));
         understudy("restore", archive, "--to=" + ids.getFirst(), "--output=then.db");
         assertEquals(cast, actorsInFile("then.db"));
-        // The example must not expire.
-        try (ServerProcess server = serve("s", "archive/theatre.db", "--archive", "--archive-max-age=36500d")) {
+        String time = log.lines().filter(line -> line.contains(ids.getFirst())).findFirst().orElseThrow().split("  ")[0];
+        understudy("backup", archive, "copy");
+        understudy("restore", "--archive=copy", "--to=" + time, "--output=by-time.db");
+        assertEquals(cast, actorsInFile("by-time.db"));
+        try (ServerProcess server = serve("s", "archive/theatre.db", "--archive")) {
             String target = "--target=" + server.control();
             awaitWrite(server);
             understudy(target, "undo", ids.get(1), "--yes");
@@ -140,6 +147,8 @@ class StoredExamplesTest {
             assertTrue(continued.startsWith(log) && continued.contains("1 inserted (new)"), continued);
             assertFalse(continued.contains("\n--"), "the archive has a gap:\n" + continued);
             understudy(target, "verify");
+            understudy(target, "backup", "copy");
+            understudy("verify", "--archive=copy");
         }
     }
 

@@ -51,9 +51,9 @@ class Tls12Test {
         assertEquals("hv1\n", sbctl("--bare", "--columns=name", "list", "Chassis"));
     }
 
-    /** The option decides between the system's OpenSSL and the JDK. */
+    /** The option decides between the native engine and the JDK's. */
     @ParameterizedTest
-    @ValueSource(strings = {"--timeout=60", "--ssl-protocols=TLSv1.2"})
+    @ValueSource(strings = {"--timeout=60", "--ssl-ciphersuites=TLS_AES_128_GCM_SHA256"})
     void ourClientConnects(String option) {
         assertEquals("OVN_Southbound\n_Server\n",
                 Program.of(ServerKind.OURS.client(), option).with(certificates.options("client")).with("list-dbs", "ssl:" + address).output());

@@ -1,7 +1,5 @@
 package dev.understudy.endtoend;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Certificates;
@@ -24,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** ovsdb-client over TLS, by the system's OpenSSL and by the JDK. */
+/** ovsdb-client over TLS. */
 class TlsClientTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String SCHEMA = "{\"name\":\"Notes\",\"tables\":{\"Note\":{\"columns\":{\"text\":{\"type\":\"string\"}}}}}";
@@ -52,20 +50,8 @@ class TlsClientTest {
         return Program.of(ServerKind.OURS.client()).with(certificates.options("client")).with(words).environment("OVS_RUNDIR", directory.toString());
     }
 
-    /** The JDK's first handshake costs more CPU time than a probe with a limit of one second gets on a busy node. */
-    @Test
-    void aProbeLoadsNoneOfTheJdksTls() throws IOException {
-        Path loaded = directory.resolve("loaded");
-        Program.Outcome outcome = client("query", endpoint.active(),
-                "[\"_Server\",{\"op\":\"select\",\"table\":\"Database\",\"where\":[[\"name\",\"==\",\"Notes\"]],\"columns\":[\"leader\"]}]")
-                .environment("UNDERSTUDY_JVM_OPTIONS", "-Xlog:class+load:file=" + loaded).run();
-        assertEquals("[{\"rows\":[{\"leader\":true}]}]\n", outcome.out() + outcome.err());
-        assertTrue(Files.readString(loaded).contains("dev.understudy.net.tls.OpenSslSession"));
-        assertFalse(Files.readString(loaded).contains("sun.security.ssl.SSLContextImpl"));
-    }
-
     @ParameterizedTest
-    @ValueSource(strings = {"--timeout=60", "--ssl-protocols=TLSv1.2", "--ssl-protocols=TLSv1.3"})
+    @ValueSource(strings = {"--timeout=60", "--ssl-protocols=TLSv1.2", "--ssl-ciphersuites=TLS_AES_128_GCM_SHA256"})
     void longMessagesPassBothWaysWhileAMonitorWaits(String option) {
         String text = option + "x".repeat(100_000);
         try (Program.Running monitor = client(option, "--format=json", "monitor", endpoint.active(), "Notes", "Note").start()) {
@@ -75,10 +61,9 @@ class TlsClientTest {
     }
 
     @Test
-    void aCaThatOnlyTheJdkAcceptsStillWorks() {
-        // OpenSSL wants a chain that ends in a self-signed certificate.
+    void aCaFileWithoutARootIsExplained() {
         Program.Outcome outcome = client("--ca-cert=" + certificates.certificate("server"), "list-dbs", endpoint.active()).run();
-        assertEquals("Notes\n_Server\n", outcome.out() + outcome.err());
+        assertTrue(outcome.status() == 1 && outcome.err().contains("add the certificate of CN=authority"), outcome::toString);
     }
 
     @Test
@@ -86,6 +71,18 @@ class TlsClientTest {
         Certificates other = Certificates.make(Files.createDirectory(directory.resolve("other")));
         Program.Outcome outcome = client("--ca-cert=" + other.authority(), "list-dbs", endpoint.active()).run();
         assertTrue(outcome.status() == 1 && outcome.err().contains("certificate verify failed"), outcome::toString);
+    }
+
+    /** As socat does at the end of its input. A blocked wait must not keep the connection until it is probed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void aClientThatSendsItsClosingAlertAtOnceGetsItsReplies(String protocol) {
+        String output = ServerKind.python("half_close.py").with(Integer.toString(endpoint.port()), protocol, certificates.key("client").toString(),
+                certificates.certificate("client").toString(), """
+                {"id":1,"method":"list_dbs","params":[]}
+                {"id":2,"method":"transact","params":["Notes",{"op":"insert","table":"Note","row":{}},{"op":"commit","durable":true}]}
+                {"id":3,"method":"transact","params":["Notes",{"op":"wait","table":"Note","where":[],"columns":["text"],"until":"==","rows":[]}]}""").output();
+        assertTrue(output.contains("_Server") && output.contains("uuid") && !output.contains("echo"), output);
     }
 
     @Test

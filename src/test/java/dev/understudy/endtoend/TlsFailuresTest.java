@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Failed handshakes between our programs and Open vSwitch's, in every pairing: the same alerts are sent, and the same errors are printed. */
 @Tag("long")
 class TlsFailuresTest {
-    /** With this option our client uses the JDK's TLS; without options, the system's OpenSSL. */
-    private static final String BOTH_VERSIONS = "--ssl-protocols=TLSv1.2,TLSv1.3";
+    /** With this option our client uses the JDK's TLS; without options, the native one. */
+    private static final String ONE_SUITE = "--ssl-ciphersuites=TLS_AES_128_GCM_SHA256";
     private static final String OLD_VERSION = "--ssl-protocols=TLSv1.2";
 
     @TempDir
@@ -84,7 +84,7 @@ class TlsFailuresTest {
     @EnumSource
     void theClientsCertificateIsRefused(ServerKind kind) {
         try (ServerProcess server = serve(kind, "server")) {
-            for (String option : List.of("--timeout=60", BOTH_VERSIONS, OLD_VERSION)) {
+            for (String option : List.of("--timeout=60", ONE_SUITE, OLD_VERSION)) {
                 expectAlert("error:0A000415:SSL routines::sslv3 alert certificate expired", certificates, "expired", option);
                 expectAlert("error:0A000418:SSL routines::tlsv1 alert unknown ca", foreign, "client", option);
             }

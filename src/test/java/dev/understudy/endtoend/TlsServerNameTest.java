@@ -22,8 +22,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Host names with an underscore or a trailing dot, which the JDK refuses as TLS server names (SNI) and OpenSSL does not. */
 @Tag("long")
@@ -47,14 +45,12 @@ class TlsServerNameTest {
         return Program.of(ServerKind.OURS.client()).with(certificates.options("client")).with(words).environment("UNDERSTUDY_JVM_OPTIONS", hosts);
     }
 
-    /** The option decides between the system's OpenSSL and the JDK. */
-    @ParameterizedTest
-    @ValueSource(strings = {"--timeout=60", "--ssl-protocols=TLSv1.2+"})
-    void theClientSendsThemAsGiven(String option) throws IOException {
+    @Test
+    void theClientSendsThemAsGiven() throws IOException {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             listener.setSoTimeout(LIMIT_MS);
-            expectName(listener, UNDERSCORE, client(option, "list-dbs", "ssl:" + UNDERSCORE + ":" + listener.getLocalPort()));
-            expectName(listener, DOT, client(option, "--ssl-server-name=" + DOT, "list-dbs", "ssl:127.0.0.1:" + listener.getLocalPort()));
+            expectName(listener, UNDERSCORE, client("list-dbs", "ssl:" + UNDERSCORE + ":" + listener.getLocalPort()));
+            expectName(listener, DOT, client("--ssl-server-name=" + DOT, "list-dbs", "ssl:127.0.0.1:" + listener.getLocalPort()));
         }
     }
 

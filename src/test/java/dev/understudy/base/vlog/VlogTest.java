@@ -24,7 +24,8 @@ class VlogTest {
     private static final long NOW_MILLIS = 1_795_188_580_563L;
 
     private final List<String> console = new ArrayList<>();
-    private final Vlog vlog = new Vlog(line -> console.add(new String(line, StandardCharsets.UTF_8)), () -> NOW_MILLIS);
+    private long nowMillis = NOW_MILLIS;
+    private final Vlog vlog = new Vlog(line -> console.add(new String(line, StandardCharsets.UTF_8)), () -> nowMillis);
 
     @TempDir
     Path directory;
@@ -193,6 +194,21 @@ class VlogTest {
                 + time + "3|vlog|INFO|closing log file\n", Files.readString(directory.resolve("old")));
         assertEquals(time + "4|vlog|INFO|opened log file " + file + "\n" + time + "5|raft|INFO|two\n", Files.readString(file));
         assertEquals("rw-r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)), "0660 less a umask of 022 or 027");
+    }
+
+    @Test
+    void aRotationIsFollowedWithoutACommandOnceTheFileCanBeOpened() throws IOException {
+        Path file = directory.resolve("log");
+        vlog.openFile(file);
+        Path old = Files.move(file, directory.resolve("old"));
+        Files.createDirectory(file);
+        nowMillis += 60_000;
+        vlog.logger("raft").info("one");
+        Files.delete(file);
+        nowMillis += 60_000;
+        vlog.logger("raft").info("two");
+        assertTrue(Files.readString(old).endsWith("|one\n"));
+        assertTrue(Files.readString(file).endsWith("|two\n"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.understudy.cli.agent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.understudy.pair.register.PacemakerValues.Fencing;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,16 +22,21 @@ class PacemakerToolsTest {
     @CsvSource({
         "unset, unset, ON",
         "unset, true, ON",
+        "unset, Yes, ON",
+        "unset, On, ON",
+        "unset, y, ON",
+        "unset, ja, UNKNOWN",
+        "unset, N, OFF",
         "unset, false, OFF",
         "true, false, ON",
         "false, true, OFF",
         "'', '', UNKNOWN",
         "unset, '', UNKNOWN",
     })
-    void onlyFencingRulesOutAnIsolatedServer(String newName, String oldName, Pacemaker.Fencing expected) {
+    void onlyFencingRulesOutAnIsolatedServer(String newName, String oldName, Fencing expected) {
         Map<String, String> outputs = Map.of("--name=fencing-enabled", newName, "--name=stonith-enabled", oldName, "--partition", "n1 ");
         assertEquals(expected, pacemaker("n1=a n2=b", outputs).fencing());
-        assertEquals(expected != Pacemaker.Fencing.ON, pacemaker("n1=a n2=b", outputs).mayHaveIsolatedServer());
+        assertEquals(expected != Fencing.ON, pacemaker("n1=a n2=b", outputs).mayHaveIsolatedServer());
         assertFalse(pacemaker("n1=a", outputs).mayHaveIsolatedServer());
     }
 

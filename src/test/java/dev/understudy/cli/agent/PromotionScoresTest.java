@@ -61,7 +61,7 @@ class PromotionScoresTest {
     void aForcedPromotionCountsUntilAServerIsActive() {
         assertEquals("n2=none", publish("backup -", false));
         assertEquals(List.of(), settled());
-        forced = "name=\"understudy-force-nb\" host=\"n2\" value=\"yes\"";
+        forced = "name=\"understudy-force-nb\" host=\"n2\" value=\"True\"";
         assertEquals("n2=1", publish("backup -", false));
         publish("active n2 n2", false);
         assertEquals("n2=none", publish("backup -", false));

@@ -89,15 +89,15 @@ class ServerCommandLineTest {
         String here = Path.of("").toAbsolutePath().toString();
         ServerSettings settings = read("--detach", "a.db", "-p", "key", "-c", "db:a,b,c", "-C", "none");
         assertEquals(Set.of(here + "/a.db"), settings.configuration().databases().keySet());
-        assertEquals(new TlsNames("key", "db:a,b,c", "none", false, null, null, null, null, null, null), settings.tls());
+        assertEquals(new TlsNames("key", "db:a,b,c", "none", false, null, null, null, null, null, null, null), settings.tls());
     }
 
     @Test
     void tlsOptionsAreHandedOn() {
-        assertEquals(new TlsNames("k", "c", "a", false, "e", "p", "i", "s", "n", "m"), read("-pk", "-c", "c", "--bootstrap-ca-cert=b", "-C", "a",
+        assertEquals(new TlsNames("k", "c", "a", false, "e", "p", "i", "s", "n", "m", null), read("-pk", "-c", "c", "--bootstrap-ca-cert=b", "-C", "a",
                 "--peer-ca-cert=e", "--ssl-protocols=p", "--ssl-ciphers=i", "--ssl-ciphersuites=s", "--ssl-server-name=n",
                 "--ssl-server-certificates=m").tls());
-        assertEquals(new TlsNames(null, null, "db:a,b,c", true, null, null, null, null, null, null), read("--bootstrap-ca-cert=db:a,b,c").tls());
+        assertEquals(new TlsNames(null, null, "db:a,b,c", true, null, null, null, null, null, null, null), read("--bootstrap-ca-cert=db:a,b,c").tls());
     }
 
     @Test
@@ -143,7 +143,7 @@ class ServerCommandLineTest {
     @Test
     void otherHostsAreAnsweredOverTlsOnly() {
         assertNull(read().http());
-        assertEquals(new HttpSettings(new InetSocketAddress("127.0.0.1", 9641), null), read("--http=9641").http());
+        assertEquals(new HttpSettings(new InetSocketAddress("127.0.0.1", 9641), null, Set.of()), read("--http=9641").http());
         assertTrue(read("--http=[::1]:9641").http().isLocal());
         assertError("--http=0.0.0.0:1: other hosts are answered over TLS only, which needs --private-key, --certificate and --ca-cert", "--http=0.0.0.0:1");
         assertFalse(read("--http=[::]:1", "-pk", "-cc", "-Ca").http().isLocal());

@@ -22,7 +22,7 @@ class WitnessManualTest {
     @Test
     void everyControlCommandIsInTheManual() {
         List<String> names = new ArrayList<>();
-        WitnessProgram.commands(WitnessOptions.MANUAL, null, () -> { }).all().forEach(command -> names.add(command.name()));
+        WitnessProgram.commands(WitnessOptions.MANUAL, null, null, null, () -> { }).all().forEach(command -> names.add(command.name()));
         ManualCheck.commands(WitnessOptions.MANUAL, Section.Kind.CONTROL_COMMANDS, names);
     }
 }

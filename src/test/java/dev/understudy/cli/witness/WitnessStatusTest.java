@@ -60,7 +60,7 @@ class WitnessStatusTest {
 
     private static String ask(VoteStatus.State state, Presence b, List<String> voters, String... arguments) {
         VoteStatus vote = new VoteStatus(state, "a", 3, voters.stream().map(name -> new Voter(name, "192.0.2.1", 6652)).toList(), Map.of(), null);
-        return new WitnessStatus(new Seen(b), () -> vote).reply(new ReplyOptions(), List.of(arguments)).text();
+        return new WitnessStatus(new Seen(b), () -> vote, List::of).reply(new ReplyOptions(), List.of(arguments)).text();
     }
 
     @ParameterizedTest

@@ -107,7 +107,7 @@ class FirstVersionTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void eachLeadsTheOther(boolean hasTls) throws Exception {
-        Credentials credentials = hasTls ? SecretKeys.of(new byte[] {1}, "members") : null;
+        Credentials credentials = hasTls ? SecretKeys.of(() -> List.of(new byte[] {1}), "members") : null;
         Parameters parameters = new Parameters();
         if (hasTls) {
             GrpcConfigKeys.TLS.setConf(parameters, Grpc.tls("members", credentials).build());

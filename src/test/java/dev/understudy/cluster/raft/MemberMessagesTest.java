@@ -28,7 +28,7 @@ class MemberMessagesTest {
             MemberSettings settings = new MemberSettings(UuidAtom.ZERO, UuidAtom.of(1, 1), "tcp:" + target, Path.of("."), Path.of("."), false, false, 1_000,
                     null);
             try (RatisTransport transport = new RatisTransport(settings, null, null)) {
-                transport.heard(target, target);
+                transport.heard(target, settings.address());
                 MemberMessages messages = new MemberMessages(RaftGroupId.randomId(), transport);
                 messages.setThreshold(new BacklogThreshold(BacklogThreshold.MIN_MESSAGES, 0));
                 List<CompletableFuture<byte[]>> answers = new ArrayList<>();

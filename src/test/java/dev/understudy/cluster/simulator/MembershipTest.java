@@ -115,6 +115,7 @@ class MembershipTest extends Scenario {
         assertEquals(MemberCondition.MEMBER, b.state(X).condition());
         write(a);
 
+        write(b);
         UuidAtom id = b.state(X).serverId();
         cluster.harmed.add(id.toString());
         cluster.join(d);
@@ -126,6 +127,8 @@ class MembershipTest extends Scenario {
             return isReplaced;
         });
         cluster.settle();
+        CompletableFuture<Clients.Outcome> aborted = clients.write(b, "{'op':'abort'}");
+        await("the leader answers b under its new id", aborted::isDone);
     }
 
     private void onAll(Consumer<ClusterAdministration> command) {

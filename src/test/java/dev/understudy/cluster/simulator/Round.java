@@ -32,7 +32,8 @@ final class Round {
     private enum Step {
         WRITE(8), WAIT(5), OPEN_GATE(2), LOCK(2), CONVERT(2), IDLE(1), COMPACT(3), TRANSFER(2), JOIN(5), KICK(2), LEAVE(1), LISTEN(1), MOVE(1), OUTVOTE(1),
         START(6), RESTART(3), KILL(2), CRASH_AT_WRITE(2), CRASH_AT_LIST(2), OLD_FILE(2), REVERT_DISK(1),
-        MESSAGE_FAULT(5), DUPLICATE_RARE(2), RELEASE(4), PARTITION(1), CUT_LINK(1), MISROUTE(1), HEAL_NETWORK(2), BARE_MAJORITY(2), ABSENCE(1);
+        MESSAGE_FAULT(5), DUPLICATE_RARE(2), RELEASE(4), PARTITION(1), CUT_LINK(1), MISROUTE(1), HEAL_NETWORK(2), BARE_MAJORITY(2), ABSENCE(1),
+        CRASH_LOOP(1);
 
         private final int weight;
 
@@ -69,6 +70,9 @@ final class Round {
         // Faults often end a trial of locks before it can conclude anything.
         cluster.nodes.stream().map(node -> last.assertLock(node, cluster.nodes.getFirst())).toList().forEach(trial -> trial
                 .completeOnTimeout(Clients.Outcome.UNKNOWN, 2 * Clients.NOTICE_LIMIT.toSeconds(), TimeUnit.SECONDS).join());
+        if (schedule.nextBoolean()) {
+            interruptJoin(new Random(schedule.nextLong()));
+        }
         for (int number = 0; number < STEPS; number++) {
             // How many numbers a step draws depends on the cluster's state, which must not shift the later steps.
             Random random = new Random(schedule.nextLong());
@@ -132,6 +136,7 @@ final class Round {
             case PARTITION -> network.isolate(node.name + other.name);
             case CUT_LINK -> network.inject(SimulatedNetwork.Fault.DROP, "^" + node + ">.-" + other, Integer.MAX_VALUE);
             case MISROUTE -> network.misroute(address, node.address(database));
+            case CRASH_LOOP -> crashLoop(clients, node);
             case HEAL_NETWORK -> network.heal();
             case ABSENCE -> changeMembersWithout(node, database, random);
             case BARE_MAJORITY -> electByBareMajority(database, random);
@@ -190,6 +195,25 @@ final class Round {
                 cluster.nodes.get(line.charAt(hitsSender ? 0 : line.indexOf('-') + 1) - 'a').withDisk(disk -> disk.crashAfter(writes));
             }
         });
+    }
+
+    private void interruptJoin(Random random) throws IOException {
+        crashAtList(random);
+        cluster.join(pickNode(random, false));
+        Waiting.pause(2 * IDLE_MS);
+        heal();
+    }
+
+    /** Restarts a node twice. In each run, a client sends a transaction that blocks. */
+    private void crashLoop(Clients clients, Node node) throws IOException {
+        for (int run = 0; run < 2; run++) {
+            node.kill(1);
+            node.start();
+            Waiting.pause(IDLE_MS);
+            clients.write(node, Clients.waitFor("gate" + gate, true), "{'op':'abort'}");
+            Waiting.pause(PAUSE_LIMIT_MS);
+        }
+        clients.openGate(node, "gate" + gate++);
     }
 
     /** Keeps a node down while one server joins and another leaves, and then needs its vote. */

@@ -54,7 +54,7 @@ class AddressChangeTest {
             String id = cluster.control(0, "cluster/sid", "Ledger");
             assertRefused("two members", online(cluster, address(cluster, 1, 1)));
             assertRefused("cannot listen", online(cluster, "tcp:192.0.2.1:6643"));
-            assertRefused("same one", online(cluster, "unix:elsewhere"));
+            assertRefused("differ in their method", online(cluster, "unix:elsewhere"));
             assertRefused("syntax error", online(cluster, "tcp:127.0.0.2"));
             online(cluster, address(cluster, 0, 2)).output();
             awaitAddresses(cluster, 2, 1);

@@ -86,6 +86,28 @@ class CertifiedMembersTest {
     }
 
     @Test
+    void aSecretIsRotatedWithoutARestart() throws IOException {
+        Path first = Files.writeString(directory.resolve("first"), "the secret of the first year");
+        Path second = Files.copy(first, directory.resolve("second"));
+        List<String> options = new ArrayList<>(List.of("--cluster-secret=" + first));
+        try (Cluster cluster = Cluster.begin(directory, LedgerSchema.in(directory), "tcp", options)) {
+            options.set(0, "--cluster-secret=" + second);
+            cluster.join();
+            Files.copy(second, directory.resolve("second.accept-old"));
+            Files.writeString(second, "the secret of the second year");
+            awaitCheck(cluster, "it has no secret, or another one");
+            cluster.write(1, 1, 1);
+            Files.copy(second, directory.resolve("first.accept-new"));
+            awaitCheck(cluster, "Ledger: ok");
+            awaitCheck(cluster, "a failover needs 3 voters\nversion and settings: different\n  degraded: --cluster-secret is ");
+        }
+    }
+
+    private static void awaitCheck(Cluster cluster, String text) {
+        Waiting.until(Cluster.LIMIT, () -> cluster.control(0, "understudy/check").contains(text), () -> cluster.control(0, "understudy/check"));
+    }
+
+    @Test
     void aServerJoinsNobodyButServers() {
         Certificates certificates = Certificates.make(directory);
         List.of("nb1", "hv17").forEach(certificates::sign);

@@ -34,12 +34,10 @@ final class Cluster implements AutoCloseable {
     private final Path directory;
     private final List<Member> members = new ArrayList<>();
     /** How members reach each other: tcp, ssl, or unix with the beginning of a file name. */
-    private final String scheme;
+    private String scheme;
     private final List<String> options;
     /** Whether the members run with disks that a test can make sick. */
     private boolean hasSickDisks;
-    /** Off by default, because it costs each member seconds of CPU time. */
-    private boolean warmsUp;
 
     /** @param address where the other members reach it */
     record Member(Path file, String address, Endpoint.Tcp clients, ServerProcess server) {
@@ -68,14 +66,6 @@ final class Cluster implements AutoCloseable {
     static Cluster begin(Path directory, Path contents, String scheme, List<String> options) {
         Cluster cluster = new Cluster(directory, scheme, options);
         cluster.add(cluster.file(0), "create-cluster", contents.toString());
-        return cluster;
-    }
-
-    /** Starts the first server of an empty ledger, without turning off the members' warm-up. */
-    static Cluster withWarmUp(Path directory, String... options) {
-        Cluster cluster = new Cluster(directory, "tcp", List.of(options));
-        cluster.warmsUp = true;
-        cluster.add(cluster.file(0), "create-cluster", LedgerSchema.in(directory).toString());
         return cluster;
     }
 
@@ -135,7 +125,7 @@ final class Cluster implements AutoCloseable {
         tool.output();
         Endpoint.Tcp clients = new Endpoint.Tcp(Ports.free());
         ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).name("member-" + number).database(file).listen(clients).options(options)
-                .options(warmsUp ? List.of() : List.of("--no-warm-up")).environment(hasSickDisks ? disk(number).environment() : Map.of()).start();
+                .environment(hasSickDisks ? disk(number).environment() : Map.of()).start();
         members.add(new Member(file, address, clients, server));
         return number;
     }
@@ -145,6 +135,11 @@ final class Cluster implements AutoCloseable {
         int number = beginToJoin();
         awaitConnected(number);
         return number;
+    }
+
+    /** Members that join from now on listen with another method. */
+    void useScheme(String next) {
+        scheme = next;
     }
 
     /** The same, but returns when the server looks for the cluster. */

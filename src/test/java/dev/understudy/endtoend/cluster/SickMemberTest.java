@@ -171,7 +171,8 @@ class SickMemberTest {
 
     /** With a slow leader and writers that arrive steadily, the leader most often has something to propose just as its own removal commits. */
     @ParameterizedTest
-    @CsvSource({"2, 20, 20, 8, 4, 0", "2, 0, 700, 8, 4, 0", "3, 20, 20, 8, 4, 0", "3, 150, 20, 32, 1, 50", "3, 200, 20, 32, 1, 50", "3, 250, 20, 32, 1, 50"})
+    @CsvSource({"2, 20, 20, 8, 4, 0", "2, 0, 700, 8, 4, 0", "2, 0, 900, 8, 4, 0", "3, 20, 20, 8, 4, 0", "3, 150, 20, 32, 1, 50",
+        "3, 200, 20, 32, 1, 50", "3, 250, 20, 32, 1, 50"})
     void theLeaderIsKickedThroughAFollowerUnderWrites(int members, int leaderSyncMs, int followerSyncMs, int writerCount, int inFlight, int restMs) {
         try (Cluster cluster = Cluster.withSickDisks(directory, members, 1_000);
                 Writers writers = new Writers(cluster.forClients(), writerCount, 1, inFlight, Cluster.LIMIT, restMs)) {

@@ -12,7 +12,7 @@ import java.util.EnumSet;
 
 /**
  * What an operator does in a step. The first actions overlap a fault, and a server may refuse them. Those that name the situations before and after are
- * {@link Procedures}: they run without a fault, and must succeed.
+ * {@link Procedures} or {@link Maintenance}: they run without a fault, and must succeed.
  */
 enum Action {
     /** Nothing: the fault is alone. */
@@ -72,7 +72,16 @@ enum Action {
     // A server moves to another port.
     MOVE_BACKUP(WHOLE, WHOLE), MOVE_ACTIVE(WHOLE, WHOLE),
     // Forced promotions, which discard acknowledged writes: of an outdated backup, and of the active server with an older database.
-    FORCE(ALONE, WHOLE), GO_BACK(WHOLE, WHOLE);
+    FORCE(ALONE, WHOLE), GO_BACK(WHOLE, WHOLE),
+
+    // The rest is Maintenance, for deployments with automatic failover. Each action includes the check of readiness, and PROVE_READY is only that check.
+    PROVE_READY(WHOLE, WHOLE),
+    // An empty witness replaces the old one, with the same name and address or with new ones. Two of three voters lose their votes.
+    REPLACE_WITNESS(WHOLE, WHOLE), RENAME_WITNESS(WHOLE, WHOLE), LOSE_VOTERS(WHOLE, WHOLE),
+    // The database returns to a file from "ovsdb-client backup". The secret of the group or cluster changes without a restart.
+    RESTORE_ONLINE(WHOLE, WHOLE), RESTORE_OFFLINE(WHOLE, WHOLE), ROTATE_SECRET(WHOLE, WHOLE),
+    // Latent faults on some or all nodes, which leave established connections intact.
+    BREAK_DNS(WHOLE, WHOLE), RESTART_WITHOUT_DNS(WHOLE, WHOLE), BLOCK_CONNECTS(WHOLE, WHOLE);
 
     final boolean isProcedure;
     final Situation before;
@@ -88,6 +97,15 @@ enum Action {
         isProcedure = true;
         this.before = before;
         this.after = after;
+    }
+
+    boolean isMaintenance() {
+        return compareTo(PROVE_READY) >= 0;
+    }
+
+    /** Whether the action can be combined with {@link Fault#SKIP}. */
+    boolean hasStepToSkip() {
+        return EnumSet.of(REPLACE_WITNESS, RENAME_WITNESS, LOSE_VOTERS, RESTORE_OFFLINE, ROTATE_SECRET).contains(this);
     }
 
     boolean removesVoter() {

@@ -31,7 +31,7 @@ final class AgentDeployment extends PairDeployment {
     private Program agent(HostedNode node, String action) throws IOException {
         return Program.of("env", "OCF_ROOT=/usr/lib/ocf", "OCF_RESOURCE_INSTANCE=server", "HA_RSCTMP=" + node.host().runDirectory(),
                 "HA_LOGFILE=" + node.file("agent.log"), "OCF_RESKEY_CRM_meta_on_node=" + node, "OCF_RESKEY_databases=" + node.database(),
-                "OCF_RESKEY_schemas=" + schemaFile(0), "OCF_RESKEY_remotes=" + node.listener(), "OCF_RESKEY_group_secret=" + secretFile(),
+                "OCF_RESKEY_schemas=" + schemaFile(0), "OCF_RESKEY_remotes=" + node.listener(), "OCF_RESKEY_group_secret=" + node.secretFile(),
                 "OCF_RESKEY_members=" + members.stream().map(member -> member + "=" + member.host().forMembers()).collect(Collectors.joining(" ")),
                 "OCF_RESKEY_options=--register-program=" + sharedFile("register", REGISTER, "rwx------") + " " + String.join(" ", node.httpOptions()),
                 "OCF_RESKEY_log_file=" + node.file("log"), node.build().resolve("ocf/understudy").toString(), action);

@@ -16,7 +16,7 @@ enum Check {
     RECOVERY,
     /** Exactly the expected servers take writes, and each server's status and probes agree with what clients see. */
     STATUS,
-    /** In an audit, a switchover, compaction or conversion succeeds unless it meets a fault. */
+    /** A restore restores, and a secret changes without a write pause. In an audit, a switchover, compaction or conversion without a fault succeeds. */
     COMMANDS,
     /** The writes that a forced promotion discards are saved to a file. */
     DISCARDS,
@@ -24,6 +24,8 @@ enum Check {
     HEALTH,
     /** Writes resume while one dispensable server's disk is still hung or failing. */
     FAILOVER,
+    /** After all running nodes have been ok for one check interval, the database stays writable when any one of them is killed. */
+    READINESS,
     /** Data that a failed sync has lost is written again before the file is synced. */
     REWRITE,
     /** A running server answers status requests, ends on "exit" and SIGTERM, and does not end by itself. */

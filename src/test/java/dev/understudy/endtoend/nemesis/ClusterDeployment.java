@@ -62,6 +62,7 @@ final class ClusterDeployment extends HostedDeployment {
     /** Creates the file with which a spare joins, and counts the spare as a member. The caller starts it. */
     private HostedNode enlistSpare() throws IOException {
         HostedNode node = spares.removeFirst();
+        shareSecret(node);
         if (!hasOldNodes()) {
             node.install(setup.options().build());
         }
@@ -81,7 +82,13 @@ final class ClusterDeployment extends HostedDeployment {
 
     @Override
     ProcessHandle launch(HostedNode node) throws IOException {
-        return node.spawn(node.server());
+        return node.spawn(node.server().with(hasMaintenance() ? List.of("--cluster-secret=" + node.secretFile()) : List.of()));
+    }
+
+    /** Clusters of other sizes keep covering IP addresses and plain TCP. */
+    @Override
+    boolean hasMaintenance() {
+        return size == 3 && setup.options().hasMaintenance();
     }
 
     @Override
@@ -118,6 +125,7 @@ final class ClusterDeployment extends HostedDeployment {
         }
         if (canSpareOne(Action.NONE)) {
             actions.addAll(BASIC_PROCEDURES);
+            actions.addAll(hasMaintenance() ? COMMON_MAINTENANCE : List.of());
         }
         actions.add(Action.BEGIN);
         return actions;

@@ -2,17 +2,23 @@ package dev.understudy.endtoend.nemesis;
 
 import dev.understudy.endtoend.pacemaker.NetworkNamespace;
 import dev.understudy.support.pair.Client;
+import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** Servers that share the workload's database, and the operator actions on them. */
 interface Deployment extends AutoCloseable {
     Duration COMMAND_LIMIT = Duration.ofSeconds(10);
+    /** The maintenance that suits every deployment with automatic failover. */
+    List<Action> COMMON_MAINTENANCE = List.of(Action.PROVE_READY, Action.RESTORE_ONLINE, Action.ROTATE_SECRET, Action.BREAK_DNS, Action.RESTART_WITHOUT_DNS,
+            Action.BLOCK_CONNECTS);
 
     /** The kinds of deployment. */
     enum Kind { WITNESS, CLUSTER3, PACEMAKER, CLUSTER2, CLUSTER5, COMMAND_LINE, INSTALLED, CONFIG_FILE, OVN_CTL, AGENT }
@@ -86,6 +92,9 @@ interface Deployment extends AutoCloseable {
     /** Does the part of an action that needs healthy servers, and returns the rest. */
     Operation prepare(Action action, Node leader, Workload workload, Random random) throws IOException;
 
+    /** Makes a server of a pair active, even if it lacks acknowledged writes. */
+    void forcePromotion(Node server) throws IOException;
+
     /** Called after the fault has healed. The recovery deadline counts from the return. */
     default void awaitMachines() throws IOException {
     }
@@ -118,6 +127,26 @@ interface Deployment extends AutoCloseable {
             }
         }
         return Optional.ofNullable(leader);
+    }
+
+    default Node awaitLeader(Duration limit) {
+        AtomicReference<Node> leader = new AtomicReference<>();
+        Waiting.until(limit, () -> leader.updateAndGet(_ -> leader().orElse(null)) != null, () -> "a leader");
+        return leader.get();
+    }
+
+    default List<Node> victims(Target target, Node leader, Random random) {
+        List<Node> candidates = switch (target) {
+            case LEADER -> List.of(leader);
+            // A server that is about to join has no files to damage. Another may still be degraded by the previous fault.
+            case FOLLOWER -> servers().stream().filter(node -> node != leader && Set.of(Node.OK, Node.DEGRADED).contains(node.health())).toList();
+            case WITNESS -> nodes().stream().filter(node -> !servers().contains(node)).toList();
+            case ANY, ALL -> nodes();
+        };
+        if (candidates.isEmpty() && target == Target.WITNESS) {
+            throw new IllegalArgumentException("this deployment has no witness");
+        }
+        return target == Target.ALL ? candidates : List.of(candidates.isEmpty() ? leader : Planner.pick(candidates, random));
     }
 
     static Operation command(Node node, String... words) {

@@ -40,7 +40,9 @@ enum Fault {
     /** A follower or backup is stopped, one of its files is damaged, and it is started again. */
     DAMAGE,
     /** A cluster member is killed, and its file is emptied at once. */
-    ERASE;
+    ERASE,
+    /** The operator skips a step of a procedure, and completes it later. {@link Maintenance} does both. */
+    SKIP;
 
     /** The faults that earlier releases are known to survive. */
     static final List<Fault> CLEAN = List.of(NONE, KILL, PAUSE, PARTITION);
@@ -59,7 +61,7 @@ enum Fault {
     /** For {@link #DAMAGE} this only stops the server. The caller damages the files once that is safe. */
     void inject(Node node) throws IOException {
         switch (this) {
-            case NONE -> { }
+            case NONE, SKIP -> { }
             case KILL -> node.kill();
             case STOP -> node.terminate();
             case PAUSE -> node.pause();
@@ -83,7 +85,7 @@ enum Fault {
 
     void heal(Node node) throws IOException {
         switch (this) {
-            case NONE -> { }
+            case NONE, SKIP -> { }
             case KILL, STOP, POWER_CUT, DAMAGE, ERASE -> node.revive();
             case PAUSE -> node.resume();
             case PARTITION, PARTITION_IN, PARTITION_OUT -> node.reconnect();

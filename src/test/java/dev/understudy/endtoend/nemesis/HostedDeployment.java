@@ -6,6 +6,7 @@ import dev.understudy.support.pair.Wiring;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Random;
@@ -59,7 +60,19 @@ abstract class HostedDeployment implements Deployment {
 
     HostedNode addHost(String name) throws IOException {
         hosts.add(new HostedNode(wiring.host(name), this));
+        HostsFile.publish(hosts);
+        shareSecret(hosts.getLast());
         return hosts.getLast();
+    }
+
+    /** Whether the nodes are set up for {@link Maintenance}. */
+    boolean hasMaintenance() {
+        return false;
+    }
+
+    @Override
+    public void forcePromotion(Node server) throws IOException {
+        ((HostedNode) server).understudy("promote", "--force");
     }
 
     boolean isCrowded() {
@@ -81,8 +94,10 @@ abstract class HostedDeployment implements Deployment {
         return Files.exists(file) ? file : Files.setPosixFilePermissions(Files.writeString(file, text), PosixFilePermissions.fromString(permissions));
     }
 
-    Path secretFile() throws IOException {
-        return sharedFile("secret", "the secret of a group that is under test\n", "rw-------");
+    /** Gives a new node the secret that the members have now. */
+    void shareSecret(HostedNode node) throws IOException {
+        Path source = members.isEmpty() ? sharedFile("secret", "the secret of a group that is under test\n", "rw-------") : members.getFirst().secretFile();
+        Files.copy(source, node.secretFile(), StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
     }
 
     @Override

@@ -29,6 +29,7 @@ final class HostedNode implements Node {
     private static final long POLL_INTERVAL_MS = 50;
     private static final long RESTART_INTERVAL_MS = 1_000;
     private static final int HTTP_PORT = 8080;
+    private static final String JVM_OPTIONS = "UNDERSTUDY_JVM_OPTIONS";
     /** Prints the status of a page. Plain HTTP is served only on the host's own loopback. */
     private static final String HTTP_GET = "import http.client, sys; c = http.client.HTTPConnection(sys.argv[1], timeout=5); c.request('GET', sys.argv[2]); "
             + "print(c.getresponse().status)";
@@ -89,7 +90,22 @@ final class HostedNode implements Node {
     }
 
     String groupAddress() {
-        return host.forMembers() + ":" + host.groupPort();
+        return (deployment.hasMaintenance() ? HostsFile.name(this) : memberAddress()) + ":" + host.groupPort();
+    }
+
+    @Override
+    public String memberAddress() {
+        return host.forMembers();
+    }
+
+    @Override
+    public Path hostsFile() {
+        return file("hosts");
+    }
+
+    @Override
+    public Path secretFile() {
+        return file("secret");
     }
 
     /** HTTP costs a second JVM for each server, so only an audit enables it. */
@@ -121,6 +137,8 @@ final class HostedNode implements Node {
             Stream.of("RUNDIR=", "LOGDIR=", "SYSCONFDIR=").forEach(name -> words.add(prefix + name + directory));
             words.add(prefix + "DBDIR=" + host.disk());
         }
+        words.add(JVM_OPTIONS + "=" + (deployment.isCrowded() ? "-XX:TieredStopAtLevel=1 " : "")
+                + (deployment.hasMaintenance() ? "-Djdk.net.hosts.file=" + hostsFile() + " " : "") + System.getenv().getOrDefault(JVM_OPTIONS, ""));
         environment.forEach((name, value) -> words.add(name + "=" + value));
         words.addAll(command.words());
         return words;
@@ -148,9 +166,6 @@ final class HostedNode implements Node {
     synchronized ProcessHandle spawn(Program command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(onHost(command, disk.environment())).redirectInput(new File("/dev/null")).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(file("console").toFile()));
-        if (deployment.isCrowded()) {
-            builder.environment().merge("UNDERSTUDY_JVM_OPTIONS", "-XX:TieredStopAtLevel=1", (given, crowded) -> crowded + " " + given);
-        }
         child = builder.start();
         return child.toHandle();
     }
@@ -179,8 +194,8 @@ final class HostedNode implements Node {
         run(operatorCommand(words));
     }
 
-    int exitStatusOfCheck() {
-        return Program.of(onHost(operatorCommand("status", "--check"), Map.of())).run().status();
+    int exitStatusOf(String... words) {
+        return Program.of(onHost(operatorCommand(words), Map.of())).run().status();
     }
 
     private Program operatorCommand(String... words) {
@@ -289,6 +304,11 @@ final class HostedNode implements Node {
             requireEnd(stopped, () -> true, "the request to stop");
             destroy(stopped);
         }
+    }
+
+    @Override
+    public void shutDown() throws IOException {
+        terminate();
     }
 
     private void requireEnd(ProcessHandle stopped, BooleanSupplier request, String description) {

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 /** A machine with a server or a witness, and what can be done to it. An action and a fault may use a node at the same time. */
 interface Node {
     String OK = "ok";
+    String DEGRADED = "degraded";
     /** The health of a process that accepts a status request and does not reply. */
     String SILENT = "silent";
     /** The health of a process that is not there, or has no control socket. */
@@ -18,14 +19,23 @@ interface Node {
     Duration CONNECT_LIMIT = Duration.ofMillis(500);
     Duration STATUS_LIMIT = Duration.ofSeconds(3);
 
-    /** Which packets between a node and the other nodes are dropped. Clients still reach the node. */
-    enum Direction { INBOUND, OUTBOUND, BOTH }
+    /** Which packets between a node and the other nodes are dropped. Clients still reach the node. NEW_INBOUND spares established connections. */
+    enum Direction { INBOUND, OUTBOUND, BOTH, NEW_INBOUND }
 
     /** Where clients reach the server. */
     InetSocketAddress address();
 
     /** The database file, as this process reaches it. */
     Path database() throws IOException;
+
+    /** The IP address at which the other nodes reach this one. */
+    String memberAddress();
+
+    /** This node's {@link HostsFile}. */
+    Path hostsFile();
+
+    /** This node's copy of the group's or cluster's secret. */
+    Path secretFile() throws IOException;
 
     SickDisk disk();
 
@@ -44,10 +54,13 @@ interface Node {
     /** Ends the process, and keeps it down until {@link #revive}. */
     void takeDown() throws IOException;
 
+    /** Stops the server cleanly, as an operator does, and keeps it down until {@link #revive}. */
+    void shutDown() throws IOException;
+
     /** Cuts the power until {@link #revive}. Data that was not synced is lost. */
     void cutPower() throws IOException;
 
-    /** Undoes {@link #kill}, {@link #terminate}, {@link #takeDown} and {@link #cutPower}. */
+    /** Undoes {@link #kill}, {@link #terminate}, {@link #takeDown}, {@link #shutDown} and {@link #cutPower}. */
     void revive() throws IOException;
 
     void pause() throws IOException;

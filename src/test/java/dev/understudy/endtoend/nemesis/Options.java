@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 record Options(long seed, Duration duration, long rounds, Duration roundDuration, long count, List<Deployment.Kind> deployments, Path build, Path from,
         Path other, List<String> steps, List<Action> actions, List<Fault> faults, long faultsPerStep, Duration deadline, boolean audits,
-        Map<String, String> given) {
+        long maintenancePercent, Map<String, String> given) {
     static final String USAGE = """
             usage: nemesis [OPTION...]
               --seed=NUMBER           of the first round; each later round takes the next number (default: random)
@@ -39,11 +39,13 @@ record Options(long seed, Duration duration, long rounds, Duration roundDuration
               --actions=ACTION,...    draw only these actions (default: all)
               --faults=FAULT,...      draw only these faults (default: all)
               --faults-per-step=NUMBER  overlap up to this many faults other than disk faults (default 1)
+              --maintenance=PERCENT   the share of steps that check readiness, where a deployment has them (default 20; 0 with --from or --other)
               --steps=STEP,...        run these steps instead of random ones
               --deadline=SECONDS      for recovery and failover (default 15)
               --audit                 also check HTTP probes and exit statuses, and that commands without a fault succeed
             An option with an empty value is ignored.
             A step is ACTION[:FAULT[:TARGET[:OFFSET_MS[:DURATION_MS]]]]. Each further fault follows after a plus sign.
+            The actions from prove-ready on are maintenance. Their FAULT is none or skip, and TARGET is the node that the check of readiness kills.
             deployments: %s
             actions: %s
             faults:  %s
@@ -52,8 +54,9 @@ record Options(long seed, Duration duration, long rounds, Duration roundDuration
             """.formatted(Words.all(Deployment.Kind.class), Words.all(Action.class), Words.all(Fault.class), Words.all(Target.class));
     private static final long ROUND_SECONDS = 180;
     private static final long DEADLINE_SECONDS = 15;
+    private static final long MAINTENANCE_PERCENT = 20;
     private static final Pattern OPTION = Pattern.compile(
-            "--(seed|minutes|rounds|round-seconds|count|deployment|build|from|other|actions|faults|faults-per-step|steps|deadline)=(.*)");
+            "--(seed|minutes|rounds|round-seconds|count|deployment|build|from|other|actions|faults|faults-per-step|maintenance|steps|deadline)=(.*)");
     private static final String AUDIT = "--audit";
 
     /** @throws IllegalArgumentException if the command line is wrong */
@@ -75,7 +78,8 @@ record Options(long seed, Duration duration, long rounds, Duration roundDuration
                 number(given.get("count"), 0), deployments, build, checkout(given.getOrDefault("from", build.toString())),
                 checkout(given.getOrDefault("other", build.toString())), given.containsKey("steps") ? parseSteps(given.get("steps")) : List.of(),
                 constants(Action.class, given.get("actions")), constants(Fault.class, given.get("faults")), number(given.get("faults-per-step"), 1),
-                Duration.ofSeconds(number(given.get("deadline"), DEADLINE_SECONDS)), List.of(arguments).contains(AUDIT), given);
+                Duration.ofSeconds(number(given.get("deadline"), DEADLINE_SECONDS)), List.of(arguments).contains(AUDIT),
+                number(given.get("maintenance"), given.containsKey("from") || given.containsKey("other") ? 0 : MAINTENANCE_PERCENT), given);
     }
 
     private static List<String> parseSteps(String text) {
@@ -105,6 +109,12 @@ record Options(long seed, Duration duration, long rounds, Duration roundDuration
             throw new IllegalArgumentException(path + " is not a built checkout");
         }
         return path;
+    }
+
+    /** Whether a round may include maintenance. Only then do nodes use host names, and a cluster a secret, which not all earlier releases support. */
+    boolean hasMaintenance() {
+        return steps.isEmpty() ? maintenancePercent > 0 && actions.stream().anyMatch(Action::isMaintenance)
+                : steps.stream().anyMatch(step -> Step.parse(step, new Random()).action().isMaintenance());
     }
 
     boolean mixesBuilds() {

@@ -7,6 +7,8 @@ import dev.understudy.support.pair.Shell;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +16,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A pair that Pacemaker runs, with fencing and a quorum device. */
 final class PacemakerDeployment implements Deployment {
@@ -40,7 +44,21 @@ final class PacemakerDeployment implements Deployment {
             oldNodes.addAll(nodes);
         }
         Files.writeString(lab.directory().resolve("nemesis.ovsschema"), Queries.schema(0));
-        lab.run("load", "src/test/pacemaker/nemesis.crm");
+        String resources = Files.readString(Path.of("src/test/pacemaker/nemesis.crm"));
+        if (setup.options().hasMaintenance()) {
+            // Only the servers use the files that a step breaks. The agent and Pacemaker use the lab's.
+            HostsFile.publish(nodes);
+            Files.writeString(lab.directory().resolve("hosts"), HostsFile.entries(nodes), StandardOpenOption.APPEND);
+            String members = nodes.stream().map(node -> node + "=" + HostsFile.name(node)).collect(Collectors.joining(" "));
+            resources = resources.replace("params ", "params members=\"" + members + "\" ");
+        }
+        lab.run("load", Files.writeString(lab.directory().resolve("nemesis.crm"), resources).toString());
+    }
+
+    @Override
+    public void forcePromotion(Node server) throws IOException {
+        lab.on(server.toString(), "attrd_updater", "--name", "understudy-force-server", "--node", server.toString(), "--update", "yes");
+        Recovery.poll("the forced promotion of " + server, () -> StatusChecker.isActive(server));
     }
 
     @Override
@@ -60,7 +78,8 @@ final class PacemakerDeployment implements Deployment {
 
     @Override
     public List<Action> actions() {
-        return List.of(Action.BEGIN, Action.NONE, Action.SWITCHOVER, Action.COMPACT, Action.CONVERT, Action.RESTART);
+        return Stream.concat(Stream.of(Action.BEGIN, Action.NONE, Action.SWITCHOVER, Action.COMPACT, Action.CONVERT, Action.RESTART, Action.RESTORE_OFFLINE),
+                COMMON_MAINTENANCE.stream()).toList();
     }
 
     /** A move bans the active node, so Pacemaker has no choice left if the other one is the victim. */

@@ -36,7 +36,23 @@ final class PacemakerNode implements Node {
 
     @Override
     public InetSocketAddress address() {
-        return new InetSocketAddress(NETWORK + number, PORT);
+        return new InetSocketAddress(memberAddress(), PORT);
+    }
+
+    @Override
+    public String memberAddress() {
+        return NETWORK + number;
+    }
+
+    @Override
+    public Path hostsFile() {
+        return lab.directory().resolve(this + "/hosts");
+    }
+
+    /** The agent's default. The lab's corosync does not use the key. */
+    @Override
+    public Path secretFile() throws IOException {
+        return inRoot("/etc/corosync/authkey");
     }
 
     @Override
@@ -96,6 +112,11 @@ final class PacemakerNode implements Node {
         isHeldDown = true;
         lab.run("standby", toString());
         Waiting.until(STOP_LIMIT, () -> !hasProcess(), () -> "the server of " + this + " stops");
+    }
+
+    @Override
+    public void shutDown() throws IOException {
+        takeDown();
     }
 
     /** Has Pacemaker stop the server and start it again. */

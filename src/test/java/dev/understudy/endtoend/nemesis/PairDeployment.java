@@ -86,7 +86,7 @@ class PairDeployment extends HostedDeployment {
     @Override
     public List<Action> actions() {
         return Stream.concat(Stream.of(Action.NONE, Action.SWITCHOVER, Action.COMPACT, Action.CONVERT),
-                Stream.of(Action.values()).filter(action -> action.isProcedure)).toList();
+                Stream.of(Action.values()).filter(action -> action.isProcedure && !action.isMaintenance())).toList();
     }
 
     /** An interrupted switchover can leave two backups, and only an operator would promote one. */

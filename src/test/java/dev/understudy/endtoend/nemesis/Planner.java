@@ -76,6 +76,10 @@ final class Planner {
         // Each step has a generator of its own, so that a different outcome of one step changes the later ones as little as possible.
         Random random = new Random(seeds.nextLong());
         Action action = drawAction(before, random);
+        if (action.isMaintenance()) {
+            Fault fault = action.hasStepToSkip() && options.faults().contains(Fault.SKIP) && random.nextBoolean() ? Fault.SKIP : Fault.NONE;
+            return new Step(action, List.of(new Injection(fault, pick(targets(action, Fault.KILL), random), 0, 0)));
+        }
         List<Injection> injections = new ArrayList<>(List.of(drawFault(action, _ -> true, random)));
         while (injections.size() < options.faultsPerStep() && injections.getLast().fault() != Fault.NONE && !injections.getLast().fault().isDiskFault()) {
             Injection last = injections.getLast();
@@ -97,16 +101,20 @@ final class Planner {
         } else if (options.mixesBuilds() && suitable.containsAll(EXCHANGES) && !mayShrink() && random.nextBoolean()) {
             return pick(EXCHANGES, random);
         }
-        List<Action> weighted = suitable.stream().filter(options.actions()::contains)
+        List<Action> weighted = suitable.stream().filter(action -> options.actions().contains(action) && !action.isMaintenance())
                 .filter(action -> !(options.mixesBuilds() ? RECENTLY_FIXED : EXCHANGES).contains(action))
                 .filter(action -> !mayShrink() || !(action.removesVoter() || action.isProcedure))
                 .flatMap(action -> Collections.nCopies(action.isProcedure ? 1 : OVERLAP_WEIGHT, action).stream()).toList();
+        List<Action> maintenance = suitable.stream().filter(action -> options.actions().contains(action) && action.isMaintenance()).toList();
+        if (options.hasMaintenance() && !maintenance.isEmpty() && !mayShrink() && (weighted.isEmpty() || random.nextInt(100) < options.maintenancePercent())) {
+            return pick(maintenance, random);
+        }
         return weighted.isEmpty() ? Action.NONE : pick(weighted, random);
     }
 
     private Injection drawFault(Action action, Predicate<Fault> isWanted, Random random) {
         List<Fault> possible = options.faults().stream().filter(fault -> !action.isProcedure && isWanted.test(fault) && !targets(action, fault).isEmpty())
-                .toList();
+                .filter(fault -> fault != Fault.SKIP).toList();
         if (possible.isEmpty()) {
             return Injection.of(Fault.NONE, Target.ANY, random);
         }

@@ -1,7 +1,6 @@
 package dev.understudy.endtoend.nemesis;
 
 import dev.understudy.support.pair.Client;
-import dev.understudy.support.pair.Trouble;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -115,16 +114,15 @@ final class Procedures {
     }
 
     private void await(Situation situation) {
-        if (Recovery.await(deployment, deployment.setup, situation, options.deadline()).isEmpty()) {
-            throw new Trouble("the procedure did not reach the situation " + Words.of(situation));
-        }
+        Recovery.require(deployment, deployment.setup, situation);
     }
 
-    private static void start(HostedNode... nodes) throws IOException {
-        for (HostedNode node : nodes) {
+    /** Revives the nodes, and waits until they answer. */
+    static void start(Node... nodes) throws IOException {
+        for (Node node : nodes) {
             node.revive();
         }
-        for (HostedNode node : nodes) {
+        for (Node node : nodes) {
             Recovery.poll("the start of " + node, () -> !node.control(Node.STATUS_LIMIT, "version").isEmpty());
         }
     }
@@ -219,7 +217,7 @@ final class Procedures {
         History history = deployment.setup.history();
         HostedNode other = deployment.partner(promoted);
         workload.close();
-        promoted.understudy("promote", "--force");
+        deployment.forcePromotion(promoted);
         try (Client client = promoted.connect()) {
             history.add(new Event.RolledBack(Queries.read(client, Deployment.COMMAND_LIMIT)));
         }

@@ -1,6 +1,8 @@
 package dev.understudy.endtoend.nemesis;
 
+import dev.understudy.serve.readiness.ReadinessWatch;
 import dev.understudy.support.pair.Client;
+import dev.understudy.support.pair.Trouble;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,6 +64,13 @@ final class Recovery {
         return elapsedMs;
     }
 
+    /** Waits in the middle of a procedure, which cannot continue after a violation. */
+    static void require(Deployment deployment, Deployment.Setup setup, Situation situation) {
+        if (await(deployment, setup, situation, setup.options().deadline()).isEmpty()) {
+            throw new Trouble("the procedure did not reach the situation " + Words.of(situation));
+        }
+    }
+
     /** Reports a violation if an attempt that starts after the limit still finds problems. */
     private static OptionalLong retry(Deployment.Setup setup, Duration limit, Check check, String expected, Supplier<List<String>> attempt) {
         for (long startMs = setup.history().nowMs();; Waiting.pause(POLL_INTERVAL_MS)) {
@@ -69,11 +78,16 @@ final class Recovery {
             List<String> problems = attempt.get();
             if (problems.isEmpty()) {
                 return OptionalLong.of(elapsedMs);
-            } else if (elapsedMs > limit.toMillis()) {
+            } else if (elapsedMs > limit.toMillis() + graceMs(problems)) {
                 setup.violations().accept(new Violation(check, "not " + expected + " after " + elapsedMs + " ms:\n" + String.join("\n", problems)));
                 return OptionalLong.empty();
             }
         }
+    }
+
+    /** A deployment that serves again is degraded until its readiness probes have passed. */
+    private static long graceMs(List<String> problems) {
+        return problems.stream().allMatch(problem -> problem.matches("(?s)\\S+ is degraded\n.*")) ? ReadinessWatch.INTERVAL_MS : 0;
     }
 
     private List<String> confirmedProblems() {

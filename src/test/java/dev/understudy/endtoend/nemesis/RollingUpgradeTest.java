@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades from an earlier release under writes, one server at a time. {@code make test-upgrade} adds faults and older releases. Needs root. */
-@Tag("long")
+@Tag("alone")
 class RollingUpgradeTest {
     private static final Path RELEASE = Path.of("target/release-c25a4d6");
 

@@ -114,7 +114,9 @@ final class Round {
         if (action.before == Situation.WHOLE) {
             deployment.prepareStep();
         }
-        if (action.isProcedure) {
+        if (action.isMaintenance()) {
+            new Maintenance(deployment, setup, workload, totals, step, stepRandom).perform();
+        } else if (action.isProcedure) {
             new Procedures((HostedDeployment) deployment, workload, stepRandom).perform(action);
         } else {
             StepRunner runner = new StepRunner(deployment, setup, step, stepRandom);

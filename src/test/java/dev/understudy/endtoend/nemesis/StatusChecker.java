@@ -12,7 +12,7 @@ import java.util.Random;
 final class StatusChecker {
     /** A write may wait until the active server has given up a lost backup. */
     private static final Duration WRITE_LIMIT = Duration.ofSeconds(5);
-    private static final Map<String, Integer> EXIT_STATUSES = Map.of(Node.OK, 0, "degraded", 3, "failed", 4);
+    private static final Map<String, Integer> EXIT_STATUSES = Map.of(Node.OK, 0, Node.DEGRADED, 3, "failed", 4);
     private static final String ACTIVE = "active";
 
     private final HostedDeployment deployment;
@@ -22,18 +22,24 @@ final class StatusChecker {
 
     private record Report(String role, String health) {
         static Report of(Node node) throws IOException {
-            for (JsonNode status : Json.parse(node.control(Node.STATUS_LIMIT, "understudy/status", "--json")).path("databases")) {
-                if (status.path("database").asText().equals(Queries.DATABASE)) {
-                    return new Report(status.path("role").asText(), status.path("health").asText());
-                }
-            }
-            throw new IOException(node + " does not report the database");
+            JsonNode status = statusOf(node);
+            return new Report(status.path("role").asText(), status.path("health").asText());
         }
     }
 
     StatusChecker(HostedDeployment deployment, Situation left) {
         this.deployment = deployment;
         situation = deployment.outcome(left);
+    }
+
+    /** The workload's database in the output of "status --json". */
+    static JsonNode statusOf(Node node) throws IOException {
+        for (JsonNode status : Json.parse(node.control(Node.STATUS_LIMIT, "understudy/status", "--json")).path("databases")) {
+            if (status.path("database").asText().equals(Queries.DATABASE)) {
+                return status;
+            }
+        }
+        throw new IOException(node + " does not report the database");
     }
 
     static boolean isActive(Node node) {
@@ -104,7 +110,7 @@ final class StatusChecker {
             require(node.passesProbe("/health") != report.health.equals("failed"), "/health disagrees" + context);
             require((situation == Situation.UNCERTAIN && current.isEmpty()) || node.passesProbe("/readyz") == current.contains(node),
                     "/readyz disagrees" + context);
-            int status = node.exitStatusOfCheck();
+            int status = node.exitStatusOf("status", "--check");
             require(status == EXIT_STATUSES.getOrDefault(report.health, -1) || !Report.of(node).equals(report), "status --check ends with " + status + context);
         }
     }

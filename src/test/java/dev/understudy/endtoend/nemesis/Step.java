@@ -12,7 +12,10 @@ import java.util.stream.Stream;
  */
 record Step(Action action, List<Injection> injections) {
     Step {
-        if (action.isProcedure && injections.stream().anyMatch(injection -> injection.fault() != Fault.NONE)) {
+        if (!action.hasStepToSkip() && injections.stream().anyMatch(injection -> injection.fault() == Fault.SKIP)) {
+            throw new IllegalArgumentException(Words.of(action) + " has no step to skip");
+        }
+        if (action.isProcedure && injections.stream().anyMatch(injection -> injection.fault() != Fault.NONE && injection.fault() != Fault.SKIP)) {
             throw new IllegalArgumentException(Words.of(action) + " cannot overlap a fault");
         }
         if (injections.size() > 1 && injections.stream().anyMatch(injection -> injection.fault().isDiskFault())) {
@@ -31,8 +34,15 @@ record Step(Action action, List<Injection> injections) {
         return injections.stream().anyMatch(injection -> injection.fault() != Fault.NONE);
     }
 
+    boolean skips() {
+        return injections.getFirst().fault() == Fault.SKIP;
+    }
+
     @Override
     public String toString() {
+        if (action.isMaintenance()) {
+            return Words.of(action) + ":" + Words.of(injections.getFirst().fault()) + ":" + Words.of(injections.getFirst().target());
+        }
         return Words.of(action) + (action.isProcedure ? "" : injections.stream().map(Injection::toString).collect(Collectors.joining("+", ":", "")));
     }
 }

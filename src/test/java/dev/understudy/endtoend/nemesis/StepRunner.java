@@ -9,7 +9,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** Overlaps the action and the faults of one step, and checks the properties that must hold while a fault lasts. */
@@ -50,9 +49,9 @@ final class StepRunner {
     void run(Workload workload) throws IOException {
         Injection first = step.injections().getFirst();
         boolean canSpareVictim = first.target() != Target.ALL && deployment.canSpareOne(step.action());
-        Deployment.Operation operation = deployment.prepare(step.action(), awaitLeader(), workload, random);
-        Node leader = awaitLeader();
-        List<List<Node>> victims = step.injections().stream().map(injection -> victims(injection.target(), leader)).toList();
+        Deployment.Operation operation = deployment.prepare(step.action(), deployment.awaitLeader(setup.options().deadline()), workload, random);
+        Node leader = deployment.awaitLeader(setup.options().deadline());
+        List<List<Node>> victims = step.injections().stream().map(injection -> deployment.victims(injection.target(), leader, random)).toList();
         Node subject = Planner.pick(first.fault().isDiskFault() || random.nextBoolean() ? victims.getFirst() : deployment.nodes(), random);
         int actionMs = step.injections().stream().mapToInt(injection -> -injection.offsetMs()).reduce(Workload.BURST_LEAD_MS, Math::max);
         CompletableFuture<Void> action = after(actionMs - Workload.BURST_LEAD_MS, () -> perform(operation, subject, workload));
@@ -99,27 +98,6 @@ final class StepRunner {
                 fault.heal(victim);
             }
         }
-    }
-
-    private Node awaitLeader() {
-        AtomicReference<Node> leader = new AtomicReference<>();
-        Waiting.until(setup.options().deadline(), () -> leader.updateAndGet(_ -> deployment.leader().orElse(null)) != null,
-                () -> "a leader at the start of a step");
-        return leader.get();
-    }
-
-    private List<Node> victims(Target target, Node leader) {
-        List<Node> candidates = switch (target) {
-            case LEADER -> List.of(leader);
-            // A server that is about to join has no files to damage.
-            case FOLLOWER -> deployment.servers().stream().filter(node -> node != leader && node.health().equals(Node.OK)).toList();
-            case WITNESS -> deployment.nodes().stream().filter(node -> !deployment.servers().contains(node)).toList();
-            case ANY, ALL -> deployment.nodes();
-        };
-        if (candidates.isEmpty() && target == Target.WITNESS) {
-            throw new IllegalArgumentException("this deployment has no witness");
-        }
-        return target == Target.ALL ? candidates : List.of(candidates.isEmpty() ? leader : Planner.pick(candidates, random));
     }
 
     private void perform(Deployment.Operation operation, Node subject, Workload workload) {

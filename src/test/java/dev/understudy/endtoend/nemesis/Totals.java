@@ -9,6 +9,7 @@ import java.util.TreeMap;
 final class Totals {
     private final Map<Deployment.Kind, Long> longestHungDiskPausesMs = new TreeMap<>();
     private final Map<String, Long> operations = new TreeMap<>();
+    private final Map<String, Long> readinessOutcomes = new TreeMap<>();
     private int rounds;
     private int steps;
     private long longestRecoveryMs;
@@ -20,6 +21,10 @@ final class Totals {
 
     void addHungDiskPause(Deployment.Kind kind, long pauseMs) {
         longestHungDiskPausesMs.merge(kind, pauseMs, Math::max);
+    }
+
+    void addReadiness(String circumstance, String outcome) {
+        readinessOutcomes.merge("readiness " + circumstance + ", " + outcome, 1L, Long::sum);
     }
 
     void addRound(List<History.Entry> history) {
@@ -43,6 +48,7 @@ final class Totals {
     public String toString() {
         List<String> lines = new ArrayList<>(List.of("rounds: " + rounds, "steps: " + steps));
         operations.forEach((kind, count) -> lines.add(kind + ": " + count));
+        readinessOutcomes.forEach((outcome, count) -> lines.add(outcome + ": " + count));
         lines.add("longest recovery: " + longestRecoveryMs + " ms");
         longestHungDiskPausesMs.forEach((kind, pauseMs) ->
                 lines.add("longest write pause with the leader's disk hung, " + Words.of(kind) + ": " + pauseMs + " ms"));

@@ -2,10 +2,17 @@ package dev.understudy.endtoend.nemesis;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A pair that fails over by vote, with a witness. */
 final class WitnessDeployment extends HostedDeployment {
+    /** The value of --group in each node's configuration. A node without an entry gets the current voters at its next start. */
+    private final Map<HostedNode, String> groups = new ConcurrentHashMap<>();
+    private int witnesses = 1;
+
     WitnessDeployment(Setup setup) throws IOException {
         super(setup);
     }
@@ -22,10 +29,41 @@ final class WitnessDeployment extends HostedDeployment {
 
     @Override
     ProcessHandle launch(HostedNode node) throws IOException {
-        String group = hosts.stream().map(voter -> voter + "=" + voter.groupAddress()).collect(Collectors.joining(","));
-        List<String> options = List.of("--server-name=" + node, "--group=" + group, "--group-secret=" + secretFile());
+        String group = groups.computeIfAbsent(node, _ -> hosts.stream().map(voter -> voter + "=" + voter.groupAddress()).collect(Collectors.joining(",")));
+        List<String> options = List.of("--server-name=" + node, "--group=" + group, "--group-secret=" + node.secretFile());
         return node.spawn((members.contains(node) ? node.server().with("--failover=vote", "--sync-from=group", "--pair-model=clustered")
                 : node.daemon("witness").with(node.host().disk().resolve("vote").toString())).with(options));
+    }
+
+    @Override
+    boolean hasMaintenance() {
+        return setup.options().hasMaintenance();
+    }
+
+    HostedNode witness() {
+        return hosts.getLast();
+    }
+
+    /** Removes the witness's host for good, and returns a host with a new name and address. The caller starts it. */
+    HostedNode exchangeWitnessHost() throws IOException {
+        witness().kill();
+        hosts.removeLast().host().close();
+        return addHost("w" + ++witnesses);
+    }
+
+    /** Takes effect at the node's next start. */
+    void updateGroup(HostedNode node) {
+        groups.remove(node);
+    }
+
+    /** Kills a node, and sets it up again on an empty disk. The caller revives it. */
+    void loseDisk(HostedNode node) throws IOException {
+        node.kill();
+        if (members.contains(node)) {
+            node.createDatabase(schemaFile(0));
+        } else {
+            node.wipe();
+        }
     }
 
     @Override
@@ -35,7 +73,8 @@ final class WitnessDeployment extends HostedDeployment {
 
     @Override
     public List<Action> actions() {
-        return List.of(Action.BEGIN, Action.NONE, Action.SWITCHOVER, Action.TRY_PROMOTE, Action.COMPACT, Action.CONVERT, Action.RESTART);
+        return Stream.concat(Stream.of(Action.BEGIN, Action.NONE, Action.SWITCHOVER, Action.TRY_PROMOTE, Action.COMPACT, Action.CONVERT, Action.RESTART),
+                Stream.of(Action.values()).filter(Action::isMaintenance)).toList();
     }
 
     @Override

@@ -55,13 +55,17 @@ final class Workload implements AutoCloseable {
 
     /** Initializes the database and starts the clients. */
     void start(Random random) {
+        initialize(deployment);
+        startWriters(random);
+        startReaders(random);
+    }
+
+    static void initialize(Deployment deployment) {
         Recovery.poll("the first write", () -> {
             try (Client client = deployment.leader().orElseThrow(() -> new IOException("no leader")).connect()) {
                 return Queries.initialize(client, LOCKER_PATIENCE);
             }
         });
-        startWriters(random);
-        startReaders(random);
     }
 
     /** Also restarts the writers after {@link #close}. */

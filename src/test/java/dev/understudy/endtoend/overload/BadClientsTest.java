@@ -61,7 +61,7 @@ class BadClientsTest {
     static void measureLiveData(@TempDir Path shared) throws IOException {
         contents = Flows.create(shared, FLOWS, BadClient.ADDRESSES);
         try (ServerProcess server = ServerProcess.plan(ServerKind.OURS, shared).database(Files.copy(contents, shared.resolve("measured.db")))
-                .option("--no-warm-up").jvmOptions("-Xmx128m -XX:+StartAttachListener").start()) {
+                .jvmOptions("-Xmx128m -XX:+StartAttachListener").start()) {
             String histogram = Program.of(System.getProperty("java.home") + "/bin/jcmd", Long.toString(server.pid()), "GC.class_histogram").output().strip();
             liveMib = Math.ceilDiv(Integer.parseInt(histogram.substring(histogram.lastIndexOf(' ') + 1)), 1 << 20);
         }

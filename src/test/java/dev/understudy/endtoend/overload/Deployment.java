@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -77,6 +78,9 @@ final class Deployment implements AfterEachCallback {
                 Collections.rotate(servers, 1);
                 return serverRow(leader()).path("leader").asBoolean();
             }, () -> "no server leads");
+            // A server reports the epoch a moment after it serves clients in it.
+            Waiting.until(LIMIT, () -> statuses().map(status -> status.required("epoch")).distinct().count() == 1
+                    && statuses().anyMatch(status -> status.required("role").asText().matches("active|leader")), () -> roles().toString());
         }
     }
 
@@ -86,7 +90,7 @@ final class Deployment implements AfterEachCallback {
 
     private void add(String name, String... arguments) {
         Endpoint port = new Endpoint.Tcp(Ports.free());
-        servers.add(ServerProcess.plan(ServerKind.OURS, directory).name(name).listen(port).options(List.of(arguments)).option("--no-warm-up")
+        servers.add(ServerProcess.plan(ServerKind.OURS, directory).name(name).listen(port).options(List.of(arguments))
                 .jvmOptions("-Xms32m -Xmx" + heapMib + "m").start());
         ports.put(servers.getLast(), port);
     }
@@ -111,7 +115,7 @@ final class Deployment implements AfterEachCallback {
                     : List.of("join-cluster", file, "db", "tcp:127.0.0.1:" + Ports.free(), first)).output();
             if (servers.isEmpty()) {
                 // The first start converts the file, which takes several times its size.
-                ServerProcess.plan(ServerKind.OURS, directory).name("first").database(Path.of(file)).option("--no-warm-up").start().close();
+                ServerProcess.plan(ServerKind.OURS, directory).name("first").database(Path.of(file)).start().close();
             }
             add(name, file);
         }
@@ -153,9 +157,12 @@ final class Deployment implements AfterEachCallback {
 
     /** Each server's role with its epoch or term, which any failover or election changes. A relay has none. */
     List<String> roles() {
+        return statuses().map(status -> status.required("role").asText() + " in " + status.required("epoch")).toList();
+    }
+
+    private Stream<JsonNode> statuses() {
         return servers.stream().map(server -> Json.parse(Servers.control(server, "understudy/status", "--json")).required("databases"))
-                .flatMap(JsonNode::valueStream)
-                .map(status -> status.required("role").asText() + " in " + status.required("epoch")).toList();
+                .flatMap(JsonNode::valueStream);
     }
 
     void assertAlive() {

@@ -239,7 +239,7 @@ class OverloadCasesTest {
     @Test
     void oversizedRequest() throws IOException {
         ServerProcess server = start(FLOWS);
-        for (int percentOfHeap : new int[] {6, 12, 18, 21, 23, 24, 25, 26, 50, 110}) {
+        for (int percentOfHeap : new int[] {8, 12, 18, 21, 23, 24, 25, 26, 50, 110}) {
             try (RawClient client = deployment.connectRaw(server)) {
                 client.beginTransaction(((long) HEAP_MIB << 20) * percentOfHeap / 100);
                 client.write("]}");

@@ -70,6 +70,7 @@ class ResourceAgentTest {
 
     @Test
     void goodParametersAreAccepted() throws IOException, InterruptedException {
+        variables.put("OCF_CHECK_LEVEL", "10");
         assertEquals(new Outcome(0, ""), run("validate-all"));
         parameters.put("address", "192.0.2.10/24");
         parameters.put("commit_policy", "sync-strict:2");
@@ -106,9 +107,19 @@ class ResourceAgentTest {
     })
     void eachBadParameterHasAMessageOfItsOwn(String name, String value, String message) throws IOException, InterruptedException {
         parameters.put(name, value);
+        variables.put("OCF_CHECK_LEVEL", "10");
         Outcome outcome = run("validate-all");
         assertTrue(outcome.output().contains(message), outcome::toString);
         assertTrue(outcome.status() >= 2 && outcome.status() <= BAD_CONFIGURATION, outcome::toString);
+    }
+
+    @Test
+    void aFaultOfOneNodeDoesNotStopTheResourceElsewhere() throws IOException, InterruptedException {
+        parameters.put("databases", directory.toString());
+        assertEquals(new Outcome(0, ""), run("validate-all"));
+        assertEquals(2, run("start").status());
+        variables.put("OCF_CHECK_LEVEL", "20");
+        assertEquals(2, run("validate-all").status());
     }
 
     /** On this machine, without Pacemaker, which is told in vain. */
@@ -177,6 +188,29 @@ class ResourceAgentTest {
             assertEquals("n1=1000 n2=none", scores("active n1 n1"), "nobody else has everything");
         } finally {
             server.descendants().forEach(ProcessHandle::destroy);
+            server.destroy();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sync, true, n1, false", "sync, false, n1, true", "sync, true, n2, true", "async, true, n1, true"})
+    void aBackupPublishesDuringAFailoverOnlyIfItsScoreIsWrong(String policy, boolean hasScore, String candidate, boolean publishes)
+            throws IOException, InterruptedException {
+        Path published = directory.resolve("published");
+        program("crm_attribute", "case $* in *--query*) " + hasScore + " ;; *) touch " + published + " ;; esac");
+        parameters.putAll(Map.of("commit_policy", policy, "CRM_meta_notify_type", "post"));
+        Path state = Files.createDirectories(directory.resolve("understudy-server"));
+        Process server = new ProcessBuilder("sh", "-c", "read -r _", state + "/").start();
+        try {
+            Files.writeString(state.resolve("pid"), server.pid() + "\n");
+            program("ovs-appctl", "echo backup n2");
+            run("notify");
+            program("ovs-appctl", "echo backup - " + candidate);
+            run("notify");
+            assertEquals(publishes, Files.exists(published));
+            run("notify");
+            assertTrue(Files.exists(published));
+        } finally {
             server.destroy();
         }
     }

@@ -28,7 +28,8 @@ final class Machine implements AutoCloseable {
     /** Boots one; the directory is there as /packages, and the environment is for own-machine. */
     Machine(String name, Path packages, Map<String, String> environment) throws IOException {
         Path up = packages.resolve(name + ".up");
-        Path script = Files.writeString(packages.resolve(name + ".script"), "touch /packages/" + up.getFileName() + "\nwhile sleep 1; do :; done\n");
+        Path script = Files.writeString(packages.resolve(name + ".script"),
+                "{ set +x; } 2> /dev/null\ntouch /packages/" + up.getFileName() + "\nwhile sleep 1; do :; done\n");
         ProcessBuilder builder = new ProcessBuilder("src/test/bin/own-machine", script.toString(), packages.toString()).inheritIO();
         builder.environment().putAll(environment);
         builder.environment().put("NAME", name);
@@ -39,7 +40,7 @@ final class Machine implements AutoCloseable {
         // The shell that runs own-machine, unshare, and then process 1.
         init = machine.children().flatMap(ProcessHandle::children).findFirst().orElseThrow().pid();
         terminal = new ProcessBuilder("nsenter", "--target", Long.toString(init), "--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup", "--root",
-                "env", "-i", "--chdir=/packages", "HOME=/root", "JAVA_HOME=" + System.getProperty("java.home"), "LC_ALL=C.UTF-8", "UNDERSTUDY_TRAIN=no",
+                "env", "-i", "--chdir=/packages", "HOME=/root", "JAVA_HOME=" + System.getProperty("java.home"), "LC_ALL=C.UTF-8",
                 "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "bash")
                 .redirectError(ProcessBuilder.Redirect.INHERIT).start();
         keyboard = terminal.outputWriter(StandardCharsets.UTF_8);
@@ -61,6 +62,22 @@ final class Machine implements AutoCloseable {
         } finally {
             limit.cancel(false);
         }
+    }
+
+    /** Types a command that must succeed, and returns its output. */
+    String run(String command) throws IOException {
+        Answer answer = type(command);
+        if (answer.status() != 0) {
+            throw new IOException("%s%nprints, with status %d:%n%s".formatted(command, answer.status(), answer.said()));
+        }
+        return answer.said().strip();
+    }
+
+    /** Has systemd stop every service and exit. */
+    void shutDown() throws IOException {
+        keyboard.write("exec systemctl exit\n");
+        keyboard.flush();
+        machine.onExit().orTimeout(COMMAND_LIMIT_SECONDS, TimeUnit.SECONDS).join();
     }
 
     private String read() throws IOException {

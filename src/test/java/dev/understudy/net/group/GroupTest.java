@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.net.tls.TlsContext;
+import dev.understudy.net.tls.TlsEngines;
 import dev.understudy.net.tls.TlsSettings;
 import dev.understudy.support.Certificates;
 import dev.understudy.support.pair.Ports;
@@ -191,6 +192,12 @@ class GroupTest {
     }
 
     @Test
+    void aMemberWaitsForAnAddressThatIsNotUp() throws Exception {
+        Group a = open(Lab.at(directory, "a=198.51.100.1:7800"), "a");
+        assertEquals("cannot listen on a=198.51.100.1:7800: Cannot assign requested address", a.obstacle());
+    }
+
+    @Test
     void certificatesAreCheckedBesidesTheSecret() throws Exception {
         Certificates certificates = Certificates.make(directory);
         Path others = Files.createDirectory(directory.resolve("others"));
@@ -209,9 +216,9 @@ class GroupTest {
         assertEquals(Presence.UNSEEN, c.member("a").presence());
     }
 
-    private static Supplier<TlsContext> tls(Certificates certificates, String name) throws Exception {
-        TlsContext context = TlsContext.load(TlsSettings.of(certificates.key(name), certificates.certificate(name),
-                new TlsSettings.TrustFile(certificates.authority())));
+    private static Supplier<TlsEngines> tls(Certificates certificates, String name) throws Exception {
+        TlsEngines context = TlsContext.load(TlsSettings.of(certificates.key(name), certificates.certificate(name),
+                new TlsSettings.TrustFile(certificates.authority()))).engines();
         return () -> context;
     }
 

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.understudy.base.vlog.Vlog;
 import dev.understudy.net.tls.TlsContext;
+import dev.understudy.net.tls.TlsEngines;
 import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -53,10 +55,11 @@ final class Lab {
     /** A new run of a member that answers whoever asks it, and takes no part in JGroups. */
     AutoCloseable answerOnly(String name) throws GroupException, IOException {
         Incarnation run = Incarnation.of(name, new SecureRandom());
-        TlsContext tls = TlsContext.unnamed();
+        TlsEngines tls = TlsContext.unnamed();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        GroupPort port = new GroupPort(new HostAddresses().of(address(name)), new Handshake(Secret.read(secret), () -> tls),
-                (greeting, from) -> new GreetingAnswer(name, run, false, greeting.purpose() == Greeting.Purpose.CHANNEL ? "not yet" : ""), timer,
+        Secret known = new Secret(() -> List.of(SECRET.strip().getBytes(StandardCharsets.UTF_8)));
+        GroupPort port = new GroupPort(address(name).lastKnown(), new Handshake(known, () -> tls),
+                (greeting, from) -> new GreetingAnswer(name, run, false, greeting.purpose() == Greeting.Purpose.CHANNEL ? "not yet" : "", ""), timer,
                 new RepeatedWarnings());
         port.open(null);
         return () -> {

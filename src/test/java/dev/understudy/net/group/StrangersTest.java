@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.net.tls.TlsContext;
+import dev.understudy.net.tls.TlsEngines;
 import dev.understudy.support.Seed;
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -24,6 +26,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLSocket;
@@ -90,7 +93,7 @@ class StrangersTest {
         Path other = Files.writeString(directory.resolve("other"), "some other secret, long enough");
         Group c = Group.open(GroupSettings.of("c", lab.list, other), null, () -> Lab.publication("c", 9, "c", 9));
         open.add(c);
-        lab.awaitRefusal("a", "");
+        lab.awaitRefusal("a", "does not accept this server's secret");
         lab.awaitRefusal("b", "");
         assertUndisturbed();
         assertEquals(Presence.UNSEEN, c.member("a").presence());
@@ -162,34 +165,47 @@ class StrangersTest {
 
     @Test
     void aProofIsGoodForOneSessionOnly() throws Exception {
-        Secret secret = new Secret(Lab.SECRET.strip().getBytes(StandardCharsets.UTF_8));
+        Secret secret = new Secret(() -> List.of(Lab.SECRET.strip().getBytes(StandardCharsets.UTF_8)));
         Greeting greeting = new Greeting(Greeting.Purpose.CHANNEL, "c", Incarnation.of("c", new SecureRandom()), lab.list, "");
         byte[] text = greeting.encode();
         byte[] stolen = secret.proof("understudy group greeting", new byte[32], text);
-        assertEquals(-1, knock(text, stolen), "a proof of another session");
-        assertEquals(-1, knock(text, new byte[32]), "no proof");
+        assertEquals(0, knock(text, stolen), "a proof of another session");
+        assertEquals(0, knock(text, new byte[32]), "no proof");
         assertUndisturbed();
     }
 
-    /** Sends a greeting over TLS; returns the first byte of the answer, -1 if there is none. */
+    @Test
+    void aClosedConnectionIsNotTakenForAWrongSecret() throws Exception {
+        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Thread.ofPlatform().daemon().start(new FutureTask<>(() -> {
+                try (Socket socket = TlsContext.unnamed().handshake(port.accept(), null)) {
+                    return socket.getInputStream().read(new byte[Greeting.LIMIT_BYTES]);
+                }
+            }));
+            assertEquals("closed the connection without an answer",
+                    assertThrows(IOException.class, () -> a.inquire(new MemberAddress("c", "127.0.0.1", port.getLocalPort()))).getMessage());
+        }
+    }
+
+    /** Sends a greeting over TLS; returns the length of the answer, which is 0 for a refusal. */
     private int knock(byte[] text, byte[] proof) throws Exception {
         try (Socket socket = new Socket()) {
             socket.connect(door());
-            SSLSocket secured = TlsContext.unnamed().socket(socket, "127.0.0.1");
+            SSLSocket secured = TlsContext.unnamed().handshake(socket, "127.0.0.1");
             DataOutputStream out = new DataOutputStream(secured.getOutputStream());
             out.writeShort(text.length);
             out.write(text);
             out.write(proof);
             out.flush();
-            return secured.getInputStream().read();
+            return new DataInputStream(secured.getInputStream()).readUnsignedShort();
         }
     }
 
     /** Somebody between two members, who holds a TLS session with each and passes on what he hears. */
     @Test
     void whoStandsBetweenTwoMembersIsNoticed() throws Exception {
-        Secret secret = new Secret("0123456789abcdef".getBytes(StandardCharsets.UTF_8));
-        TlsContext context = TlsContext.unnamed();
+        Secret secret = new Secret(() -> List.of("0123456789abcdef".getBytes(StandardCharsets.UTF_8)));
+        TlsEngines context = TlsContext.unnamed();
         Handshake handshake = new Handshake(secret, () -> context);
         AtomicBoolean answered = new AtomicBoolean();
         try (ServerSocket real = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
@@ -198,7 +214,7 @@ class StrangersTest {
                 try (Socket socket = real.accept()) {
                     handshake.accept(socket, greeting -> {
                         answered.set(true);
-                        return new GreetingAnswer("b", Incarnation.NONE, false, "");
+                        return new GreetingAnswer("b", Incarnation.NONE, false, "", "");
                     });
                 } catch (IOException expected) {
                     assertTrue(expected instanceof Handshake.StrangerException, expected.toString());
@@ -206,8 +222,8 @@ class StrangersTest {
             });
             Thread.ofVirtual().start(() -> {
                 try (Socket in = between.accept(); Socket out = new Socket(real.getInetAddress(), real.getLocalPort())) {
-                    SSLSocket hears = context.socket(in, null);
-                    SSLSocket says = context.socket(out, "127.0.0.1");
+                    SSLSocket hears = context.handshake(in, null);
+                    SSLSocket says = context.handshake(out, "127.0.0.1");
                     byte[] heard = new byte[1_000];
                     int count = hears.getInputStream().read(heard);
                     says.getOutputStream().write(heard, 0, count);

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Calls to a port, by members of this version and of the first. */
 @Timeout(120)
 class CallerTest {
-    private static final Credentials SECRET = SecretKeys.of("known to the members".getBytes(StandardCharsets.UTF_8), "members");
+    private static final Credentials SECRET = SecretKeys.of(() -> List.of("known to the members".getBytes(StandardCharsets.UTF_8)), "members");
     private static final byte[] WORD = {1, 2, 3};
 
     @TempDir
@@ -89,7 +89,7 @@ class CallerTest {
     @Test
     void gRpcIsNoWayAroundTheSecret() throws IOException {
         GrpcCaller plain = new GrpcCaller(tcp, directory, null);
-        Credentials guess = new Credentials(SecretKeys.of(WORD, "members").key(), SECRET.trust());
+        Credentials guess = Credentials.ofSecret(SecretKeys.of(() -> List.of(WORD), "members").key(), SECRET.trust());
         GrpcCaller guessing = new GrpcCaller(tcp, directory, guess);
         try (Port _ = open(tcp, SECRET); Caller caller = new Caller(tcp, directory, guess)) {
             assertThrows(IOException.class, () -> plain.call(Call.MESSAGE, WORD));

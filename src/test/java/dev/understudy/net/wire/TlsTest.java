@@ -206,7 +206,7 @@ class TlsTest {
     @Test
     void weBootstrapFromAServerThatSendsItsAuthority() throws Exception {
         TlsSettings server = new TlsSettings(files.path("server.key"), files.path("server.pem"), new TrustAnyone(), files.path("ca.pem"),
-                null, null, null, null, null);
+                null, null, null, null, null, null);
         Path boot = directory.resolve("boot.pem");
         IoLoops loops = new IoLoops(1);
         try (loops; Listener listener = listen(server);
@@ -237,7 +237,7 @@ class TlsTest {
     void aServerThatHasNoAuthorityYetRefusesClients() {
         try (Listener listener = listen(files.settings("server", new TrustBootstrap(directory.resolve("boot.pem"))))) {
             assertNotEquals(0, files.client(listener.boundPort(), "client", caOption("ca")).status());
-            wire.awaitLog("SSL_accept: .*::certificate verify failed \\(there is no CA certificate yet to verify it with\\)");
+            wire.awaitLog("SSL_accept: .*::certificate verify failed \\(.*there is no CA certificate yet\\)");
         }
     }
 
@@ -295,7 +295,7 @@ class TlsTest {
     @Test
     void theVersionsAreARange() {
         TlsSettings only12 = new TlsSettings(files.path("server.key"), files.path("server.pem"), new TrustAnyone(), null, "TLSv1.2",
-                "ECDHE-RSA-AES256-GCM-SHA384", null, null, null);
+                "ECDHE-RSA-AES256-GCM-SHA384", null, null, null, null);
         try (Listener listener = listen(only12)) {
             String port = "127.0.0.1:" + listener.boundPort();
             String shown = Processes.run(directory, "openssl", "s_client", "-connect", port).output();
@@ -308,7 +308,7 @@ class TlsTest {
     @Test
     void theSuitesOfTls13AreChosenByName() {
         TlsSettings chacha = new TlsSettings(files.path("server.key"), files.path("server.pem"), new TrustAnyone(), null, "TLSv1.2+", null,
-                "TLS_CHACHA20_POLY1305_SHA256:TLS_NONSENSE", null, null);
+                "TLS_CHACHA20_POLY1305_SHA256:TLS_NONSENSE", null, null, null);
         try (Listener listener = listen(chacha)) {
             String shown = Processes.run(directory, "openssl", "s_client", "-connect", "127.0.0.1:" + listener.boundPort()).output();
             assertTrue(shown.contains("TLSv1.3, Cipher is TLS_CHACHA20_POLY1305_SHA256"), shown);

@@ -35,7 +35,7 @@ class GroupReportsTest {
         HealthFacts.Storage storage = new HealthFacts.Storage(Path.of("/data/T.db"), fileFailure, false, false, true, List.of(), null);
         HealthJudgement judgement = HealthJudgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, FailoverMode.VOTE, Set.of(), null, null, null,
                 storage), HealthFacts.Disk.HEALTHY, List.of(), true,
-                HealthFacts.Audit.CLEAN, HealthFacts.Memory.AMPLE));
+                HealthFacts.Audit.CLEAN, HealthFacts.Memory.AMPLE, List.of()));
         return GroupReports.report(self, status, judgement);
     }
 

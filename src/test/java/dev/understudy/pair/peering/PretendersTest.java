@@ -59,6 +59,11 @@ class PretendersTest {
             public String proof(String challenge, String text) {
                 return secret + challenge + text;
             }
+
+            @Override
+            public boolean accepts(String proof, String challenge, String text) {
+                return proof.equals(proof(challenge, text));
+            }
         };
     }
 
@@ -195,7 +200,7 @@ class PretendersTest {
     private static TlsSettings secured(Certificates certificates, String name) {
         certificates.sign(name);
         return new TlsSettings(certificates.key(name), certificates.certificate(name), new TlsSettings.TrustFile(certificates.authority()), null, null, null,
-                null, null, "a,b,c");
+                null, null, "a,b,c", null);
     }
 
     /** @param mayWrite whether the strangers may write to the database, as every client of most remotes */

@@ -44,7 +44,7 @@ import java.util.function.BooleanSupplier;
 final class Site implements LocalServer, AutoCloseable {
     private static final int PATIENCE_SECONDS = 20;
     static final String DATABASE = "D";
-    private static final Timeouts TIMING = new Timeouts(100, 2_000, 500, 300, 300, 0, 2_000, 10_000);
+    private static final Timeouts TIMING = new Timeouts(100, 2_000, 500, 300, 300, 0, 2_000, 10_000, false);
 
     final String name;
     final MemoryCopy copy;

@@ -322,4 +322,32 @@ class LostCopyTest extends ParticipantStage {
         effects = hear(B, new Message.Contents(EPOCH, log.at(5), "contents"));
         assertTrue(has(Effect.Install.class, effects), "a person has said so");
     }
+
+    @Test
+    void aServerThatLacksANotedPositionIsNotPromotedWithoutForce() {
+        timing = timing.withNotes(true);
+        log.add(1, 9);
+        Register noted = register(4, 2, B, A, B).holding(log.last());
+        log.cut(5);
+        facts = new PersistentFacts(EPOCH, noted.holding(log.last()), Epoch.NONE, new TreeSet<>(), log.last(), Epoch.NONE, 1, false, false);
+        start(new CommitPolicy.Sync(1));
+        assertNotPromoted(noted, "its copy lacks what it once had");
+    }
+
+    @Test
+    void periodicNotesKeepTheVersion() {
+        timing = timing.withNotes(true);
+        lead(new CommitPolicy.Sync(1));
+        Register promoted = server.register();
+        write();
+        take(new Event.Durable(log.last()));
+        nowMs += timing.heldKnownMs();
+        Register note = only(Effect.Propose.class, take(new Event.Tick())).next();
+        assertEquals(promoted.holding(log.last()), note);
+        assertFalse(has(Effect.Propose.class, take(new Event.Tick())));
+        take(new Event.Answered(note, nowMs));
+        assertEquals(note, facts.register());
+        nowMs += timing.heldKnownMs();
+        assertFalse(has(Effect.Propose.class, take(new Event.Tick())));
+    }
 }

@@ -3,7 +3,6 @@ package dev.understudy.pair.register;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.understudy.endtoend.pacemaker.View;
 import dev.understudy.pair.register.RegisterBackend.Answer;
 import dev.understudy.serve.role.Register;
 import dev.understudy.support.Seed;
@@ -68,13 +67,13 @@ class CibRoundTest {
         }
 
         @Override
-        public boolean compareAndSet(Map<String, String> expected, Map<String, String> changes) throws IOException {
+        public boolean compareAndSet(Map<String, String> expected, Map<String, String> changes, boolean raisesAdminEpoch) throws IOException {
             disturb();
             Copy own = copies.get(name);
             if (!expected.entrySet().stream().allMatch(entry -> Objects.equals(entry.getValue(), own.values().get(entry.getKey())))) {
                 return false;
             }
-            Copy changed = new Copy(own.adminEpoch() + 1, viewOf(name).with(changes).values());
+            Copy changed = new Copy(own.adminEpoch() + (raisesAdminEpoch ? 1 : 0), viewOf(name).with(changes).values());
             copies.replaceAll((node, copy) -> reaches(node) ? changed : copy);
             return true;
         }
@@ -118,7 +117,8 @@ class CibRoundTest {
 
     private Register valueOrNull(String node, String question) {
         try {
-            return ask(node, question).get("nb").value();
+            Register value = ask(node, question).get("nb").value();
+            return value == null ? null : value.holding(null);
         } catch (IOException killed) {
             return null;
         }
@@ -143,6 +143,7 @@ class CibRoundTest {
                     if (value.equals(RegisterText.parse(proposal))) {
                         assertTrue(acknowledged.keySet().stream().allMatch(version -> version < value.version()), proposal);
                         acknowledged.put(value.version(), value);
+                        valueOrNull(node, "propose nb " + proposal + held(request));
                     }
                 }
             }
@@ -166,5 +167,21 @@ class CibRoundTest {
         Copy ahead = copies.get("n1");
         copies.replaceAll((_, _) -> ahead);
         assertEquals("1 1 n1 n1", RegisterText.value(valueOrNull("n2", "read nb")));
+    }
+
+    private static String held(int index) {
+        return " %1$s:%2$d:%1$s".formatted("00000000-0000-0000-0000-000000000001", index);
+    }
+
+    @Test
+    void aNoteLeavesAdminEpochAloneAndEndsWithItsVersion() throws IOException {
+        String first = "1 1 n1 n1,n2";
+        answers("propose nb " + first + held(1));
+        assertEquals(first + held(5), answers("propose nb " + first + held(5)));
+        assertEquals(first + held(5), answers("propose nb " + first + held(4)));
+        assertEquals(first + held(5), answers("propose nb 1 1 n2 n2" + held(6)));
+        assertEquals(2, copies.get("n2").adminEpoch());
+        assertEquals(first + held(1), copies.get("n2").values().get("nb"), "what earlier releases read");
+        assertEquals("2 2 n2 n2" + held(3), answers("propose nb 2 2 n2 n2" + held(3)));
     }
 }

@@ -148,4 +148,14 @@ class ProgramRegistersTest {
         }
         assertTrue(answers.isEmpty());
     }
+
+    @Test
+    void aCheckRunsTheProgramAndReportsItsFault() throws Exception {
+        try (ProgramRegisters registers = registers("cat >> asked; if [ -e go ]; then echo 'nb 0'; else echo 'nb - no quorum here'; fi")) {
+            assertEquals("the register cannot be reached: no quorum here", assertThrows(IOException.class, registers::check).getMessage());
+            Files.createFile(directory.resolve("go"));
+            registers.check();
+        }
+        assertEquals(List.of("read nb", "read nb"), Files.readAllLines(directory.resolve("asked")));
+    }
 }

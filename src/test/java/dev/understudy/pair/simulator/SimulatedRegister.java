@@ -1,6 +1,7 @@
 package dev.understudy.pair.simulator;
 
 import dev.understudy.pair.protocol.Event;
+import dev.understudy.pair.protocol.RegisterStore;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
 import java.util.HashSet;
@@ -41,6 +42,8 @@ final class SimulatedRegister {
         visit(server, () -> {
             if (next.version() == value.version() + 1) {
                 judge.registerChanges(value, next);
+                value = next;
+            } else if (RegisterStore.isNote(next, value)) {
                 value = next;
             }
         });

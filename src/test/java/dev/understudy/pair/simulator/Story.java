@@ -27,8 +27,9 @@ final class Story {
     private static final int RECOVERY_LIMIT_MS = 10_000;
     private static final int REST_MS = 5_000;
     private static final int CLIENTS = 3;
+    private static final int NOTES_ONE_IN = 8;
     /** As servers have it, but for what is too rare there for so short a story. */
-    private static final Timeouts TIMING = new Timeouts(250, 2_000, 500, 500, 500, 0, 2_000, 5_000);
+    private static final Timeouts TIMING = new Timeouts(250, 2_000, 500, 500, 500, 0, 2_000, 5_000, false);
     private static final int WRITE_LIMIT_MS = 1_000;
     /** Between two writes of a client. */
     private static final int PAUSE_LIMIT_MS = 60;
@@ -49,6 +50,8 @@ final class Story {
     private final int recordSize;
     private final boolean isManual;
     private final boolean isAsync;
+    /** Whether the register accepts notes, as Pacemaker's does. No server promotes itself there. */
+    private final boolean hasNotes;
     private final boolean isForceUsed;
     /** Whether every server has a connection to every other one, whomever it is told to follow. */
     private final boolean isMeshed;
@@ -83,12 +86,13 @@ final class Story {
         };
         isAsync = policy instanceof CommitPolicy.Async;
         InitialRole beginning = random.nextBoolean() ? InitialRole.REGISTERED : InitialRole.EXTERNAL;
-        Timeouts timing = isManual || random.nextBoolean() ? TIMING : TIMING.withLease(1_500);
+        hasNotes = !isManual && beginning == InitialRole.EXTERNAL && seed % NOTES_ONE_IN == 0;
+        Timeouts timing = (isManual || random.nextBoolean() ? TIMING : TIMING.withLease(1_500)).withNotes(hasNotes);
         judge = new Judge(policy, isManual, servers);
         recordSize = random.nextInt(3) == 0 ? Participant.WINDOW_BYTES / 3 : 100;
         deathOneIn = random.nextBoolean() ? 0 : 200 + random.nextInt(3_000);
         cast = count + " servers" + (replicas > 0 ? " and " + replicas + " replicas" : "") + ", " + policy + ", "
-                + (isManual ? "manual" : "lease " + timing.leaseMs() + " ms, " + beginning)
+                + (isManual ? "manual" : "lease " + timing.leaseMs() + " ms, " + beginning) + (hasNotes ? ", notes" : "")
                 + (hasAgent ? ", started by an agent" : isMeshed ? "" : ", connected as told") + (isForceUsed ? ", force" : "");
         Position start = new Position(uuid(1), 0, uuid(2));
         Register first = new Register(1, new Epoch(1, new ServerId("s0")), new TreeSet<>(List.of(new ServerId("s0"))), null);
@@ -345,7 +349,7 @@ final class Story {
             SimulatedServer active = server(register.value().epoch().active());
             boolean isMissing = active == server || !network.isConnected(server, active) || !active.isActive() && random.nextInt(5) == 0;
             if (isMissing && (isPeace || random.nextInt(3) == 0) || !isPeace && random.nextInt(500) == 0) {
-                server.handle(random.nextBoolean() ? new Event.Succeed("suspicion") : new Event.Promote(false, "suspicion"));
+                server.handle(random.nextBoolean() && !hasNotes ? new Event.Succeed("suspicion") : new Event.Promote(false, "suspicion"));
             } else if (random.nextInt(10) == 0) {
                 server.handle(new Event.Lead(active.id()));
             }

@@ -50,7 +50,7 @@ final class Trio implements AutoCloseable {
     }
 
     VoteSettings settings(String name, byte[] secret) {
-        return new VoteSettings(Electorate.of(name, voters, List.of()), directory.resolve(name), secret, true);
+        return new VoteSettings(Electorate.of(name, voters, List.of()), directory.resolve(name), () -> List.of(secret), true);
     }
 
     void open(String name) throws IOException {
@@ -73,7 +73,7 @@ final class Trio implements AutoCloseable {
         List<Voter> members = new ArrayList<>(reachable);
         members.add(new Voter("stranger", "127.0.0.1", 1));
         Electorate electorate = Electorate.of("stranger", members, List.of("a", "b", "c"));
-        return VotedRegisters.open(new VoteSettings(electorate, directory.resolve("stranger"), secret, true));
+        return VotedRegisters.open(new VoteSettings(electorate, directory.resolve("stranger"), () -> List.of(secret), true));
     }
 
     void close(String name) {

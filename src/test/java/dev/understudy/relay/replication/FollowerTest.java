@@ -252,6 +252,22 @@ class FollowerTest {
     }
 
     @Test
+    void aSchemaThatIsAnnouncedBeforeItIsServedIsFetchedAgain() {
+        reply(serverRow("clustered", true, WIDER, null));
+        reply(SCHEMA);
+        reply("[false,'" + ID1 + "',{}]");
+        step(new Event.Installed());
+        assertTrue(sent.toString().contains("get_schema"), sent::toString);
+        reply(WIDER);
+        assertTrue(sent.getFirst().contains("monitor_cancel") && sent.getLast().contains(ZERO), sent::toString);
+        reply("[false,'" + ID1 + "',{}]");
+        assertEquals("1.1.0", installation().schema().version());
+        step(new Event.Installed());
+        reply(WIDER);
+        assertEquals(List.of(), sent);
+    }
+
+    @Test
     void aChangeThatDoesNotFitBringsEverythingAgain() {
         follow(ID1);
         step(new Event.ApplyFailed("no such row"));

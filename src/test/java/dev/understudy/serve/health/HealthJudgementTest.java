@@ -53,7 +53,7 @@ class HealthJudgementTest {
         DatabaseStatus status = new DatabaseStatus("T", roleStatus, peers, 0, "");
         return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, mode, Set.of("w"), null, partner, obstacle, storage), disk, deaf,
                 isReachable,
-                HealthFacts.Audit.CLEAN, HealthFacts.Memory.AMPLE));
+                HealthFacts.Audit.CLEAN, HealthFacts.Memory.AMPLE, List.of()));
     }
 
     private HealthJudgement active(ServerId... inSync) {
@@ -74,7 +74,7 @@ class HealthJudgementTest {
 
     @Test
     void aServerAloneIsWell() {
-        assertEquals(new HealthJudgement(true, true, HealthJudgement.UNKNOWN, List.of()), active());
+        assertEquals(new HealthJudgement(true, true, HealthJudgement.UNKNOWN, List.of(), Resilience.NONE, null), active());
     }
 
     @Test
@@ -258,8 +258,8 @@ class HealthJudgementTest {
                 new CommitPolicy.Sync(1), null, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
         List<PeerStatus> peers = List.of(peer(B, "backup", !B.equals(silent), !B.equals(silent)));
         return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Member(new DatabaseStatus("T", roleStatus, peers, 0, "", A), condition, isAvailable,
-                "why", List.of("tcp:192.0.2.9:6643"), null, null), HealthFacts.Disk.HEALTHY, List.of(), true,
-                HealthFacts.Audit.CLEAN, HealthFacts.Memory.AMPLE));
+                "why", List.of("tcp:192.0.2.9:6643"), null, null, List.of("a", "b", "c")), HealthFacts.Disk.HEALTHY, List.of(), true,
+                HealthFacts.Audit.CLEAN, HealthFacts.Memory.AMPLE, List.of()));
     }
 
     @Test
@@ -284,6 +284,6 @@ class HealthJudgementTest {
     private static HealthJudgement relay(boolean isAvailable, boolean isConnected) {
         return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Relay("tcp:192.0.2.1:6642", isAvailable, isConnected), HealthFacts.Disk.HEALTHY,
                 List.of(), true,
-                HealthFacts.Audit.CLEAN, HealthFacts.Memory.AMPLE));
+                HealthFacts.Audit.CLEAN, HealthFacts.Memory.AMPLE, List.of()));
     }
 }

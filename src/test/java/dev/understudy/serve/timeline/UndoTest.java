@@ -7,14 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
+import dev.understudy.support.Seed;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Servers;
+import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.SortedSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands about the past, on one standalone server. */
 @Tag("long")
 class UndoTest {
+    private static final int RANDOM_PLANS = 120;
+
     @TempDir
     Path directory;
 
@@ -95,12 +106,43 @@ class UndoTest {
 
         String deletion = write("deletion", "{'op':'delete','table':'Switch','where':[]}");
         String namesake = write("namesake", "{'op':'insert','table':'Switch','row':{'name':'red'}}");
-        assertHas(ask("undo", deletion, "--yes"), "nothing was changed: constraint violation", namesake);
+        assertHas(ask("undo", deletion, "--yes"), "nothing was changed", "would have the same name as", namesake);
 
         String blue = write("blue", Network.addSwitch("blue"));
         String port = servers.transact(0, "{'op':'select','table':'Port','where':[['name','==','blue-1']]}").at("/0/rows/0/_uuid/1").asText();
         String reference = write("reference", update("Group", "red-group", "{'members':['uuid','" + port + "']}"));
         assertHas(ask("undo", blue, "--yes"), "Group red-group", "refers to a row that would be deleted", reference);
+    }
+
+    /** Whatever is selected, the database accepts the plan, excluded rows stay, and the change can be undone. */
+    @Test
+    void randomPartialPlansAreConsistent() {
+        Random random = new Random(Seed.of(UndoTest.class));
+        int committed = 0;
+        try (JsonRpcClient client = servers.server(0).connect()) {
+            for (int round = 0; round < RANDOM_PLANS; round++) {
+                IntStream.range(0, 5).forEach(_ -> client.transact("['Net'," + Network.randomOperations(random) + Network.comment("step") + "]"));
+                List<String> ids = Json.parse(ask("log", "--json", "--client=java", "--limit=25")).findValuesAsText("id");
+                String id = ids.get(random.nextInt(ids.size()));
+                String table = List.of("Group", "Port", "Switch").get(random.nextInt(3));
+                String choice = List.of("--keep-later", "--table=" + table, "--exclude=" + table).get(random.nextInt(3));
+                String mode = random.nextBoolean() ? "--keep-later" : "--yes";
+                SortedSet<String> before = rows();
+                String answer = random.nextBoolean() ? ask("undo", random.nextBoolean() ? id : id + ".." + ids.getLast(), choice, mode, "--yes")
+                        : ask("restore", "--to=" + id, choice, mode, "--yes");
+                if (answer.contains("is committed as")) {
+                    committed++;
+                    if (choice.startsWith("--exclude")) {
+                        assertEquals(before.subSet(table, table + "~"), rows().subSet(table, table + "~"), answer);
+                    }
+                    assertHas(ask("undo", answer.substring(answer.lastIndexOf(' ')).strip(), "--yes"), "is committed");
+                } else {
+                    assertTrue(answer.matches("(?s).*(are in the way|every part was left out|already has these contents).*"), answer);
+                }
+                assertEquals(before, rows(), answer);
+            }
+        }
+        assertTrue(committed > RANDOM_PLANS / 4, committed + " plans were committed");
     }
 
     @Test
@@ -152,6 +194,7 @@ class UndoTest {
         assertHas(restore.output(), "after transaction " + first);
         assertEquals(then, Network.rows(file));
         assertHas(restore.run().err(), "File exists");
+        assertHas(servers.understudy(0, "log", "--archive=" + servers.archive(0), "--db=Other").run().err(), "holds database " + Network.NAME + ", not Other");
         assertHas(servers.understudy(0, "log", "--archive=" + servers.archive(0), "Switch/red").output(), "deleted Switch red", "converted to schema");
     }
 
@@ -165,6 +208,40 @@ class UndoTest {
         servers.awaitOk();
         servers.idOf(0, "meanwhile");
         assertFalse(ask("log").contains("lacks"), () -> ask("log"));
+    }
+
+    @Test
+    void aTimeAfterALaggingArchiveIsRefused() throws IOException {
+        servers.server(0).stop();
+        try (FileChannel lock = FileChannel.open(servers.archive(0).resolve("lock"), StandardOpenOption.WRITE); FileLock _ = lock.lock()) {
+            servers.server(0).start();
+            servers.transact(0, Network.addSwitch("good"));
+            SortedSet<String> good = rows();
+            for (String time : List.of(Instant.now().toString(), "now")) {
+                assertHas(ask("restore", "--to=" + time, "--yes"), "is after the last archived transaction", servers.idOf(0, "first"));
+                assertEquals(2, servers.understudy(0, "restore", "--to=" + time, "--output=" + directory.resolve("out")).run().status());
+            }
+            assertEquals(3, servers.understudy(0, "backup", directory.resolve("copy").toString()).run().status());
+            assertEquals(good, rows());
+        }
+    }
+
+    @Test
+    void damageIsFoundAndANewSnapshotCoversIt() throws IOException {
+        Path copy = directory.resolve("copy");
+        assertHas(servers.understudy(0, "backup", copy.toString()).output(), servers.idOf(0, "first"));
+        Path snapshot = servers.archive(0).resolve("0000000001.snapshot.gz");
+        Files.write(snapshot, Arrays.copyOf(Files.readAllBytes(snapshot), 30));
+        servers.awaitStatus(0, "degraded: the archive is damaged: " + snapshot);
+        Waiting.until("there is a new snapshot", () -> Files.exists(snapshot.resolveSibling("0000000002.snapshot.gz")));
+        servers.understudy(0, "restore", "--to=" + servers.idOf(0, "first"), "--output=" + directory.resolve("out")).output();
+        assertEquals(rows(), Network.rows(directory.resolve("out")));
+        assertEquals(4, servers.understudy(0, "verify", "--archive=" + servers.archive(0)).run().status());
+        assertEquals(4, servers.understudy(0, "backup", copy.toString()).run().status());
+        assertHas(servers.understudy(0, "verify", "--archive=" + copy).output(), "restores 4 rows");
+        Files.copy(copy.resolve(snapshot.getFileName()), snapshot, StandardCopyOption.REPLACE_EXISTING);
+        assertHas(ask("verify"), "result: same");
+        assertHas(ask("status", "--check"), "ok\n", "archive: restorable from");
     }
 
     @Test

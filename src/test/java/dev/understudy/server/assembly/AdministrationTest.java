@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.role.DatabaseStatus;
+import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.server.session.UnreadSocket;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.pair.Waiting;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +62,31 @@ class AdministrationTest {
                 assertThrows(AdministrationException.class, () -> server.server.removeDatabase("nope"));
             }
         }
+    }
+
+    @Test
+    void onlyTheSchemaThatClientsGetIsAnnounced() {
+        try (TestServer server = TestServer.start(directory, 1)) {
+            server.serve("T", TestServer.SCHEMA);
+            try (JsonRpcClient client = server.connect()) {
+                client.call("set_db_change_aware", Json.of("[true]")).expectResult();
+                ServedDatabase before = server.served("T");
+                CompletableFuture<ServedDatabase> after = new CompletableFuture<>();
+                byte[] schema = TestServer.SCHEMA.replace("1.0.0", "2.0.0").getBytes(StandardCharsets.UTF_8);
+                before.model().convert(before, SchemaReader.read(schema), after::complete).join();
+                server.server.serviceChanged(after.join());
+                assertVersion("1.0.0", client);
+                server.server.replaced(before, after.join());
+                server.server.connectedChanged(before);
+                assertVersion("2.0.0", client);
+            }
+        }
+    }
+
+    private static void assertVersion(String version, JsonRpcClient client) {
+        JsonNode announced = client.transact("['_Server',{'op':'select','table':'Database','where':[['name','==','T']]}]").at("/0/rows/0/schema");
+        assertEquals(version, Json.parse(announced.asText()).get("version").asText());
+        assertEquals(version, client.call("get_schema", Json.of("['T']")).expectResult().get("version").asText());
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.understudy.serve.configuration.DatabaseSettings;
 import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.RemoteSettings;
 import dev.understudy.serve.configuration.SourceSettings;
+import dev.understudy.serve.readiness.CheckReport;
 import dev.understudy.serve.role.RoleChange;
 import dev.understudy.server.assembly.Administration;
 import dev.understudy.server.assembly.Audits;
@@ -27,6 +28,21 @@ public final class FakeAdministration implements Administration {
     private final TreeSet<String> remotes = new TreeSet<>();
     private final SortedMap<String, PairSettings> pairs = new TreeMap<>();
     private boolean logged;
+
+    @Override
+    public void watchReadiness() {
+        // It has no other servers to probe.
+    }
+
+    @Override
+    public CheckReport check() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void resetVotes() {
+        throw new UnsupportedOperationException();
+    }
 
     @Override
     public synchronized List<String> listDatabases() {
@@ -117,21 +133,11 @@ public final class FakeAdministration implements Administration {
     }
 
     @Override
-    public synchronized void warmUpWhileWaiting() {
-        calls.add("warm up while waiting");
-    }
-
-    @Override
     public void awaitSteady() {}
 
     @Override
     public long commitCount() {
         return 0;
-    }
-
-    @Override
-    public synchronized void warmUp() {
-        calls.add("warm up");
     }
 
     @Override

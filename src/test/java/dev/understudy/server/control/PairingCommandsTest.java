@@ -11,6 +11,7 @@ import dev.understudy.pair.peering.PairAdministration;
 import dev.understudy.pair.peering.RequestOutcome;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.health.HealthJudgement;
+import dev.understudy.serve.health.Resilience;
 import dev.understudy.serve.role.CommitPolicy;
 import dev.understudy.serve.role.DatabaseStatus;
 import dev.understudy.serve.role.Epoch;
@@ -119,7 +120,8 @@ class PairingCommandsTest {
     void statusIsATable() {
         databases.add(status("nb", 2, A, B));
         health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding("backups", Health.DEGRADED, "1 of 2 backups in sync", "start it: command",
-                1_000))));
+                1_000)),
+                Resilience.NONE, null));
         assertEquals("""
                 database nb: degraded, epoch 2/a, policy sync:2
                   degraded: 1 of 2 backups in sync, since 1970-01-01T00:00:01Z
@@ -144,7 +146,8 @@ class PairingCommandsTest {
     @Test
     void statusBeginsWithTheWordOfTheWorstWhereThatIsAskedFor() {
         databases.addAll(List.of(status("nb", 1, A, B), status("sb", 1, A, B)));
-        health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding("backups", Health.DEGRADED, "1 of 2 backups in sync", "", 1_000))));
+        health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding("backups", Health.DEGRADED, "1 of 2 backups in sync", "", 1_000)),
+                Resilience.NONE, null));
         assertEquals("degraded\n" + run("understudy/status"), run("understudy/status", "--check"));
         assertEquals("degraded\n" + run("understudy/status", "--json", "nb"), run("understudy/status", "--check", "--json", "nb"));
         assertEquals("ok\n" + run("understudy/status", "sb"), run("understudy/status", "--check", "sb"));

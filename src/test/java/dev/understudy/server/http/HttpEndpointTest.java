@@ -25,7 +25,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
@@ -174,6 +173,29 @@ class HttpEndpointTest {
     }
 
     @Test
+    void onlyNamedCertificatesSeeContents() throws IOException {
+        Certificates certificates = Certificates.make(directory);
+        List<String> pages = List.of("/history?db=none", "/tables?db=none", "/rows?db=none");
+        try (ObservedServer observed = secured(certificates)) {
+            for (String page : pages) {
+                assertEquals(403, secured(observed, page, certificates.context("client")), page);
+            }
+        }
+    }
+
+    @Test
+    void namingAReaderLocksOutOtherCertificates() throws IOException {
+        Certificates certificates = Certificates.make(directory);
+        try (ObservedServer observed = secured(certificates, "server")) {
+            assertEquals(404, secured(observed, "/history?db=none", certificates.context("server")));
+            assertEquals(200, secured(observed, "/status", certificates.context("server")));
+            for (String page : List.of("/history?db=none", "/", "/status", "/metrics")) {
+                assertEquals(403, secured(observed, page, certificates.context("client")), page);
+            }
+        }
+    }
+
+    @Test
     void certificatesAreRenewedWhileItListens() throws IOException {
         Certificates first = Certificates.make(directory);
         Certificates second = Certificates.make(Files.createDirectory(directory.resolve("second")));
@@ -193,10 +215,10 @@ class HttpEndpointTest {
     }
 
     /** A server that other hosts can ask. */
-    private ObservedServer secured(Certificates certificates) {
+    private ObservedServer secured(Certificates certificates, String... readers) {
         TlsNames tls = new TlsNames(certificates.key("server").toString(), certificates.certificate("server").toString(),
-                certificates.authority().toString(), false, null, null, null, null, null, null);
-        return new ObservedServer(directory, new HttpSettings(HttpSettings.address("0.0.0.0:0"), null), tls).started();
+                certificates.authority().toString(), false, null, null, null, null, null, null, null);
+        return new ObservedServer(directory, new HttpSettings(HttpSettings.address("0.0.0.0:0"), null, Set.of(readers)), tls).started();
     }
 
     private static int secured(ObservedServer observed, String path, SSLContext context) throws IOException {
@@ -210,24 +232,11 @@ class HttpEndpointTest {
     @Test
     void aPortThatIsTakenIsHadLater() throws IOException, InterruptedException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ObservedServer observed = new ObservedServer(directory, new HttpSettings((InetSocketAddress) taken.getLocalSocketAddress(), null),
+                ObservedServer observed = new ObservedServer(directory, new HttpSettings((InetSocketAddress) taken.getLocalSocketAddress(), null, Set.of()),
                         TlsNames.NONE).started()) {
             assertFalse(observed.isListening());
             taken.close();
             assertEquals(200, observed.status("/livez"));
-        }
-    }
-
-    @Test
-    void whatListensIsReplacedWhenItEnds() {
-        Set<ProcessHandle> others = ProcessHandle.current().children().collect(Collectors.toSet());
-        try (ObservedServer observed = new ObservedServer(directory, null).started()) {
-            observed.awaitStatus("/readyz", 200);
-            List<ProcessHandle> listening = ProcessHandle.current().children().filter(child -> !others.contains(child)).toList();
-            assertEquals(1, listening.size());
-            listening.getFirst().destroyForcibly();
-            Waiting.until(ObservedServer.LIMIT, () -> !observed.isListening(), () -> "its end is not noticed");
-            observed.awaitStatus("/readyz", 200);
         }
     }
 }

@@ -22,6 +22,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 
 /** A server inside this process with a database "T", its endpoint on a free port of the loopback, and a client of that. */
 final class ObservedServer implements AutoCloseable {
@@ -37,7 +38,7 @@ final class ObservedServer implements AutoCloseable {
     private final HttpEndpoint endpoint;
 
     ObservedServer(Path directory, Path token) {
-        this(directory, new HttpSettings(HttpSettings.address("0"), token), TlsNames.NONE);
+        this(directory, new HttpSettings(HttpSettings.address("0"), token, Set.of()), TlsNames.NONE);
     }
 
     ObservedServer(Path directory, HttpSettings settings, TlsNames tls) {

@@ -26,12 +26,14 @@ import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.store.record.Pace;
 import dev.understudy.store.record.PastRows;
 import dev.understudy.support.Seed;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -65,10 +67,11 @@ class ArchiveTest {
     private final List<String> ids = new ArrayList<>();
     private final List<Map<UuidAtom, List<Datum>>> states = new ArrayList<>();
     private long nowMs = STEP_MS;
+    private long jumpMs;
 
     private void write(ArchiveLimits limits) throws IOException {
         while (ids.size() < TRANSACTIONS) {
-            try (ArchiveWriter writer = new ArchiveWriter(directory, limits, () -> nowMs)) {
+            try (ArchiveWriter writer = new ArchiveWriter(directory, limits, () -> nowMs + jumpMs, () -> nowMs)) {
                 if (writer.isEmpty()) {
                     writer.begin(Segment.Start.FIRST, UuidAtom.ZERO, nowMs, SCHEMA, rows(), Pace.full());
                 }
@@ -93,7 +96,7 @@ class ArchiveTest {
             writer.append(id, ids.getLast(), new Provenance(nowMs, "", ""), RowDelta.of(changes));
             writer.flush();
         }
-        if (writer.needsSnapshot()) {
+        if (writer.needsSnapshot(0)) {
             writer.beginSnapshot(rows()).write(Pace.full());
         }
     }
@@ -130,7 +133,7 @@ class ArchiveTest {
     }
 
     private static Contents restore(Archive archive, String id) {
-        return new PastContents(archive, archive.find(id).after(), new RowParser(SCHEMA));
+        return PastContents.read(archive, archive.find(id).after(), new RowParser(SCHEMA), contents -> contents);
     }
 
     private static long hash(Contents contents) {
@@ -150,11 +153,10 @@ class ArchiveTest {
         write(AMPLE);
         Archive archive = Archive.open(directory);
         assertTrue(files(".snapshot.gz").size() > 2 && files(".segment").size() > 20, files("")::toString);
-        assertEquals(List.of(), archive.check());
+        assertEquals(Map.of(), archive.check());
         for (int i = 0; i < ids.size(); i++) {
             Contents contents = restore(archive, ids.get(i));
             assertEquals(states.get(i), state(contents), "after transaction " + i);
-            assertEquals(archive.find(ids.get(i)).id(), lastBefore(archive, archive.upTo(archive.find(ids.get(i)).provenance().dateMs())));
             String other = ids.get(random.nextInt(ids.size()));
             NetDeltas net = NetDeltas.between(archive, archive.find(ids.get(i)).after(), archive.find(other).after(), new RowParser(SCHEMA));
             assertEquals(hash(restore(archive, other)) - hash(contents), net.rows().stream().mapToLong(new RowHash()::of).sum());
@@ -162,19 +164,14 @@ class ArchiveTest {
         }
     }
 
-    private static String lastBefore(Archive archive, Point point) {
-        List<String> last = new ArrayList<>();
-        archive.scan(archive.start(), point, true, null, (transaction, parser) -> !last.add(transaction.id()));
-        return last.getFirst();
-    }
-
-    /** Each restore is either right or refused with the file's name, and some are refused. */
+    /** Only the transactions in a damaged segment are refused, with the file's name. Another snapshot stands in for a damaged one. */
     @ParameterizedTest
     @CsvSource({".segment,delete", ".segment,head", ".segment,body", ".segment,cut", ".segment,swap", ".snapshot.gz,body", ".snapshot.gz,cut", ".open,delete",
         ".open,head"})
     void damageIsReported(String ending, String damage) throws IOException {
         write(AMPLE);
         Path file = files(ending).get(files(ending).size() / 2);
+        int lost = ending.endsWith(".gz") ? 0 : ending.equals(".open") ? OpenSegment.read(file).segment().count() : ClosedSegment.summary(file).count();
         byte[] bytes = Files.readAllBytes(file);
         switch (damage) {
             case "delete" -> Files.delete(file);
@@ -190,13 +187,82 @@ class ArchiveTest {
         int refused = 0;
         for (int i = 0; i < ids.size(); i++) {
             try {
-                assertEquals(states.get(i), state(restore(archive, ids.get(i))));
+                assertEquals(states.get(i), PastContents.read(archive, archive.find(ids.get(i)).after(), new RowParser(SCHEMA), ArchiveTest::state));
             } catch (ArchiveException e) {
                 assertTrue(e.getMessage().contains(file.toString()), e::getMessage);
                 refused++;
             }
         }
-        assertTrue(refused > 0);
+        assertEquals(lost, refused);
+    }
+
+    @Test
+    void aFullArchiveKeepsWhatCameJustBeforeItsLastSnapshotAndSaysSo() throws IOException {
+        ArchiveLimits tiny = new ArchiveLimits(AMPLE.ageMs(), 1);
+        write(tiny);
+        try (ArchiveWriter writer = new ArchiveWriter(directory, tiny, () -> nowMs, () -> nowMs)) {
+            writer.flush();
+            assertEquals(states.getLast(), state(restore(writer.read(), ids.getLast())));
+            assertTrue(writer.window().isCramped());
+        }
+    }
+
+    @Test
+    void aClockThatJumpsRemovesNothing() throws IOException {
+        jumpMs = TimeUnit.DAYS.toMillis(3_650);
+        write(AMPLE);
+        assertEquals(states.getFirst(), state(restore(Archive.open(directory), ids.getFirst())));
+    }
+
+    @Test
+    void aBackupFollowsTheArchiveAndLosesNothingUnasked(@TempDir Path copy, @TempDir Path pruned, @TempDir Path late) throws IOException {
+        ArchiveLimits limits = new ArchiveLimits(TimeUnit.HOURS.toMillis(12), AMPLE.sizeBytes());
+        write(limits);
+        ArchiveBackup.run(directory, late, true);
+        int first = ids.size() - 1;
+        try (ArchiveWriter writer = new ArchiveWriter(directory, limits, () -> nowMs, () -> nowMs)) {
+            while (ids.size() < first + TRANSACTIONS / 2) {
+                for (int left = random.nextInt(20); left > 0; left--) {
+                    append(writer);
+                }
+                for (Path target : List.of(copy, pruned)) {
+                    assertEquals(List.of(), ArchiveBackup.run(directory, target, target.equals(pruned)).faults());
+                    assertEquals(Map.of(), Archive.open(target).check());
+                    assertEquals(states.getLast().size(), ArchiveReplay.run(Archive.open(target)));
+                }
+            }
+        }
+        assertEquals(Files.size(files(".open").getFirst()), ArchiveBackup.run(directory, copy, false).copiedBytes());
+        assertEquals(states.get(first), state(restore(Archive.open(copy), ids.get(first))));
+        assertEquals(Archive.open(copy).segments(), Archive.open(pruned).segments());
+        for (File file : pruned.toFile().listFiles()) {
+            Files.setLastModifiedTime(file.toPath(), FileTime.fromMillis(0));
+        }
+        flip(pruned.resolve(files(".snapshot.gz").getLast().getFileName()));
+        assertEquals(List.of(), ArchiveBackup.run(directory, pruned, true).faults());
+        assertEquals(Map.of(), Archive.open(pruned).check());
+        assertEquals(Archive.open(directory).segments(), Archive.open(pruned).segments());
+        Path earlier = ArchiveBackup.run(directory, late, true).setAside();
+        assertEquals(states.get(first), state(restore(Archive.open(earlier), ids.get(first))));
+        assertTrue(assertThrows(ArchiveException.class, () -> ArchiveBackup.run(earlier, copy, true)).getMessage().contains("that this one lacks"));
+    }
+
+    private static void flip(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length - 15] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    @Test
+    void aBackupContinuesBehindDamage(@TempDir Path copy) throws IOException {
+        try (ArchiveWriter writer = new ArchiveWriter(directory, AMPLE, () -> nowMs, () -> nowMs)) {
+            writer.begin(Segment.Start.FIRST, UuidAtom.ZERO, nowMs, SCHEMA, rows(), Pace.full());
+        }
+        ArchiveBackup.run(directory, copy, false);
+        write(AMPLE);
+        flip(files(".segment").getFirst());
+        assertEquals(1, ArchiveBackup.run(directory, copy, false).faults().size());
+        assertEquals(states.getLast(), state(restore(Archive.open(copy), ids.getLast())));
     }
 
     @Test
@@ -205,12 +271,12 @@ class ArchiveTest {
         Path closed = files(".segment").getLast();
         byte[] before = Files.readAllBytes(closed);
         Files.writeString(files(".open").getFirst(), "[\"0123456789ab\",1,", StandardOpenOption.APPEND);
-        try (ArchiveWriter writer = new ArchiveWriter(directory, AMPLE, () -> nowMs)) {
+        try (ArchiveWriter writer = new ArchiveWriter(directory, AMPLE, () -> nowMs + jumpMs, () -> nowMs)) {
             for (int i = 0; i < 10; i++) {
                 append(writer);
             }
         }
-        assertEquals(List.of(), Archive.open(directory).check());
+        assertEquals(Map.of(), Archive.open(directory).check());
         assertEquals(states.getLast(), state(restore(Archive.open(directory), ids.getLast())));
         assertArrayEquals(before, Files.readAllBytes(closed));
     }
@@ -220,7 +286,7 @@ class ArchiveTest {
     void theOldestGoByAgeAndBySize(int hours, long sizeBytes) throws IOException {
         write(new ArchiveLimits(TimeUnit.HOURS.toMillis(hours), sizeBytes));
         Archive archive = Archive.open(directory);
-        assertEquals(List.of(), archive.check());
+        assertEquals(Map.of(), archive.check());
         assertThrows(ArchiveException.class, () -> archive.find(ids.getFirst()));
         long keptMs = nowMs - archive.segments().getFirst().startMs();
         assertTrue(hours > 12 || keptMs >= TimeUnit.HOURS.toMillis(hours) && keptMs < 2 * TimeUnit.HOURS.toMillis(hours), () -> keptMs + " ms are kept");

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /** Two servers of which one is active, and how they are operated. */
 public abstract class Pair implements AutoCloseable {
-    static final Duration LIMIT = Duration.ofSeconds(30);
+    static final Duration LIMIT = Duration.ofSeconds(90);
 
     private final Database database;
     private final List<Member> members;

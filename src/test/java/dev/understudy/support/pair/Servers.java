@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -44,6 +45,10 @@ public final class Servers implements AutoCloseable {
 
     /** @param contents a standalone database file that the first server starts with */
     public Servers(Model model, Path directory, String database, Path contents, String... options) throws IOException {
+        this(model, directory, database, contents, Map.of(), options);
+    }
+
+    public Servers(Model model, Path directory, String database, Path contents, Map<String, String> environment, String... options) throws IOException {
         this.model = model;
         this.directory = directory;
         this.database = database;
@@ -52,7 +57,7 @@ public final class Servers implements AutoCloseable {
         try {
             for (int i = 0; i < model.count; i++) {
                 ServerProcess.Plan plan = ServerProcess.plan(ServerKind.OURS, directory).name("s" + i).database(file(i)).listen(new Endpoint.Tcp(ports.get(i)))
-                        .option("--archive").option("--no-warm-up").options(List.of(options));
+                        .option("--archive").environment(environment).options(List.of(options));
                 if (model == Model.CLUSTER) {
                     Program.of(ServerKind.OURS.tool()).with(i == 0
                             ? List.of("--election-timer=" + ELECTION_TIMER_MS, "create-cluster", file(i).toString(), contents.toString(), addresses.get(i))

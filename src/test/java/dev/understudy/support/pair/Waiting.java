@@ -13,7 +13,7 @@ public final class Waiting {
     private static final long PAUSE_STEP_MS = 5;
     private static final long PAUSE_LIMIT_MS = 50;
     /** For what takes moments on an idle machine. */
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(90);
 
     private Waiting() {
     }

@@ -1,0 +1,147 @@
+package dev.understudy.pair.host;
+
+import dev.understudy.net.group.DatabaseReport;
+import dev.understudy.net.group.Group;
+import dev.understudy.net.group.Member;
+import dev.understudy.net.group.Presence;
+import dev.understudy.net.group.SecretFiles;
+import dev.understudy.net.tls.Tls;
+import dev.understudy.pair.peering.Participation;
+import dev.understudy.pair.vote.VoterUpkeep;
+import dev.understudy.serve.configuration.CommitPolicies;
+import dev.understudy.serve.configuration.FailoverMode;
+import dev.understudy.serve.configuration.FailoverSettings;
+import dev.understudy.serve.configuration.PairModel;
+import dev.understudy.serve.configuration.PairSettings;
+import dev.understudy.serve.readiness.GroupProbes;
+import dev.understudy.serve.readiness.HostProbes;
+import dev.understudy.serve.readiness.Probe;
+import dev.understudy.serve.readiness.Profile;
+import dev.understudy.serve.readiness.ReadinessWatch;
+import dev.understudy.serve.readiness.RemoteProbe;
+import dev.understudy.serve.role.CommitPolicy;
+import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.RoleStatus;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Lists what a server with paired databases needs for a failover. Thread-safe; only the probes block. */
+public final class PairProbes {
+    private final Participations participations;
+    private final Map<String, DatabaseHost> hosts;
+    private final FailoverSettings failover;
+    private final Tls tls;
+
+    /** Whether each member reported no fault when it was last probed. */
+    private final Map<String, Boolean> isSound = new ConcurrentHashMap<>();
+
+    public PairProbes(Participations participations, Map<String, DatabaseHost> hosts, FailoverSettings failover, Tls tls) {
+        this.participations = participations;
+        this.hosts = hosts;
+        this.failover = failover;
+        this.tls = tls;
+    }
+
+    /** Empty without a group. */
+    public Stream<SecretFiles> secret() {
+        return Stream.ofNullable(participations.group()).map(Group::secretFiles);
+    }
+
+    /** The databases for which this server is active or could become so. */
+    private List<Participation> promotable() {
+        return participations.all().stream().filter(one -> !participations.pair(one.database()).replica()).toList();
+    }
+
+    public List<Probe> probes() {
+        Group group = participations.group();
+        List<Probe> probes = new ArrayList<>();
+        boolean isSettled = participations.voterTrouble() == null && participations.all().stream().map(Participation::roleStatus)
+                .allMatch(status -> status != null && status.condition() == RoleStatus.Condition.WORKING);
+        for (Participation participation : promotable()) {
+            String database = participation.database();
+            Optional.ofNullable(hosts.get(database)).ifPresent(host -> probes.add(HostProbes.disk(database, host.directory(), host::sizeBytes)));
+            // Only where a partner has been found: OVN's resource agent names an address at which there is never one.
+            Participations.remotes(participations.pair(database)).stream().filter(participations.pairing()::isConnectedTo)
+                    .forEach(remote -> probes.add(Probe.ofPeer(database, remote, () -> RemoteProbe.inquire("the partner", remote, tls))));
+        }
+        if (group != null) {
+            probes.addAll(GroupProbes.local(group));
+            List<Member> others = group.members().stream().filter(member -> !member.isSelf()).toList();
+            boolean isAlone = others.stream().noneMatch(member -> member.presence() == Presence.PRESENT);
+            others.stream().filter(member -> failover.voters().contains(member.name()) || isAlone || member.presence() == Presence.PRESENT)
+                    .forEach(member -> probes.add(Probe.ofPeer(Probe.ALL, member.name(), () -> probe(group, member))
+                            .expectingPass(isSettled && member.presence() == Presence.PRESENT && member.publishedMs() > 0)));
+        }
+        participations.registers().ifPresent(registers -> probes.add(Probe.local(Probe.ALL, "register",
+                registers.voters().isPresent() ? "on each voter run: understudy check" : "see what the cluster's manager reports: crm_mon -1Arf",
+                () -> probe(registers)).expectingPass(isSettled)));
+        return probes;
+    }
+
+    private static boolean isCandidate(Member member) {
+        return member.publication().databases().stream().anyMatch(report -> report.role() != DatabaseReport.Role.REPLICA);
+    }
+
+    private Profile probe(Group group, Member member) throws IOException {
+        Profile profile = GroupProbes.inquire(group, member.address());
+        isSound.put(member.name(), profile.fault().isEmpty());
+        // As with a third node that is banned from promotion on purpose.
+        boolean isSpare = !profile.fault().isEmpty() && group.members().stream()
+                .anyMatch(other -> other.presence() == Presence.PRESENT && isCandidate(other) && isSound.getOrDefault(other.name(), false));
+        if (!failover.voters().contains(member.name()) && (isSpare || !isCandidate(member))) {
+            return profile.withoutFault();
+        } else if (!profile.fault().isEmpty()) {
+            return profile;
+        } else if (member.presence() != Presence.PRESENT || member.publishedMs() == 0) {
+            throw new IOException(member.name() + " answers, but has not joined the group");
+        }
+        Optional<VoterUpkeep> voters = participations.registers().flatMap(SharedRegisters::voters);
+        if (voters.isPresent()) {
+            voters.get().probe(member.name());
+        }
+        if (isCandidate(member) && promotable().stream().anyMatch(one -> participations.pair(one.database()).followsGroup())) {
+            RemoteProbe.inquire(member.name(), member.publication().remotes().stream().findFirst().orElseThrow(() -> new Probe.Failure(
+                    member.name() + " has no remote that a backup could follow", "give it a ptcp: or pssl: remote that is writable and has no role")), tls);
+        }
+        return profile;
+    }
+
+    private void probe(SharedRegisters registers) throws IOException {
+        registers.probe();
+        for (Participation participation : registers.voters().isPresent() ? promotable() : List.<Participation>of()) {
+            RoleStatus status = participation.roleStatus();
+            CompletableFuture<Register> current = new CompletableFuture<>();
+            registers.store(participation.database()).read(current::complete);
+            if (status != null && status.register().version() > 0
+                    && current.completeOnTimeout(status.register(), ReadinessWatch.PROBE_LIMIT_MS, TimeUnit.MILLISECONDS).join().version() == 0) {
+                throw new Probe.Failure("the voters have no record of the active server of " + participation.database(),
+                        "on the server with the newest data run: understudy promote --force");
+            }
+        }
+    }
+
+    public SortedMap<String, String> settings() {
+        Group group = participations.group();
+        SortedMap<String, String> settings = group == null ? new TreeMap<>() : GroupProbes.settings(group, failover.voters());
+        for (Participation participation : promotable()) {
+            PairSettings pair = participations.pair(participation.database());
+            settings.putAll(settings(participation.database(), failover.mode(), pair.policy(), pair.model()));
+        }
+        return settings;
+    }
+
+    /** The settings of one database that would change its behaviour at a failover. */
+    public static Map<String, String> settings(String database, FailoverMode mode, CommitPolicy policy, PairModel model) {
+        return Map.of(Profile.FAILOVER, mode.word(), "--commit-policy of " + database, CommitPolicies.text(policy),
+                "--pair-model of " + database, model.word());
+    }
+}

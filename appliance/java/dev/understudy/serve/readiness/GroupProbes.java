@@ -1,0 +1,49 @@
+package dev.understudy.serve.readiness;
+
+import dev.understudy.net.group.Group;
+import dev.understudy.net.group.MemberAddress;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** What every member of a group probes and compares: a server, a witness, and one that is not running. */
+public final class GroupProbes {
+    private static final String SECRET = "--group-secret";
+
+    private GroupProbes() {}
+
+    public static List<Probe> local(Group group) {
+        return List.of(HostProbes.secret(SECRET, group.secretFiles()), Probe.local(Probe.ALL, "address",
+                "compare --group with: getent hosts " + group.settings().own().host() + "; ip address", () -> {
+                    String obstacle = group.obstacle();
+                    if (obstacle != null) {
+                        throw new IOException(obstacle);
+                    }
+                    HostProbes.requireOwnName(group.settings().own().host(), group.settings().others().stream().map(MemberAddress::host).toList(), true);
+                }));
+    }
+
+    /** Blocks. */
+    public static Profile inquire(Group group, MemberAddress member) throws IOException {
+        try {
+            return Profile.decode(group.inquire(member));
+        } catch (IOException e) {
+            throw Probe.unreachable(member.name(), member.place(), e);
+        }
+    }
+
+    /** Leaves out addresses, which may differ where members reach each other through different networks. */
+    public static SortedMap<String, String> settings(Group group, Collection<String> voters) {
+        SortedMap<String, String> settings = new TreeMap<>();
+        settings.put("--group", group.settings().members().stream().map(MemberAddress::name).sorted().collect(Collectors.joining(",")));
+        settings.put(SECRET, group.secretFiles().state().fingerprint());
+        if (!voters.isEmpty()) {
+            settings.put("--voters", String.join(",", new TreeSet<>(voters)));
+        }
+        return settings;
+    }
+}

@@ -1,0 +1,105 @@
+package dev.understudy.serve.readiness;
+
+import dev.understudy.net.group.Health;
+import dev.understudy.net.group.SecretFiles;
+import dev.understudy.net.socket.HostNames;
+import dev.understudy.net.socket.IpText;
+import dev.understudy.net.tls.Tls;
+import dev.understudy.net.tls.TlsContext;
+import dev.understudy.serve.health.Finding;
+import dev.understudy.store.disk.DiskWatch;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** The probes and warnings about a server's own host, which are the same for every service model. */
+public final class HostProbes {
+    private static final int EXPIRY_WARNING_DAYS = 14;
+
+    /** A short-lived certificate needs a person only in this last part of its life. Tools such as cert-manager renew it earlier. */
+    private static final int OVERDUE_PERCENT = 25;
+
+    /** The free space that a successor needs beyond room for a compaction. */
+    private static final long SPARE_BYTES = 16 << 20;
+
+    private HostProbes() {}
+
+    /** @param fileBytes the size of the database's file */
+    public static Probe disk(String database, Path directory, LongSupplier fileBytes) {
+        return Probe.local(database, "space", "check the disk: df -h " + directory + "; dmesg", () -> {
+            long neededBytes = fileBytes.getAsLong() + SPARE_BYTES;
+            if (Files.isDirectory(directory) && directory.toFile().getUsableSpace() < neededBytes) {
+                throw new IOException(directory + " has less than the " + (neededBytes >> 20) + " MiB of free space that an active server needs");
+            }
+            String fault = DiskWatch.probe(directory).join();
+            if (fault != null) {
+                throw new IOException("cannot write to " + directory + ": " + fault);
+            }
+        });
+    }
+
+    /**
+     * Checks that this server's own name would lead the others to it after a restart.
+     *
+     * @param handlesPlaceholder whether the server listens on every address if its name has Debian's placeholder
+     */
+    static void requireOwnName(String host, List<String> others, boolean handlesPlaceholder) throws IOException {
+        InetAddress own = HostNames.resolve(host);
+        if (own.isLoopbackAddress() && !IpText.isAddress(host) && !(handlesPlaceholder && HostNames.isPlaceholder(host, own))) {
+            for (String other : others) {
+                if (!HostNames.resolve(other).isLoopbackAddress()) {
+                    throw new Probe.Failure(host + " resolves to the loopback address " + own.getHostAddress() + ", which " + other + " cannot reach",
+                            "give " + host + " its real address in /etc/hosts, and restart this server");
+                }
+            }
+        }
+    }
+
+    /** As {@link #requireOwnName}, for a cluster's member. */
+    public static Probe memberName(String database, String host, List<String> others, boolean handlesPlaceholder) {
+        return Probe.local(database, "address", "check the name service: getent hosts " + host, () -> requireOwnName(host, others, handlesPlaceholder));
+    }
+
+    public static Probe secret(String option, SecretFiles files) {
+        return Probe.local(Probe.ALL, "secret " + option, "correct the file, and let the server's user read it", () -> {
+            files.reload();
+            String fault = files.state().fault();
+            if (fault != null) {
+                throw new IOException(fault);
+            }
+        });
+    }
+
+    public static List<Finding> rotation(SecretFiles files) {
+        return files.state().extras().stream().map(file -> new Finding("rotation " + file, Health.GOOD, "the secret in " + file + " is accepted too",
+                "finish the rotation on all members")).toList();
+    }
+
+    public static List<Finding> certificates(Tls tls, Instant now) {
+        List<Finding> findings = new ArrayList<>();
+        Optional.ofNullable(tls.staleFiles()).ifPresent(fault -> findings.add(new Finding("keys", Health.DEGRADED,
+                fault + "; the earlier files stay in use until this server restarts", "correct the file, and let the server's user read it")));
+        Optional.ofNullable(tls.loaded()).map(TlsContext::chainFault).ifPresent(fault -> findings.add(new Finding("keys chain", Health.DEGRADED,
+                "peers will refuse this server: " + fault, "replace it; the server rereads the files without a restart")));
+        for (X509Certificate certificate : Optional.ofNullable(tls.loaded()).map(TlsContext::vitalCertificates).orElse(List.of())) {
+            Instant end = certificate.getNotAfter().toInstant();
+            Duration left = Duration.between(now, end);
+            if (left.toDays() < EXPIRY_WARNING_DAYS) {
+                String name = certificate.getSubjectX500Principal().getName();
+                boolean isOverdue = 100 * left.toSeconds() < OVERDUE_PERCENT * Duration.between(certificate.getNotBefore().toInstant(), end).toSeconds();
+                findings.add(new Finding("expiry " + name, isOverdue || left.isNegative() ? Health.DEGRADED : Health.GOOD,
+                        "the certificate of " + name + (left.isNegative() ? " expired at " : " expires at ") + end,
+                        "renew it; the server rereads the files without a restart"));
+            }
+        }
+        return findings;
+    }
+}

@@ -1,0 +1,224 @@
+package dev.understudy.serve.readiness;
+
+import dev.understudy.net.group.Health;
+import dev.understudy.net.socket.SystemErrors;
+import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.transact.Writer;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a process's probes at a low rate, and keeps their results. Thread-safe; only {@link #runAll} blocks. */
+public final class ReadinessWatch implements AutoCloseable {
+    /** A lasting fault is reported within this time: a period, and two attempts with a pause between them. */
+    public static final int INTERVAL_MS = 20_000;
+
+    /** A probe that takes longer has failed. */
+    public static final int PROBE_LIMIT_MS = 4_000;
+
+    private static final int PERIOD_MS = 10_000;
+    private static final int RETRY_MS = 750;
+    private static final int TICK_MS = 250;
+
+    /** A probe that keeps failing pauses this many times as long as it took, so that it does not add to an overload. */
+    private static final int PAUSE_FACTOR = 4;
+
+    private static final Logger LOG = LoggerFactory.getLogger("health");
+
+    private final Plan plan;
+    private final Map<String, Schedule> schedules = new ConcurrentSkipListMap<>();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("readiness").factory());
+    private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("readiness-probe").factory());
+
+    /** The subjects that the log has reported. Used by the timer. */
+    private Set<String> logged = Set.of();
+
+    /** What a process needs for a failover. No method blocks. */
+    public interface Plan {
+        List<Probe> probes();
+
+        /** As in {@link Profile}. */
+        SortedMap<String, String> settings();
+
+        /** The findings that need no probe. */
+        List<Finding> warnings();
+    }
+
+    public ReadinessWatch(Plan plan) {
+        this.plan = plan;
+    }
+
+    /** From now on the process is degraded until its probes have passed. */
+    public void start() {
+        for (Probe probe : plan.probes()) {
+            schedule(probe).finding = new Finding(probe.subject(), Health.DEGRADED, "the first probe of " + probe.subject() + " is pending", "");
+        }
+        timer.scheduleWithFixedDelay(() -> Writer.guarded(() -> {
+            run(false);
+            log();
+        }), 0, TICK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs every probe now, and returns when the findings are up to date. */
+    public void runAll() {
+        schedules.values().forEach(schedule -> schedule.attempt.join());
+        run(true);
+        schedules.values().forEach(schedule -> schedule.attempt.join());
+    }
+
+    private Schedule schedule(Probe probe) {
+        Schedule schedule = schedules.computeIfAbsent(probe.subject() + "\n" + probe.database(), _ -> new Schedule(probe));
+        schedule.probe = probe;
+        return schedule;
+    }
+
+    private synchronized void run(boolean isRequested) {
+        if (!threads.isShutdown()) {
+            schedules.values().retainAll(plan.probes().stream().map(this::schedule).toList());
+            schedules.values().forEach(schedule -> schedule.run(isRequested));
+        }
+    }
+
+    /** Leaves out short failures, since other servers often restart, and the group logs that. */
+    private void log() {
+        Set<String> now = new HashSet<>();
+        Stream.concat(plan.warnings().stream(), schedules.values().stream().filter(schedule -> elapsedMs(schedule.passedNs) > INTERVAL_MS)
+                .map(schedule -> schedule.finding)).filter(Objects::nonNull).forEach(finding -> {
+                    if (now.add(finding.subject()) && !logged.contains(finding.subject())) {
+                        LOG.warn("{}", finding);
+                    }
+                });
+        logged = now;
+    }
+
+    private static long elapsedMs(long sinceNs) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNs);
+    }
+
+    private Stream<Schedule> about(String database) {
+        return schedules.values().stream().filter(schedule -> database.equals(Probe.ALL) || List.of(Probe.ALL, database).contains(schedule.probe.database()));
+    }
+
+    /** @param database may be {@link Probe#ALL} */
+    public List<Finding> findings(String database) {
+        return Stream.concat(about(database).map(schedule -> schedule.finding).filter(Objects::nonNull), plan.warnings().stream()).toList();
+    }
+
+    /** What this process tells the servers with which it shares a database. */
+    public Profile profile(String database) {
+        SortedMap<String, String> settings = new TreeMap<>(plan.settings());
+        settings.put(Profile.VERSION, Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "development"));
+        return new Profile(settings, about(database).filter(schedule -> schedule.probe.peer() == null && schedule.failures > 0)
+                .map(schedule -> schedule.finding).filter(Objects::nonNull).map(Finding::reason).findFirst().orElse(""));
+    }
+
+    /** The profiles of the servers that answered their last probe. */
+    SortedMap<String, Profile> peers() {
+        SortedMap<String, Profile> peers = new TreeMap<>();
+        schedules.values().forEach(schedule -> Optional.ofNullable(schedule.answer).ifPresent(answer -> peers.put(schedule.probe.peer(), answer)));
+        return peers;
+    }
+
+    @Override
+    public synchronized void close() {
+        timer.shutdown();
+        threads.shutdownNow();
+    }
+
+    /** The attempts of one probe, one at a time. */
+    private final class Schedule {
+        private volatile Probe probe;
+        private volatile CompletableFuture<Void> attempt = CompletableFuture.completedFuture(null);
+        private volatile long endedNs = System.nanoTime();
+        private volatile long passedNs = endedNs;
+        private volatile long pauseMs;
+
+        /** Outlasts an attempt whose thread cannot be interrupted, as during a name lookup. */
+        private volatile boolean isBusy;
+        private volatile long failures;
+        private volatile Finding finding;
+        private volatile Profile answer;
+
+        Schedule(Probe probe) {
+            this.probe = probe;
+        }
+
+        void run(boolean isRequested) {
+            if (!attempt.isDone() || !isRequested && elapsedMs(endedNs) < (probe.mayPass() ? pauseMs : PERIOD_MS)) {
+                return;
+            } else if (isBusy) {
+                conclude(null, new TimeoutException(), isRequested, 0);
+                return;
+            }
+            long startNs = System.nanoTime();
+            CompletableFuture<Profile> result = new CompletableFuture<>();
+            Future<?> task = threads.submit(() -> {
+                try {
+                    result.complete(execute());
+                } catch (IOException | RuntimeException e) {
+                    result.completeExceptionally(e);
+                }
+            });
+            attempt = result.orTimeout(PROBE_LIMIT_MS, TimeUnit.MILLISECONDS).handle((profile, failure) -> {
+                task.cancel(failure instanceof TimeoutException);
+                conclude(profile, failure, isRequested, elapsedMs(startNs));
+                return null;
+            });
+        }
+
+        private Profile execute() throws IOException {
+            isBusy = true;
+            try {
+                return probe.action().run();
+            } finally {
+                isBusy = false;
+            }
+        }
+
+        /** A single failure between two passes is not reported, because a pause of either process can cause it. */
+        private void conclude(Profile profile, Throwable failure, boolean isRequested, long tookMs) {
+            Finding found = switch (failure) {
+                case null -> profile == null ? null : judge(profile);
+                case Probe.Failure known -> degraded(known.getMessage(), known.remedy());
+                case TimeoutException _ -> degraded("the probe of " + probe.subject() + " got no answer in " + PROBE_LIMIT_MS + " ms", probe.remedy());
+                default -> degraded(SystemErrors.text(failure), probe.remedy());
+            };
+            long before = failures;
+            answer = profile;
+            finding = isRequested || !probe.mayPass() || before > 0 || finding != null ? found : null;
+            failures = found == null ? 0 : before + 1;
+            pauseMs = found == null ? PERIOD_MS : failures == 1 || !probe.mayPass() ? RETRY_MS
+                    : Math.clamp(PAUSE_FACTOR * tookMs, RETRY_MS, PROBE_LIMIT_MS);
+            endedNs = System.nanoTime();
+            if (found == null) {
+                passedNs = endedNs;
+            }
+        }
+
+        private Finding judge(Profile other) {
+            return other.fault().isEmpty() ? profile(probe.database()).conflict(probe.peer(), other).orElse(null)
+                    : degraded(probe.peer() + " reports: " + other.fault(), "on " + probe.peer() + " run: understudy check");
+        }
+
+        private Finding degraded(String reason, String remedy) {
+            return new Finding(probe.subject(), Health.DEGRADED, reason, remedy);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package dev.understudy.serve.timeline;
+
+import dev.understudy.data.monitor.Commit;
+import dev.understudy.data.monitor.HistoryCursor;
+import dev.understudy.data.monitor.HistorySnapshot;
+import dev.understudy.data.value.Datum;
+import dev.understudy.serve.transact.ServedDatabase;
+import dev.understudy.store.archive.Archive;
+import dev.understudy.store.archive.ArchiveException;
+import dev.understudy.store.archive.ArchivedTransaction;
+import dev.understudy.store.archive.Contents;
+import dev.understudy.store.archive.NetDeltas;
+import dev.understudy.store.archive.PastContents;
+import dev.understudy.store.archive.Point;
+import dev.understudy.store.archive.RowDelta;
+import dev.understudy.store.archive.RowKey;
+import dev.understudy.store.archive.RowParser;
+import dev.understudy.store.archive.Segment;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The changes that lead from a running database back to a point of its archive. */
+final class Restore implements Revision.Target {
+    private final ServedDatabase database;
+    private final String moment;
+    /** 0 if the operator gave an id. */
+    private final long dateMs;
+    private final Point point;
+    /** The commit from which the changes lead back. */
+    private final Commit base;
+    private final NetDeltas back;
+
+    Restore(Moments moments, String to, ServedDatabase database) {
+        Archive archive = moments.archive();
+        this.database = database;
+        this.point = moments.after(to);
+        this.dateMs = Moments.id(to) == null ? moments.times().parse(to) : 0;
+        this.moment = dateMs == 0 ? to : Instant.ofEpochMilli(dateMs).toString();
+        if (dateMs != 0 && archive.segments().stream().skip(point.segment() + 1L)
+                .anyMatch(segment -> segment.start() == Segment.Start.GAP || segment.start() == Segment.Start.FAULT)) {
+            throw moments.chronology().refusal(dateMs, "is before a gap in the archive, so the history of that time may have been replaced");
+        }
+        RowParser parser = new RowParser(database.schema());
+        Commit archived = database.history().find(archive.segments().getLast().after());
+        NetDeltas direct = archived == null ? null : Timeline.netChanges(archive, archive.end(), point, parser);
+        HistorySnapshot present = direct == null ? Revision.moment(database) : null;
+        base = direct == null ? present.commit() : archived;
+        back = direct == null ? PastContents.read(archive, point, parser, Contents.of(present.snapshot())::changesTo) : direct;
+    }
+
+    @Override
+    public String comment() {
+        return "restore to " + moment;
+    }
+
+    @Override
+    public Point since() {
+        return point;
+    }
+
+    @Override
+    public boolean isChosen(ArchivedTransaction transaction) {
+        return false;
+    }
+
+    @Override
+    public List<Revision.Step> steps(HistorySnapshot now) {
+        NetDeltas all = new NetDeltas();
+        for (HistoryCursor.Step step : new HistoryCursor(database.history(), base).peek(now.commit()).list().reversed()) {
+            if (dateMs != 0 && (step.provenance() == null || step.provenance().dateMs() <= dateMs && !step.changes().isEmpty())) {
+                throw new ArchiveException("nothing was changed: this server was still receiving the transactions of that time; try again");
+            }
+            all.takeBack(RowDelta.of(step.changes()));
+        }
+        all.add(back.rows());
+        Map<RowKey, Datum[]> present = Contents.of(now.snapshot()).find(all.rows().stream().map(RowDelta::key).collect(Collectors.toSet()));
+        for (RowDelta row : all.rows()) {
+            if (row.obstacle(present.get(row.key())) != null) {
+                throw new ArchiveException("nothing was changed: row " + row.uuid() + " of " + row.table().name()
+                        + " is not as the archive has it; run \"understudy verify\"");
+            }
+        }
+        return List.of(new Revision.Step(moment, all.rows()));
+    }
+}

@@ -1,0 +1,47 @@
+package dev.understudy.server.assembly;
+
+import dev.understudy.cluster.host.Clusters;
+import dev.understudy.net.group.SecretFiles;
+import dev.understudy.net.tls.Tls;
+import dev.understudy.pair.host.PairProbes;
+import dev.understudy.serve.configuration.ServerOptions;
+import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.readiness.HostProbes;
+import dev.understudy.serve.readiness.Probe;
+import dev.understudy.serve.readiness.ReadinessWatch;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/** What a server needs for a failover, over all its databases. */
+record ServerReadiness(ServerOptions options, PairProbes pairs, Clusters clusters, Tls tls) implements ReadinessWatch.Plan {
+    private static final String SECRET = "--cluster-secret";
+
+    private Stream<SecretFiles> clusterSecret() {
+        return Stream.ofNullable(options.clusterSecret());
+    }
+
+    @Override
+    public List<Probe> probes() {
+        List<Probe> probes = new ArrayList<>(pairs.probes());
+        probes.addAll(clusters.probes());
+        clusterSecret().forEach(files -> probes.add(HostProbes.secret(SECRET, files)));
+        return probes;
+    }
+
+    @Override
+    public SortedMap<String, String> settings() {
+        SortedMap<String, String> settings = pairs.settings();
+        clusterSecret().forEach(files -> settings.put(SECRET, files.state().fingerprint()));
+        return settings;
+    }
+
+    @Override
+    public List<Finding> warnings() {
+        List<Finding> warnings = new ArrayList<>(HostProbes.certificates(tls, Instant.now()));
+        Stream.concat(clusterSecret(), pairs.secret()).forEach(files -> warnings.addAll(HostProbes.rotation(files)));
+        return warnings;
+    }
+}

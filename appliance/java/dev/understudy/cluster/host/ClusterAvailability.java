@@ -2,6 +2,7 @@ package dev.understudy.cluster.host;
 
 import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberSupervisor;
+import dev.understudy.serve.forward.SharedLocks;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.transact.DatabaseOwner;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,7 @@ final class ClusterAvailability implements AutoCloseable {
     private final CommitProgress progress;
     private final MemberSupervisor supervisor;
     private final BooleanSupplier hasJoined;
-    private final ClusterLocks locks;
+    private final SharedLocks locks;
     private final ElectionTimer electionTimer;
     private final DatabaseOwner owner;
     private final ScheduledExecutorService timer;
@@ -59,7 +60,7 @@ final class ClusterAvailability implements AutoCloseable {
     private ScheduledFuture<?> looking;
 
     ClusterAvailability(ClusterIdentity self, ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor, BooleanSupplier hasJoined,
-            ClusterLocks locks, ElectionTimer electionTimer, DatabaseOwner owner, ScheduledExecutorService timer) {
+            SharedLocks locks, ElectionTimer electionTimer, DatabaseOwner owner, ScheduledExecutorService timer) {
         this.self = self;
         this.writer = writer;
         this.progress = progress;

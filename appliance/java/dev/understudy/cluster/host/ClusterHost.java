@@ -23,6 +23,10 @@ import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.serve.forward.ForwardMessage;
+import dev.understudy.serve.forward.IncomingTransactions;
+import dev.understudy.serve.forward.OutgoingTransactions;
+import dev.understudy.serve.forward.SharedLocks;
 import dev.understudy.serve.role.MemberCondition;
 import dev.understudy.serve.role.RoleChange;
 import dev.understudy.serve.transact.DatabaseOwner;
@@ -51,7 +55,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Assembles the parts of one clustered database, and routes what the log and the other members say to them. The parts do not know this class. */
-final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoCloseable {
+final class ClusterHost implements LogListener, AutoCloseable {
     /** How long another member may take to lead. */
     static final int TRANSFER_LIMIT_MS = 3_000;
     /** How much of the log may wait for the writer, in bytes. */
@@ -66,7 +70,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     private final ClusterResources means;
     private final Execution.Means execution;
     private final DatabaseOwner owner;
-    private final ClusterLocks locks;
+    private final SharedLocks locks;
     private final ClusterFile file;
     private final UuidSource uuids = new RandomUuids();
     private final ClusterIdentity self;
@@ -77,6 +81,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     private final ClusterMembership membership;
     private final ClusterAvailability availability;
     private final ClusterContacts contacts;
+    private final ClusterForwarding forwarding;
     private final OutgoingTransactions outgoing;
     private final IncomingTransactions incoming;
     private final ClusterCompaction compaction;
@@ -96,7 +101,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
      *
      * @throws OvsdbException when the file cannot be used
      */
-    ClusterHost(Path path, ClusterResources means, DatabaseOwner owner, ClusterLocks locks) {
+    ClusterHost(Path path, ClusterResources means, DatabaseOwner owner, SharedLocks locks) {
         this.means = means;
         this.owner = owner;
         this.locks = locks;
@@ -109,8 +114,9 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         this.membership = new ClusterMembership(new MembershipOwner(), self, supervisor, means, execution.timer());
         this.availability = new ClusterAvailability(self, writer, progress, supervisor, membership::hasJoined, locks, electionTimer, owner, execution.timer());
         this.contacts = new ClusterContacts(self, supervisor, membership, electionTimer, availability::leads, execution.clockMs(), execution.timer());
-        this.outgoing = new OutgoingTransactions(self, writer, progress, supervisor);
-        this.incoming = new IncomingTransactions(writer, progress, supervisor, (origin, number, lock) -> locks.judge(this, origin, number, lock));
+        this.forwarding = new ClusterForwarding(self, writer, progress, supervisor, locks, availability::leads, contacts::status);
+        this.outgoing = new OutgoingTransactions(forwarding, forwarding);
+        this.incoming = new IncomingTransactions(forwarding, forwarding);
         this.compaction = new ClusterCompaction(writer, supervisor, availability::isAvailable, means.onCompacted());
         this.copy = new ClusterStateMachine(new CopyOwner(), writer, progress, new Proposals(supervisor::member, this::proposeLater), compaction, outgoing,
                 incoming);
@@ -174,33 +180,27 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         return availability.history().all();
     }
 
-    @Override
-    public ClusterIdentity self() {
+    ClusterIdentity self() {
         return self;
     }
 
-    @Override
-    public MemberSupervisor supervisor() {
+    MemberSupervisor supervisor() {
         return supervisor;
     }
 
-    @Override
-    public boolean leads() {
+    boolean leads() {
         return availability.leads();
     }
 
-    @Override
-    public long term() {
-        return progress.term();
+    SharedLocks.Decider lockDecider() {
+        return forwarding;
     }
 
-    @Override
-    public MemberStatus status() {
+    MemberStatus status() {
         return contacts.status();
     }
 
-    @Override
-    public long nowMs() {
+    long nowMs() {
         return execution.nowMs();
     }
 
@@ -281,7 +281,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
         isLoaded = true;
         needsSnapshot = false;
         compaction.restored(log.snapshot().layout().lengthBytes());
-        locks.termBegan(this, term - 1);
+        locks.termBegan(forwarding, term - 1);
         if (next.database().schema() == schema) {
             CompletableFuture<DatabaseSnapshot> present = new CompletableFuture<>();
             served().model().withSnapshot(present::complete, null);
@@ -342,7 +342,7 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     @Override
     public void termBegan(long term, long index) {
         writer.execution().executeInOrderHere(false, () -> {
-            locks.termBegan(this, progress.term());
+            locks.termBegan(forwarding, progress.term());
             copy.termBegan(term, index);
             termPassed(index);
         });
@@ -397,14 +397,14 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
             });
             case POSITION -> onWriter(() -> !progress.leads() || !availability.isAvailable() ? ClusterMessage.NO
                     : Long.toString(progress.committed().index()).getBytes(StandardCharsets.US_ASCII));
-            case CONVERT -> conversion.convert(SchemaReader.read(reader), ClusterMessage.extra(text, ClusterConversion.TRIED_AT, Long.MAX_VALUE));
+            case CONVERT -> conversion.convert(SchemaReader.read(reader), ForwardMessage.extra(text, ClusterConversion.TRIED_AT, Long.MAX_VALUE));
             case GREETING -> CompletableFuture.completedFuture(contacts.answer(reader));
-            case LOCKS -> CompletableFuture.completedFuture(locks.take(this, reader));
+            case LOCKS -> CompletableFuture.completedFuture(locks.take(forwarding, reader));
             case HOLDERS -> {
                 locks.ask();
                 yield CompletableFuture.completedFuture(ClusterMessage.YES);
             }
-            case VERIFY -> served().answerVerification(ClusterMessage.raw(reader));
+            case VERIFY -> served().answerVerification(ForwardMessage.raw(reader));
             case PROFILE -> CompletableFuture.completedFuture(means.profile().apply(self.database()).encode().getBytes(StandardCharsets.UTF_8));
             case STANDING -> membership.standing(ClusterMessage.words(reader));
             case JOIN, REMOVE, LISTEN, MOVE -> membership.asked(message, reader, text);
@@ -511,6 +511,11 @@ final class ClusterHost implements LogListener, ClusterLocks.Decider, AutoClosea
     }
 
     private final class CopyOwner implements ClusterStateMachine.Owner {
+        @Override
+        public String origin() {
+            return self.origin();
+        }
+
         @Override
         public LoggedDatabase convert(LoggedDatabase log, byte[] schema) {
             return conversion.apply(log, schema);

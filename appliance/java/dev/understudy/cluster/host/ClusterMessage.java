@@ -2,30 +2,25 @@ package dev.understudy.cluster.host;
 
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.serve.forward.ForwardMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** What members of a cluster say to each other beside the log: an object whose first member has one of these words as its name. */
 enum ClusterMessage {
-    /** Transactions that the leader is to decide on; answered by {@link #YES} if it will. */
-    TRANSACTIONS("transactions"),
-    /** What became of transactions that changed nothing. */
-    ANSWERS("answers"),
-    /** A client has withdrawn a transaction. */
-    CANCEL("cancel"),
+    TRANSACTIONS(ForwardMessage.TRANSACTIONS),
+    ANSWERS(ForwardMessage.ANSWERS),
+    CANCEL(ForwardMessage.CANCEL),
+    LOCKS(ForwardMessage.LOCKS),
+    HOLDERS(ForwardMessage.HOLDERS),
     /** Whether the other member is there; answered by {@link #YES}, by the leader with the election timer in ms, or by {@link #NO} to who was removed. */
     GREETING("greeting"),
     /** How far the database has come where it is decided; answered by that index, or {@link #NO}. */
     POSITION("position"),
     /** The database is to be brought under a schema; answered by {@link #YES} when it is, or {@link #NO}. */
     CONVERT("convert"),
-    /** Who is in line for locks at another member; the leader answers who holds them, others {@link #NO}. */
-    LOCKS("locks"),
-    /** Who holds a lock has changed: the other member is to ask by {@link #LOCKS}. */
-    HOLDERS("holders"),
     /** Another member compares its contents with those here. Earlier releases answer {@link #NO}. */
     VERIFY("verify"),
 
@@ -42,8 +37,8 @@ enum ClusterMessage {
     /** A server asks for its {@link Standing}. Earlier releases answer {@link #NO}. */
     STANDING("standing");
 
-    static final byte[] YES = {'y'};
-    static final byte[] NO = {'n'};
+    static final byte[] YES = ForwardMessage.verdict(true);
+    static final byte[] NO = ForwardMessage.verdict(false);
     /** The answer to {@link #inquiry} if the server is a member. The first releases answer as to any greeting. */
     static final byte[] LISTED = {'l'};
 
@@ -98,29 +93,8 @@ enum ClusterMessage {
         return words;
     }
 
-    /** The number in a later member of a message. Earlier releases neither send nor read such a member. */
-    static long extra(byte[] message, String name, long otherwise) {
-        JsonReader reader = new JsonReader(message);
-        reader.beginObject();
-        while (reader.nextMember()) {
-            if (reader.name().equals(name)) {
-                return reader.readLong();
-            }
-            reader.skipValue();
-        }
-        return otherwise;
-    }
-
     /** Why the leader refuses a change of members, if its answer says so; else null. */
     static String refusal(byte[] answer) {
         return answer.length > 1 ? new String(answer, StandardCharsets.UTF_8) : null;
-    }
-
-    /** The next value as it stands. */
-    static byte[] raw(JsonReader reader) {
-        reader.peek();
-        int from = reader.position();
-        reader.skipValue();
-        return Arrays.copyOfRange(reader.text(), from, reader.position());
     }
 }

@@ -8,6 +8,8 @@ import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.monitor.ChangeDigest;
 import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.serve.forward.IncomingTransactions;
+import dev.understudy.serve.forward.OutgoingTransactions;
 import dev.understudy.serve.transact.Batch;
 import dev.understudy.serve.transact.Journal;
 import dev.understudy.serve.transact.PendingTransaction;
@@ -28,6 +30,9 @@ import java.util.function.Consumer;
 final class ClusterStateMachine {
     /** What the copy needs of the server that holds it. */
     interface Owner {
+        /** See {@link ClusterIdentity#origin}. */
+        String origin();
+
         /** Applies a committed conversion; returns the converted database. */
         LoggedDatabase convert(LoggedDatabase log, byte[] schema);
 
@@ -116,7 +121,7 @@ final class ClusterStateMachine {
         List<Entry.Reply> replies = new ArrayList<>();
         for (Batch.Executed one : batch.executed()) {
             if (one.isChange() && one.transaction() != null && one.transaction().client() instanceof IncomingTransactions.Client client) {
-                replies.add(client.reply(Arrays.copyOfRange(batch.answers().array(), one.answerFrom(), one.answerTo())));
+                replies.add(new Entry.Reply(client.sender(), client.serial(), Arrays.copyOfRange(batch.answers().array(), one.answerFrom(), one.answerTo())));
             }
         }
         proposals.add(log.takeAppended(), log.position(), replies);
@@ -190,7 +195,16 @@ final class ClusterStateMachine {
             writer.transactor().gate().release(progress.committed().index());
             writer.transactor().applied(applied);
         }
-        entry.replies().forEach(outgoing::answered);
+        entry.replies().forEach(this::answer);
+    }
+
+    private void answer(Entry.Reply reply) {
+        PendingTransaction transaction = reply.origin().equals(owner.origin()) ? outgoing.take(reply.serial()) : null;
+        if (transaction != null) {
+            FailureTest.CRASH_AFTER_SENDING_EXECUTE_COMMAND_REQUEST.strike();
+            transaction.setFate(PendingTransaction.Fate.CHANGED);
+            transaction.client().answer(transaction, reply.message(), 0, reply.message().length);
+        }
     }
 
     /** The others have an entry of this server, and nobody has heard yet that it is committed. */
@@ -224,7 +238,7 @@ final class ClusterStateMachine {
                 // Nobody has told this server anything since it was started: the whole cluster was down.
                 writer.execution().change(log.ephemeral()::empty, "emptied ephemeral columns");
             }
-            outgoing.takeAll().forEach(transaction -> writer.served().model().transact(transaction, null));
+            writer.execution().transactFirst(outgoing.takeAll());
         }
     }
 

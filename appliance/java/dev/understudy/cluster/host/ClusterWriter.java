@@ -1,6 +1,7 @@
 package dev.understudy.cluster.host;
 
 import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.serve.forward.Endpoint;
 import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.Transactor;
@@ -11,9 +12,6 @@ import org.slf4j.LoggerFactory;
 
 /** The clustered database as it is served now, and the way onto its writer. A conversion replaces the first and keeps the second. Thread-safe. */
 final class ClusterWriter {
-    /** How long to wait before something is tried again that needs a leader. */
-    private static final int RETRY_MS = 10;
-
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final Execution.Means means;
@@ -53,7 +51,7 @@ final class ClusterWriter {
     /** The same a little later. */
     void later(Runnable action) {
         try {
-            means.timer().schedule(() -> run(action), RETRY_MS, TimeUnit.MILLISECONDS);
+            means.timer().schedule(() -> run(action), Endpoint.RETRY_MS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
             LOG.debug("{}: not trying again any more", served.name());
         }

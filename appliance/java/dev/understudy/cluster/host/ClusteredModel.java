@@ -7,6 +7,7 @@ import dev.understudy.data.engine.Database;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.serve.forward.OutgoingTransactions;
 import dev.understudy.serve.transact.CommitListener;
 import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.Journal;

@@ -6,18 +6,18 @@ import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberStatus;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.forward.SharedLocks;
 import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.role.RoleChange;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.DatabaseOwner;
-import dev.understudy.serve.transact.LockTable;
 import dev.understudy.serve.transact.ServedDatabase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -39,13 +39,13 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
 
     private final ClusterResources means;
     private final DatabaseOwner owner;
-    private final ClusterLocks locks;
+    private final SharedLocks locks;
     private final ConcurrentSkipListMap<String, ClusterHost> hosts = new ConcurrentSkipListMap<>();
 
-    public Clusters(ClusterResources means, DatabaseOwner owner, LockTable locks, ScheduledExecutorService timer) {
+    public Clusters(ClusterResources means, DatabaseOwner owner, SharedLocks locks) {
         this.means = means;
         this.owner = owner;
-        this.locks = new ClusterLocks(locks, timer, this::first);
+        this.locks = locks;
     }
 
     /**
@@ -84,9 +84,9 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         }
     }
 
-    private ClusterHost first() {
-        Map.Entry<String, ClusterHost> first = hosts.firstEntry();
-        return first == null ? null : first.getValue();
+    /** The cluster whose name sorts first. */
+    public Optional<SharedLocks.Decider> lockDecider() {
+        return Optional.ofNullable(hosts.firstEntry()).map(first -> first.getValue().lockDecider());
     }
 
     /** Whether a database is one of these. */

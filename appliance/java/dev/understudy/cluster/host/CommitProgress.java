@@ -1,18 +1,14 @@
 package dev.understudy.cluster.host;
 
-import dev.understudy.serve.transact.Writer;
+import dev.understudy.serve.forward.IncomingTransactions;
+import dev.understudy.serve.forward.IndexWaits;
 import dev.understudy.store.record.Position;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** How far this server's copy has come in the log, and whether it leads. {@link ClusterStateMachine} advances it. Used on the database's writer. */
 final class CommitProgress {
-    static final long NO_TERM = 0;
+    static final long NO_TERM = IncomingTransactions.NO_TERM;
 
-    /** Actions by the index of the database's history that they wait for. */
-    private final TreeMap<Long, List<Runnable>> waiting = new TreeMap<>();
+    private final IndexWaits waits = new IndexWaits(() -> committed().index());
     private Position committed;
     private volatile long term;
     private long leading = NO_TERM;
@@ -50,20 +46,11 @@ final class CommitProgress {
 
     /** Runs an action once the copy has come to an index of the database's history. */
     void whenAt(long index, Runnable action) {
-        if (index <= committed.index()) {
-            action.run();
-        } else {
-            waiting.computeIfAbsent(index, key -> new ArrayList<>()).add(action);
-        }
+        waits.whenAt(index, action);
     }
 
     /** Runs the actions whose index is committed and shown now. */
     void runDue() {
-        Map<Long, List<Runnable>> due = waiting.headMap(committed.index(), true);
-        if (!due.isEmpty()) {
-            List<Runnable> actions = due.values().stream().flatMap(List::stream).toList();
-            due.clear();
-            actions.forEach(Writer::guarded);
-        }
+        waits.runDue();
     }
 }

@@ -181,8 +181,13 @@ public final class Execution {
     /** Has transactions executed that were deferred, if it is time. */
     private void resume() {
         if (transactor.admission().isDue()) {
-            transactor.admission().takeAll().reversed().forEach(transaction -> writer.putBack(task(transaction, () -> false)));
+            transactFirst(transactor.admission().takeAll());
         }
+    }
+
+    /** Executes transactions before those that their clients have submitted since. Call on the writer. */
+    public void transactFirst(List<PendingTransaction> transactions) {
+        transactions.reversed().forEach(transaction -> writer.putBack(task(transaction, () -> false)));
     }
 
     /** Withdraws a transaction that waits. When it does not wait here, {@code otherwise} runs on the writer. */

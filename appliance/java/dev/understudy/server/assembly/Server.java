@@ -32,6 +32,7 @@ import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.RemoteSettings;
 import dev.understudy.serve.configuration.ServerOptions;
 import dev.understudy.serve.configuration.SourceSettings;
+import dev.understudy.serve.forward.SharedLocks;
 import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.readiness.CheckReport;
 import dev.understudy.serve.readiness.Probe;
@@ -119,6 +120,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         threads.budget().setCacheDropper(() -> databases.all().forEach(database -> database.monitors().dropCaches()));
         threads.timer().scheduleWithFixedDelay(this::releaseIdle, IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
         this.tls = new TlsConfiguration(options.tls(), new Tls(loops.background()), databases);
+        SharedLocks sharedLocks = new SharedLocks(locks, threads.timer(), this::lockDecider);
         this.participations = new Participations(id.toString(), options, threads, hosts, this::syncStates, this::health);
         this.sessions = new Sessions(new Sessions.Means(id, databases, locks, threads.clientWork(), participations.peers(), this,
                 () -> profile(Probe.ALL)));
@@ -136,8 +138,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         Credentials secret = options.clusterSecret() == null ? null : SecretKeys.of(options.clusterSecret()::secrets, "members");
         this.clusters = new Clusters(new ClusterResources(fileLocks, options.runDirectory(), means, tls::forMembers, secret,
                 options.repairsItself(), options.archive() != null, threads.administration(), memoryTrim::compacted, this::removeDatabase,
-                memberNetwork, memberDisk, this::profile), this, locks,
-                threads.timer());
+                memberNetwork, memberDisk, this::profile), this, sharedLocks);
         this.readiness = new ReadinessWatch(new ServerReadiness(options, new PairProbes(participations, hosts, options.failover(), tls.tls()), clusters,
                 tls.tls()));
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
@@ -148,6 +149,10 @@ public final class Server implements Administration, Sessions.Converter, Databas
         if (options.tape().isLive()) {
             health.start();
         }
+    }
+
+    private SharedLocks.Decider lockDecider() {
+        return clusters.lockDecider().orElse(null);
     }
 
     private Profile profile(String database) {

@@ -1,8 +1,5 @@
-package dev.understudy.cluster.host;
+package dev.understudy.serve.forward;
 
-import dev.understudy.cluster.raft.Member;
-import dev.understudy.cluster.raft.MemberStatus;
-import dev.understudy.cluster.raft.MemberSupervisor;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.serve.transact.LockTable;
@@ -11,20 +8,22 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a lock held by one client of all members of a cluster together: the leader decides. The others tell it who is in line at them, after each request and now
- * and then, and hear who holds. A transaction that asserts a lock is decided by the leader too, so that whoever has lost a lock without having heard of it
- * changes nothing. A request for a lock names no database: of several clusters, that with the first name decides. Any thread may call.
+ * Gives a lock to one client among all members: the leader decides. The others report their clients after each request and once a second, and get the
+ * holders. The leader also decides a transaction that asserts a lock, so a client that has not heard of its loss changes nothing.
+ * A request for a lock names no database, so the leader of one database decides all locks. Thread-safe.
  */
-final class ClusterLocks {
+public final class SharedLocks {
     private static final int REPORT_PERIOD_MS = 1_000;
     /** When the leader has not answered for so long, nobody here holds a lock. */
     private static final int HOLD_LIMIT_MS = 3_000;
@@ -33,12 +32,12 @@ final class ClusterLocks {
     /** How long a new leader waits to hear who holds locks at the others: who is too late there may lose its lock to somebody else. */
     private static final int GATHERING_LIMIT_MS = 1_000;
     private static final String LAST_REQUEST = "last_request";
-    private static final byte[] ASK = ClusterMessage.HOLDERS.alone();
+    private static final byte[] ASK = new JsonWriter().beginObject().name(ForwardMessage.HOLDERS).nullValue().endObject().toByteArray();
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final LockTable table;
     private final ScheduledExecutorService timer;
-    /** The cluster that decides, or null. */
+    /** Returns null if this server decides alone. */
     private final Supplier<Decider> decider;
     /** The other members by their starts, while this one leads. */
     private final Map<String, Other> others = new ConcurrentHashMap<>();
@@ -54,21 +53,21 @@ final class ClusterLocks {
     private long toldAtMs;
     private long reports;
 
-    /** The cluster whose leader decides on locks. */
-    interface Decider {
-        ClusterIdentity self();
-
-        MemberSupervisor supervisor();
+    /** The database whose leader decides locks. Thread-safe. */
+    public interface Decider extends Endpoint {
+        /** The other server that leads, or null. */
+        String otherLeader();
 
         boolean leads();
 
         /** The last term that has begun in this server's copy. */
         long term();
 
-        /** Null when this server is no member. */
-        MemberStatus status();
+        /** Whether {@link #otherLeader} leads that term, and not a later one. */
+        boolean isCurrent();
 
-        long nowMs();
+        /** Whether a member that a new leader should wait for has yet to report its clients. */
+        boolean lacksReport(Predicate<String> hasReported);
     }
 
     /** Another member, as the leader sees it. */
@@ -119,17 +118,11 @@ final class ClusterLocks {
         }
 
         private void tell() {
-            soon(() -> {
-                Decider cluster = decider.get();
-                Member member = cluster == null ? null : cluster.supervisor().member();
-                if (member != null) {
-                    member.ask(other.server, ASK);
-                }
-            });
+            soon(() -> Optional.ofNullable(decider.get()).ifPresent(database -> database.ask(other.server, ASK)));
         }
     }
 
-    ClusterLocks(LockTable table, ScheduledExecutorService timer, Supplier<Decider> decider) {
+    public SharedLocks(LockTable table, ScheduledExecutorService timer, Supplier<Decider> decider) {
         this.table = table;
         this.timer = timer;
         this.decider = decider;
@@ -145,15 +138,16 @@ final class ClusterLocks {
     }
 
     /** Finds out who decides now, and tells the leader who is in line here if it is time for that. */
-    synchronized void look() {
-        Decider cluster = decider.get();
-        if (cluster == null) {
+    public synchronized void look() {
+        Decider database = decider.get();
+        if (database == null) {
+            others.values().forEach(Other::leave);
             others.clear();
             table.setDecidedElsewhere(false);
             return;
         }
-        long nowMs = cluster.nowMs();
-        if (leads != cluster.leads()) {
+        long nowMs = database.nowMs();
+        if (leads != database.leads()) {
             leads = !leads;
             leadsSinceMs = nowMs;
             toldAtMs = nowMs;
@@ -161,7 +155,7 @@ final class ClusterLocks {
             others.values().forEach(Other::leave);
             others.clear();
             table.noteReleases(leads);
-            confirmedTerm = leads ? cluster.term() : confirmedTerm;
+            confirmedTerm = leads ? database.term() : confirmedTerm;
             // The rest can wait for the next look, unlike the writes behind this one.
             return;
         }
@@ -173,7 +167,7 @@ final class ClusterLocks {
                 }
                 return isSilent;
             });
-            table.setDecidedElsewhere(nowMs - leadsSinceMs < GATHERING_LIMIT_MS && lacksReport(cluster));
+            table.setDecidedElsewhere(nowMs - leadsSinceMs < GATHERING_LIMIT_MS && database.lacksReport(this::hasReported));
             if (nowMs - leadsSinceMs > SILENCE_LIMIT_MS) {
                 table.noteReleases(false);
             }
@@ -182,7 +176,7 @@ final class ClusterLocks {
             if (nowMs - toldAtMs > HOLD_LIMIT_MS) {
                 table.lose();
             }
-            tellLeader(cluster, nowMs);
+            tellLeader(database, nowMs);
         }
     }
 
@@ -191,41 +185,37 @@ final class ClusterLocks {
      *
      * @param previous the latest earlier term that may have had a leader
      */
-    synchronized void termBegan(Decider cluster, long previous) {
-        if (confirmedTerm < previous && cluster == decider.get()) {
+    public synchronized void termBegan(Decider database, long previous) {
+        if (confirmedTerm < previous && database == decider.get()) {
             table.lose();
         }
         isAsked = true;
     }
 
-    /** Whether a member that is reachable, or has confirmed an entry of this term, has yet to report its clients. */
-    private boolean lacksReport(Decider cluster) {
-        MemberStatus status = cluster.status();
-        return status == null || status.members().stream()
-                .filter(member -> (member.isConnected() || member.matchIndex() >= 0) && !member.id().equals(cluster.self().id()))
-                .anyMatch(member -> others.values().stream().noneMatch(other -> other.server.equals(member.id())));
+    private boolean hasReported(String member) {
+        return others.values().stream().anyMatch(other -> other.server.equals(member));
     }
 
-    private void tellLeader(Decider cluster, long nowMs) {
-        String leader = cluster.supervisor().leader();
-        Member member = cluster.supervisor().member();
+    private void tellLeader(Decider database, long nowMs) {
+        String leader = database.otherLeader();
         LockTable.Lines lines = table.lines();
         boolean isDue = isAsked || lines.version() != toldVersion || nowMs - toldAtMs >= REPORT_PERIOD_MS || leader != null && !leader.equals(toldLeader);
-        if (!isDue || isTelling || member == null || leader == null || leader.equals(cluster.self().id())) {
+        if (!isDue || isTelling || leader == null) {
             return;
         }
         isTelling = true;
         isAsked = false;
         // A member that lags may be talking to the leader of a later term, which says nothing about the terms in between.
-        long term = member.term() == cluster.term() ? member.term() : confirmedTerm;
-        JsonWriter report = new JsonWriter().beginObject().name(ClusterMessage.LOCKS.word()).beginArray();
-        report.value(cluster.self().id()).value(cluster.self().origin()).value(++reports);
+        long term = database.term();
+        long reportedTerm = database.isCurrent() ? term : confirmedTerm;
+        JsonWriter report = new JsonWriter().beginObject().name(ForwardMessage.LOCKS).beginArray();
+        report.value(database.id()).value(database.origin()).value(++reports);
         for (LockTable.Claim claim : lines.claims()) {
             report.beginArray().value(claim.number()).value(claim.lock()).value(claim.state().name()).value(claim.stole()).endArray();
         }
-        member.ask(leader, report.endArray().name(LAST_REQUEST).value(lines.version()).endObject().toByteArray()).whenComplete((answer, failure) -> {
-            boolean isTaken = failure == null && !Arrays.equals(answer, ClusterMessage.NO);
-            answered(leader, term, lines.version(), nowMs, isTaken ? answer : null);
+        database.ask(leader, report.endArray().name(LAST_REQUEST).value(lines.version()).endObject().toByteArray()).whenComplete((answer, failure) -> {
+            boolean isTaken = failure == null && !Arrays.equals(answer, ForwardMessage.NO);
+            answered(leader, reportedTerm, lines.version(), nowMs, isTaken ? answer : null);
         });
     }
 
@@ -258,16 +248,16 @@ final class ClusterLocks {
     }
 
     /** The leader has something to say of locks. */
-    synchronized void ask() {
+    public synchronized void ask() {
         isAsked = true;
         soon(this::look);
     }
 
     /** Another member tells who is in line there; returns what to answer. The reader is at the array. */
-    synchronized byte[] take(Decider cluster, JsonReader report) {
+    public synchronized byte[] take(Decider database, JsonReader report) {
         look();
-        if (!leads || cluster != decider.get()) {
-            return ClusterMessage.NO;
+        if (!leads || database != decider.get()) {
+            return ForwardMessage.NO;
         }
         report.beginArray();
         report.nextElement();
@@ -285,13 +275,13 @@ final class ClusterLocks {
         report.nextElement();
         long number = report.readLong();
         if (number <= other.lastReport) {
-            return ClusterMessage.NO;
+            return ForwardMessage.NO;
         }
         other.lastReport = number;
         other.server = server;
-        other.heardAtMs = cluster.nowMs();
+        other.heardAtMs = database.nowMs();
         enter(other, report);
-        other.lastRequest = ClusterMessage.extra(report.text(), LAST_REQUEST, other.clients.keySet().stream().reduce(other.lastRequest, Math::max));
+        other.lastRequest = ForwardMessage.extra(report.text(), LAST_REQUEST, other.clients.keySet().stream().reduce(other.lastRequest, Math::max));
         look();
         return answer(other);
     }
@@ -346,21 +336,21 @@ final class ClusterLocks {
     }
 
     /** What a leader knows of a client that held a lock when its member forwarded a transaction. */
-    enum Verdict {
+    public enum Verdict {
         HOLDS, LOST,
         /** The member has yet to report its clients, and the lock may have gone to another one. */
         UNREPORTED
     }
 
     /**
-     * Only the deciding cluster knows better than the client's own member.
+     * Only the deciding database knows better than the client's own member.
      *
      * @param origin the start of that member
      * @param number its number for the request. One that no report covers yet is a steal, which always succeeds
      */
-    Verdict judge(Decider cluster, String origin, long number, String lock) {
+    public Verdict judge(Decider database, String origin, long number, String lock) {
         Other other = others.get(origin);
-        if (cluster != decider.get()) {
+        if (database != decider.get()) {
             return Verdict.HOLDS;
         } else if (other == null) {
             return (leads ? table.isUntouched(lock) : !table.isHeld(lock)) ? Verdict.HOLDS : Verdict.UNREPORTED;

@@ -1,4 +1,4 @@
-package dev.understudy.cluster.host;
+package dev.understudy.serve.forward;
 
 import dev.understudy.data.json.JsonReader;
 
@@ -20,12 +20,14 @@ record ForwardedBatch(String from, String origin, long term, JsonReader transact
     static final String REPEATS = "repeats";
     /** In place of an answer: the transaction had no effect, and its member is to send it again with the locks that the client holds now. */
     static final byte[] REPEAT = {'0'};
+    /** In place of an answer, only in pairs: the transaction may have had an effect, and no reply will come. */
+    static final byte[] UNKNOWN = {'1'};
 
     /** Returns null when a member of the object is missing. Members that a later release has added are skipped. */
     static ForwardedBatch read(JsonReader message) {
         String from = null;
         String origin = null;
-        long term = CommitProgress.NO_TERM;
+        long term = IncomingTransactions.NO_TERM;
         int transactions = -1;
         message.beginObject();
         while (message.nextMember()) {
@@ -36,14 +38,23 @@ record ForwardedBatch(String from, String origin, long term, JsonReader transact
                 case "all" -> {
                     message.peek();
                     transactions = message.position();
-                    message.skipValue();
+                    skipTransactions(message);
                 }
                 default -> message.skipValue();
             }
         }
-        if (from == null || origin == null || term == CommitProgress.NO_TERM || transactions < 0) {
+        if (from == null || origin == null || term == IncomingTransactions.NO_TERM || transactions < 0) {
             return null;
         }
         return new ForwardedBatch(from, origin, term, new JsonReader(message.text(), transactions, message.position()));
+    }
+
+    /** Skips each request by itself, because it may be nested as deeply as the reader allows. */
+    private static void skipTransactions(JsonReader all) {
+        for (all.beginArray(); all.nextElement(); ) {
+            for (all.beginArray(); all.nextElement(); ) {
+                all.skipValue();
+            }
+        }
     }
 }

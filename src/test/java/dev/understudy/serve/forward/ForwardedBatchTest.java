@@ -1,9 +1,9 @@
-package dev.understudy.cluster.host;
+package dev.understudy.serve.forward;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.data.json.JsonFramer;
 import dev.understudy.data.json.JsonReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -17,11 +17,15 @@ class ForwardedBatchTest {
 
     @Test
     void anUnknownMemberIsNotTakenForTransactions() {
-        ForwardedBatch batch = read("{'from':'a','origin':'o','later':[[1,['x']]],'term':3,'all':['mine'],'last':[]}");
+        ForwardedBatch batch = read("{'from':'a','origin':'o','later':[[1,['x']]],'term':3,'all':[['mine']],'last':[]}");
         assertEquals(List.of("a", "o", 3L), List.of(batch.from(), batch.origin(), batch.term()));
-        batch.transactions().beginArray();
-        assertTrue(batch.transactions().nextElement());
-        assertEquals("mine", batch.transactions().readString());
+        assertEquals("[[\"mine\"]]", new String(ForwardMessage.raw(batch.transactions()), StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aRequestMayBeNestedAsDeeplyAsOnItsClientsConnection() {
+        String request = "[".repeat(JsonFramer.NESTING_LIMIT_LEVELS) + "]".repeat(JsonFramer.NESTING_LIMIT_LEVELS);
+        assertEquals(3, read("{'from':'a','origin':'o','all':[[1," + request + "]],'term':3}").term());
     }
 
     @Test

@@ -1,11 +1,8 @@
-package dev.understudy.cluster.host;
+package dev.understudy.serve.forward;
 
 import dev.understudy.base.memory.Account;
 import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.memory.Use;
-import dev.understudy.cluster.raft.Entry;
-import dev.understudy.cluster.raft.Member;
-import dev.understudy.cluster.raft.MemberSupervisor;
 import dev.understudy.data.engine.AccessControl;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.OperationSurvey;
@@ -21,28 +18,50 @@ import dev.understudy.serve.transact.MessageId;
 import dev.understudy.serve.transact.PendingTransaction;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
-/**
- * The transactions that other members of the cluster pass on to this one while it leads. Each is taken once, however often it is sent. Used on the database's
- * writer.
- */
-final class IncomingTransactions {
+/** The transactions that other members forward to this one while it leads. Each is taken once, however often it is sent. Used on the database's writer. */
+public final class IncomingTransactions {
+    public static final long NO_TERM = 0;
+
     /** A member whose locks another cluster decides never reports them here. Its asserts fail after so many repeats, which take a few seconds. */
     private static final int UNREPORTED_LIMIT_REPEATS = 300;
 
-    private final ClusterWriter writer;
-    private final CommitProgress progress;
-    private final MemberSupervisor supervisor;
-    private final Locks locks;
+    private final Endpoint self;
+    private final Leadership leadership;
+    /** How many answers their members have yet to acknowledge. */
+    private final AtomicInteger undelivered = new AtomicInteger();
     private final Map<String, Origin> origins = new HashMap<>();
 
-    /** See {@link ClusterLocks#judge}. */
-    interface Locks {
-        ClusterLocks.Verdict judge(String origin, long number, String lock);
+    /** This server as a leader. Called on the writer. */
+    public interface Leadership {
+        /** The term in which it takes transactions, or {@link #NO_TERM}. */
+        long leading();
+
+        /** The index up to which it shows the database's history. */
+        long shown();
+
+        /** Whether the log carries the answers to transactions that changed something. */
+        boolean logsAnswers();
+
+        /** Whether a member still needs an answer that was made while {@link #leading} returned this term. */
+        boolean awaitsAnswer(String member, long term);
+
+        /** See {@link SharedLocks#judge}. */
+        SharedLocks.Verdict judge(String origin, long number, String lock);
+
+        /** Clients of a member now wait for the next commit. */
+        default void hurry(String member) {}
+
+        /** A member's name in log lines. Thread-safe. */
+        default String label(String member) {
+            return member;
+        }
     }
 
     /** The open transactions of one connection to another member. */
@@ -77,15 +96,13 @@ final class IncomingTransactions {
         }
     }
 
-    IncomingTransactions(ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor, Locks locks) {
-        this.writer = writer;
-        this.progress = progress;
-        this.supervisor = supervisor;
-        this.locks = locks;
+    public IncomingTransactions(Endpoint self, Leadership leadership) {
+        this.self = self;
+        this.leadership = leadership;
     }
 
     /** Another member's client. */
-    final class Client implements PendingTransaction.Client {
+    public final class Client implements PendingTransaction.Client {
         private final Origin origin;
         private final String name;
         private final long serial;
@@ -103,19 +120,24 @@ final class IncomingTransactions {
             this.identity = identity;
         }
 
-        /** What the log says to the client. */
-        Entry.Reply reply(byte[] message) {
-            return new Entry.Reply(name, serial, message);
+        /** The start of the member that forwarded the transaction. */
+        public String sender() {
+            return name;
+        }
+
+        /** That member's number for the transaction. */
+        public long serial() {
+            return serial;
         }
 
         @Override
         public boolean holdsLock(String lock) {
             Long number = identity.locks().get(lock);
-            ClusterLocks.Verdict verdict = number == null ? ClusterLocks.Verdict.LOST : locks.judge(name, number, lock);
-            boolean isUnreported = verdict == ClusterLocks.Verdict.UNREPORTED;
+            SharedLocks.Verdict verdict = number == null ? SharedLocks.Verdict.LOST : leadership.judge(name, number, lock);
+            boolean isUnreported = verdict == SharedLocks.Verdict.UNREPORTED;
             origin.unreported = isUnreported ? Math.min(origin.unreported + 1, UNREPORTED_LIMIT_REPEATS) : 0;
             mustRepeat = origin.repeats && (hasWaited || isUnreported && origin.unreported < UNREPORTED_LIMIT_REPEATS);
-            return verdict == ClusterLocks.Verdict.HOLDS && !mustRepeat;
+            return verdict == SharedLocks.Verdict.HOLDS && !mustRepeat;
         }
 
         @Override
@@ -125,7 +147,7 @@ final class IncomingTransactions {
 
         @Override
         public String description() {
-            return "a client of server " + Member.shortName(origin.member);
+            return "a client of server " + leadership.label(origin.member);
         }
 
         @Override
@@ -138,15 +160,20 @@ final class IncomingTransactions {
             return identity.role().isEmpty() ? AccessControl.NONE : RoleBasedAccess.of(database, identity.role(), identity.name());
         }
 
-        /** The answer to what changed something is in the log. */
         @Override
         public void answer(PendingTransaction transaction, byte[] text, int from, int to) {
-            byte[] message = mustRepeat ? ForwardedBatch.REPEAT : Arrays.copyOfRange(text, from, to);
-            boolean isInLog = transaction.fate() == PendingTransaction.Fate.CHANGED;
-            writer.run(() -> {
-                origin.close(serial);
-                if (!isInLog) {
-                    send(origin, serial, message, progress.leading());
+            boolean isTooLong = to - from > self.limitBytes();
+            finish(transaction, mustRepeat ? ForwardedBatch.REPEAT : isTooLong ? ForwardedBatch.UNKNOWN : Arrays.copyOfRange(text, from, to));
+        }
+
+        private void finish(PendingTransaction transaction, byte[] message) {
+            boolean hasChanged = transaction.fate() == PendingTransaction.Fate.CHANGED;
+            self.run(() -> {
+                if (origin.close(serial) != null && !(hasChanged && leadership.logsAnswers())) {
+                    JsonWriter text = new JsonWriter(message.length + 64).beginObject().name(ForwardMessage.ANSWERS).beginArray();
+                    text.beginArray().value(serial).value(leadership.shown()).raw(message).endArray().endArray().endObject();
+                    undelivered.incrementAndGet();
+                    send(origin, text.toByteArray(), leadership.leading());
                 }
             });
         }
@@ -154,7 +181,7 @@ final class IncomingTransactions {
         /** A conversion cancels the transactions that wait. Those that this class has canceled are not open any more. */
         @Override
         public void canceled(PendingTransaction transaction) {
-            writer.run(() -> {
+            self.run(() -> {
                 if (origin.open.containsKey(serial)) {
                     transaction.giveUp();
                 }
@@ -162,7 +189,9 @@ final class IncomingTransactions {
         }
 
         @Override
-        public void outcomeUnknown(PendingTransaction transaction) {}
+        public void outcomeUnknown(PendingTransaction transaction) {
+            finish(transaction, ForwardedBatch.UNKNOWN);
+        }
 
         @Override
         public Object lane() {
@@ -176,32 +205,30 @@ final class IncomingTransactions {
         }
     }
 
-    /** Tells a member what became of a transaction, until it has heard that or another term has begun, in which it asks again. */
-    private void send(Origin origin, long serial, byte[] message, long term) {
-        Member member = supervisor.member();
-        if (member == null || term == 0 || term != progress.leading() || member.hasRemoved(origin.member, 0)) {
-            return;
+    /** Sends an answer until its member has acknowledged it, or no longer needs it. */
+    private void send(Origin origin, byte[] answer, long term) {
+        if (leadership.awaitsAnswer(origin.member, term)) {
+            self.ask(origin.member, answer).whenComplete((_, failure) -> {
+                if (failure == null) {
+                    undelivered.decrementAndGet();
+                } else {
+                    self.later(() -> send(origin, answer, term));
+                }
+            });
         }
-        JsonWriter text = new JsonWriter(message.length + 64).beginObject().name(ClusterMessage.ANSWERS.word()).beginArray();
-        text.beginArray().value(serial).value(progress.committed().index()).raw(message).endArray().endArray().endObject();
-        member.ask(origin.member, text.toByteArray()).whenComplete((answer, failure) -> {
-            if (failure != null) {
-                writer.later(() -> send(origin, serial, message, term));
-            }
-        });
     }
 
     /** Takes what another member sends; returns whether it was taken. The reader is at the object. */
-    boolean take(JsonReader message) {
+    public boolean take(JsonReader message) {
         ForwardedBatch batch = ForwardedBatch.read(message);
-        if (batch == null || !progress.leads() || batch.term() != progress.leading()) {
+        if (batch == null || batch.term() != leadership.leading()) {
             return false;
         }
-        Optional.ofNullable(supervisor.member()).ifPresent(member -> member.hurry(batch.from()));
+        leadership.hurry(batch.from());
         if (!origins.containsKey(batch.origin())) {
             // The member has restarted, and its earlier clients are gone.
             origins.values().stream().filter(earlier -> earlier.member.equals(batch.from())).forEach(this::cancelAll);
-            origins.put(batch.origin(), new Origin(batch.from(), ClusterMessage.extra(message.text(), ForwardedBatch.REPEATS, 0) != 0));
+            origins.put(batch.origin(), new Origin(batch.from(), message.nextMember() && message.name().equals(ForwardedBatch.REPEATS)));
         }
         takeAll(origins.get(batch.origin()), batch);
         return true;
@@ -215,7 +242,7 @@ final class IncomingTransactions {
             all.nextElement();
             long serial = all.readLong();
             all.nextElement();
-            long startNs = TimeUnit.MILLISECONDS.toNanos(writer.nowMs() - all.readLong());
+            long startNs = TimeUnit.MILLISECONDS.toNanos(self.nowMs() - all.readLong());
             all.nextElement();
             String role = all.readString();
             all.nextElement();
@@ -223,7 +250,7 @@ final class IncomingTransactions {
             all.nextElement();
             PendingTransaction.Identity identity = new PendingTransaction.Identity(role, commonName, readLocks(all));
             all.nextElement();
-            JsonRpcMessage request = JsonRpcMessage.parse(ClusterMessage.raw(all));
+            JsonRpcMessage request = JsonRpcMessage.parse(ForwardMessage.raw(all));
             all.nextElement();
             if (serial > origin.last) {
                 origin.last = serial;
@@ -234,11 +261,11 @@ final class IncomingTransactions {
     }
 
     private void submit(Origin origin, String name, PendingTransaction.Identity identity, JsonRpcMessage request, long startNs) {
-        MemoryBudget budget = writer.budget();
+        MemoryBudget budget = self.budget();
         Optional<String> mark = identity.locks().keySet().stream().filter(lock -> lock.startsWith(ForwardedBatch.ORIGIN_MARK)).findFirst();
         Lane lane = origin.lanes.computeIfAbsent(mark.map(identity.locks()::get).orElse(0L), number -> new Lane(number, budget.open()));
         MessageId id = new MessageId(request.text(), request.idFrom(), request.idTo());
-        PendingTransaction transaction = new PendingTransaction(new Client(origin, name, origin.last, identity, lane), writer.served(), request, id, startNs);
+        PendingTransaction transaction = new PendingTransaction(new Client(origin, name, origin.last, identity, lane), self.served(), request, id, startNs);
         mark.ifPresent(lock -> transaction.setOrigin(lock.substring(ForwardedBatch.ORIGIN_MARK.length())));
         origin.open.put(origin.last, transaction);
         lane.account().add(Use.REQUESTS, transaction.heldBytes());
@@ -246,7 +273,7 @@ final class IncomingTransactions {
         if (budget.spareBytes() < 0 && lane.account().bytes() > WireLimits.THROTTLED_BYTES && OperationSurvey.mayBlock(request.params())) {
             transaction.refuse(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the leader has too little memory for more waiting transactions"));
         } else {
-            writer.served().model().transact(transaction, null);
+            self.transact(transaction);
         }
     }
 
@@ -268,26 +295,42 @@ final class IncomingTransactions {
     }
 
     /** A client of another member has withdrawn a transaction. The reader is at the array. */
-    void cancel(JsonReader which) {
+    public void cancel(JsonReader which) {
         which.beginArray();
         which.nextElement();
         Origin origin = origins.get(which.readString());
         which.nextElement();
         PendingTransaction transaction = origin == null ? null : origin.close(which.readLong());
         if (transaction != null) {
-            writer.served().model().cancel(transaction, null);
+            self.cancel(transaction);
         }
     }
 
     /** This server does not lead any more: the others will pass on anew what it has not answered. */
-    void forget() {
+    public void forget() {
         origins.values().forEach(this::cancelAll);
         origins.clear();
     }
 
+    /** Cancels the transactions that have changed nothing. The others stay open until they are committed or taken back. */
+    public void cancelUnexecuted() {
+        origins.values().forEach(origin -> cancelIf(origin, transaction -> transaction.fate() != PendingTransaction.Fate.CHANGED));
+    }
+
+    /** Whether every transaction was canceled, or its member has acknowledged its answer. */
+    public boolean isSettled() {
+        return undelivered.get() == 0 && origins.values().stream().allMatch(origin -> origin.open.isEmpty());
+    }
+
     private void cancelAll(Origin origin) {
-        List<PendingTransaction> open = List.copyOf(origin.open.values());
-        List.copyOf(origin.open.keySet()).forEach(origin::close);
-        open.forEach(transaction -> writer.served().model().cancel(transaction, null));
+        cancelIf(origin, _ -> true);
+    }
+
+    private void cancelIf(Origin origin, Predicate<PendingTransaction> condition) {
+        new TreeMap<>(origin.open).forEach((serial, transaction) -> {
+            if (condition.test(transaction)) {
+                self.cancel(origin.close(serial));
+            }
+        });
     }
 }

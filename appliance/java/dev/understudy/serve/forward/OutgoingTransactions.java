@@ -1,9 +1,5 @@
-package dev.understudy.cluster.host;
+package dev.understudy.serve.forward;
 
-import dev.understudy.cluster.raft.Entry;
-import dev.understudy.cluster.raft.FailureTest;
-import dev.understudy.cluster.raft.Member;
-import dev.understudy.cluster.raft.MemberSupervisor;
 import dev.understudy.data.engine.OperationSurvey;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
@@ -17,18 +13,15 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The transactions of this server's clients that the leader of the cluster decides on. Each is decided once, whatever happens to leaders and connections: the
- * answer to one that changes something stands in the log, and one that is not there when the next term begins never will be, and is passed on again. Used on
- * the database's writer, but for {@link #takesUnseen}.
+ * The transactions of this server's clients that the leader decides. Each is sent until the leader has taken it, and again if the next term begins without
+ * its answer. Used on the database's writer, but for {@link #takesUnseen}.
  */
-final class OutgoingTransactions implements Execution.Elsewhere {
+public final class OutgoingTransactions implements Execution.Elsewhere {
     /** A message to the leader that is longer takes no further transaction. */
     private static final int MESSAGE_BYTES = 512 << 10;
 
-    private final ClusterIdentity self;
-    private final ClusterWriter writer;
-    private final CommitProgress progress;
-    private final MemberSupervisor supervisor;
+    private final Endpoint self;
+    private final Route route;
     private final UnansweredTransactions pending = new UnansweredTransactions();
     /** An answer names only this number, so none is used in two runs or two terms. It starts at random, in the lower half of the positive numbers. */
     private long lastSerial = new RandomUuids().nextHigh() >>> 2;
@@ -41,17 +34,30 @@ final class OutgoingTransactions implements Execution.Elsewhere {
     /** Tells that message from those that were given up. */
     private long attempt;
 
-    OutgoingTransactions(ClusterIdentity self, ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor) {
+    /** The way to the leader. Called on the writer. */
+    public interface Route {
+        /** Null while nothing may be sent. */
+        String leader();
+
+        long term();
+
+        /** Runs an action once this server shows an index of the database's history. */
+        void whenAt(long index, Runnable action);
+
+        /** Transactions are about to be sent. */
+        default void sending() {}
+    }
+
+    public OutgoingTransactions(Endpoint self, Route route) {
         this.self = self;
-        this.writer = writer;
-        this.progress = progress;
-        this.supervisor = supervisor;
+        this.route = route;
     }
 
     /** What only reads, and what may not do more, is for this server. */
     @Override
     public boolean takesUnseen(PendingTransaction transaction) {
-        return !transaction.client().isReadOnly() && !OperationSurvey.changesNothing(transaction.params());
+        return !transaction.client().isReadOnly() && transaction.request().text().length <= self.limitBytes()
+                && !OperationSurvey.changesNothing(transaction.params());
     }
 
     @Override
@@ -69,7 +75,7 @@ final class OutgoingTransactions implements Execution.Elsewhere {
     }
 
     /** Takes transactions that come before all others. */
-    void passFirst(List<PendingTransaction> first) {
+    public void passFirst(List<PendingTransaction> first) {
         if (!first.isEmpty()) {
             List<PendingTransaction> others = takeAll();
             first.forEach(this::add);
@@ -79,56 +85,53 @@ final class OutgoingTransactions implements Execution.Elsewhere {
     }
 
     /** Gives up all transactions, in their order. */
-    List<PendingTransaction> takeAll() {
+    public List<PendingTransaction> takeAll() {
         return pending.takeAll();
     }
 
     /** Forgets a transaction; returns whether it was here. What the leader makes of it then does not matter. */
-    boolean withdraw(PendingTransaction transaction) {
+    public boolean withdraw(PendingTransaction transaction) {
         Long serial = pending.numberOf(transaction);
         if (serial == null) {
             return false;
         }
         pending.take(serial);
-        String leader = supervisor.leader();
-        Member member = supervisor.member();
-        if (serial <= told && leader != null && member != null) {
-            member.ask(leader, new JsonWriter().beginObject().name(ClusterMessage.CANCEL.word()).beginArray().value(self.origin()).value((long) serial)
+        String leader = route.leader();
+        if (serial <= told && leader != null) {
+            self.ask(leader, new JsonWriter().beginObject().name(ForwardMessage.CANCEL).beginArray().value(self.origin()).value((long) serial)
                     .endArray().endObject().toByteArray());
         }
         return true;
     }
 
+    /** Whether a leader may have received a transaction that is not answered. */
+    public boolean hasTold() {
+        return !pending.upTo(told).isEmpty();
+    }
+
     /** Forgets, and returns, all that a leader may have decided on. */
-    List<PendingTransaction> withdrawTold() {
+    public List<PendingTransaction> withdrawTold() {
         List<PendingTransaction> all = pending.upTo(told);
         all.forEach(this::withdraw);
         return all;
     }
 
     /** Whatever leaders of earlier terms were told, and is not answered, was in vain. Call before anything can be sent in the new term. */
-    void termBegan() {
+    public void termBegan() {
         takeAll().forEach(this::add);
         // What is on its way is for a leader of the past, which may never answer.
         long next = ++attempt;
         isBusy = true;
-        writer.run(() -> sendAgain(next));
+        self.run(() -> sendAgain(next));
     }
 
-    /** The log has an answer, perhaps for one of these. */
-    void answered(Entry.Reply reply) {
-        if (reply.origin().equals(self.origin())) {
-            PendingTransaction transaction = pending.take(reply.serial());
-            if (transaction != null) {
-                FailureTest.CRASH_AFTER_SENDING_EXECUTE_COMMAND_REQUEST.strike();
-                transaction.setFate(PendingTransaction.Fate.CHANGED);
-                transaction.client().answer(transaction, reply.message(), 0, reply.message().length);
-            }
-        }
+    /** Takes out the transaction whose answer a cluster's log carries; null if it was withdrawn. */
+    public PendingTransaction take(long serial) {
+        return pending.take(serial);
     }
 
-    /** The leader has answers to some that changed nothing; each is given when this server has come as far as the leader had. The reader is at the array. */
-    void answered(JsonReader answers) {
+    /** The leader has answers; each is given when this server has come as far as the leader had. The reader is at the array. */
+    public void answered(JsonReader answers) {
         answers.beginArray();
         while (answers.nextElement()) {
             answers.beginArray();
@@ -137,13 +140,15 @@ final class OutgoingTransactions implements Execution.Elsewhere {
             answers.nextElement();
             long index = answers.readLong();
             answers.nextElement();
-            byte[] message = ClusterMessage.raw(answers);
+            byte[] message = ForwardMessage.raw(answers);
             answers.nextElement();
-            progress.whenAt(index, () -> {
+            route.whenAt(index, () -> {
                 PendingTransaction transaction = pending.take(serial);
                 if (transaction != null && Arrays.equals(message, ForwardedBatch.REPEAT)) {
                     add(transaction);
-                    writer.later(this::send);
+                    self.later(this::send);
+                } else if (transaction != null && Arrays.equals(message, ForwardedBatch.UNKNOWN)) {
+                    transaction.client().outcomeUnknown(transaction);
                 } else if (transaction != null) {
                     transaction.client().answer(transaction, message, 0, message.length);
                 }
@@ -157,14 +162,13 @@ final class OutgoingTransactions implements Execution.Elsewhere {
         }
         isBusy = true;
         long thisAttempt = ++attempt;
-        String leader = supervisor.leader();
-        Member member = supervisor.member();
-        if (leader == null || member == null || leader.equals(self.id()) || isInDoubt()) {
-            writer.later(() -> sendAgain(thisAttempt));
+        String leader = route.leader();
+        if (leader == null) {
+            self.later(() -> sendAgain(thisAttempt));
             return;
         }
-        long term = progress.term();
-        JsonWriter message = new JsonWriter(1024).beginObject().name(ClusterMessage.TRANSACTIONS.word()).beginObject();
+        long term = route.term();
+        JsonWriter message = new JsonWriter(1024).beginObject().name(ForwardMessage.TRANSACTIONS).beginObject();
         message.name("from").value(self.id()).name("origin").value(self.origin()).name("term").value(term).name("all").beginArray();
         long last = sent;
         for (Map.Entry<Long, PendingTransaction> one : pending.after(sent).entrySet()) {
@@ -175,22 +179,17 @@ final class OutgoingTransactions implements Execution.Elsewhere {
         }
         long sentNow = last;
         told = Math.max(told, last);
-        FailureTest.CRASH_BEFORE_SENDING_EXECUTE_COMMAND_REQUEST.strike();
+        route.sending();
         message.endArray().endObject().name(ForwardedBatch.REPEATS).value(1).endObject();
-        member.ask(leader, message.toByteArray()).whenComplete((answer, failure) -> writer.run(() -> {
-            boolean isTaken = failure == null && answer.length > 0 && answer[0] == ClusterMessage.YES[0];
-            if (isTaken && term == progress.term()) {
+        self.ask(leader, message.toByteArray()).whenComplete((answer, failure) -> self.run(() -> {
+            boolean isTaken = failure == null && answer.length > 0 && answer[0] == ForwardMessage.YES[0];
+            if (isTaken && term == route.term()) {
                 sent = Math.max(sent, sentNow);
                 sendAgain(thisAttempt);
             } else {
-                writer.later(() -> sendAgain(thisAttempt));
+                self.later(() -> sendAgain(thisAttempt));
             }
         }));
-    }
-
-    /** Whether it is not known yet what becomes of something that was executed here. */
-    private boolean isInDoubt() {
-        return !progress.leads() && !writer.transactor().gate().isEmpty();
     }
 
     private void sendAgain(long after) {
@@ -202,7 +201,7 @@ final class OutgoingTransactions implements Execution.Elsewhere {
 
     private void write(JsonWriter message, long serial, PendingTransaction transaction) {
         PendingTransaction.Identity identity = transaction.client().identity();
-        message.beginArray().value(serial).value(writer.nowMs() - TimeUnit.NANOSECONDS.toMillis(transaction.startNs())).value(identity.role());
+        message.beginArray().value(serial).value(self.nowMs() - TimeUnit.NANOSECONDS.toMillis(transaction.startNs())).value(identity.role());
         if (identity.name() == null) {
             message.nullValue();
         } else {

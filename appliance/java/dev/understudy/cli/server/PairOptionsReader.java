@@ -37,6 +37,7 @@ final class PairOptionsReader {
     private ExcludedTables excludedTables;
     private boolean active;
     private boolean replica;
+    private boolean forwardsWrites;
     private String policy;
     private Long maximumLagRecords;
     private PairModel model = PairModel.STANDALONE;
@@ -66,6 +67,7 @@ final class PairOptionsReader {
                 })).yielding(),
                 Option.required("maximum-lag", value -> maximumLagRecords = checked("--maximum-lag", value, CommitPolicies::parseLag)).yielding(),
                 Option.required("pair-model", value -> model = checked("--pair-model", value, PairModel::parse)).yielding(),
+                Option.flag("forward-writes", () -> forwardsWrites = true).yielding(),
                 Option.required("server-name", value -> serverName = value).yielding(),
                 Option.required("failover", value -> mode = checked("--failover", value, FailoverMode::parse)).yielding(),
                 Option.required("group", value -> members = value).yielding(),
@@ -131,6 +133,8 @@ final class PairOptionsReader {
         } else if (replica && (source == null || active)) {
             throw new FatalException(source == null ? "--replica: there is no --sync-from to have contents from"
                     : "--replica is mutually exclusive with --active");
+        } else if (forwardsWrites && (replica || excludedTables != null)) {
+            throw new FatalException("--forward-writes is mutually exclusive with --replica and --sync-exclude-tables; use a relay instead");
         } else if (source != null && !active) {
             Remote remote = parse(source);
             for (String own : remotes) {
@@ -177,7 +181,7 @@ final class PairOptionsReader {
     FailoverSettings failover(UnaryOperator<String> lasting, Supplier<List<Path>> files) {
         GroupSettings group = group(lasting);
         return new FailoverSettings(name(), mode, group, voters(group), groupRemote(), policy(), model,
-                voteDirectory(group, lasting, files), registerProgram(lasting));
+                voteDirectory(group, lasting, files), registerProgram(lasting), forwardsWrites);
     }
 
     /** The names that certificates of servers carry, or null. */

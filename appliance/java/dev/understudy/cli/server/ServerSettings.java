@@ -48,6 +48,6 @@ public record ServerSettings(Configuration configuration, ConfigurationFile conf
     /** Takes possession of the directory of the votes. Call once the process has its final user. */
     FailoverSettings claimVotes() {
         return votes == null ? failover : new FailoverSettings(failover.serverName(), failover.mode(), failover.group(), failover.voters(), failover.remote(),
-                failover.policy(), failover.model(), votes.claim(), failover.registerProgram());
+                failover.policy(), failover.model(), votes.claim(), failover.registerProgram(), failover.forwardsWrites());
     }
 }

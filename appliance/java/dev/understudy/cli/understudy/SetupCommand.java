@@ -188,7 +188,7 @@ final class SetupCommand {
         if (model == DeploymentModel.CLUSTER) {
             steps.cluster(Instance.membership(database), clusterSecret());
         } else if (model != DeploymentModel.ALONE) {
-            lines.add("--pair-model=clustered");
+            lines.addAll(List.of("--pair-model=clustered", "--forward-writes"));
             steps.clients();
         }
         write(lines);

@@ -140,7 +140,7 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
             } else if (!sync.replica()) {
                 try (RecordFile file = RecordFile.open(database, EnumSet.of(FileKind.STANDALONE))) {
                     file.next();
-                    settings.putAll(PairProbes.settings(file.schema().name(), failover.mode(), failover.policy(), failover.model()));
+                    settings.putAll(PairProbes.settings(file.schema().name(), failover, failover.policy(), failover.model()));
                 }
             }
         }

@@ -9,10 +9,12 @@ import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.transact.CommitListener;
 import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.Journal;
+import dev.understudy.serve.transact.PendingTransaction;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.ServiceModel;
 import dev.understudy.store.record.StoredRecords;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -97,10 +99,24 @@ final class ActiveBackup implements ServiceModel {
     }
 
     @Override
+    public boolean takesWrites() {
+        return !(service instanceof ClientService.Backup) || host.forwarding().filter(PairForwarding::takesWrites).isPresent();
+    }
+
+    @Override
+    public void cancel(PendingTransaction transaction, Executor loop) {
+        execution.cancel(transaction, () -> {
+            if (host.forwarding().filter(forwarding -> forwarding.forwarder().withdraw(transaction)).isPresent()) {
+                transaction.client().canceled(transaction);
+            }
+        }, loop);
+    }
+
+    @Override
     public boolean isCatchingUp() {
         return switch (service) {
             case ClientService.Draining _ -> true;
-            case ClientService.Backup _ -> means.nowMs() - serviceSinceMs < CATCH_UP_MS;
+            case ClientService.Backup _ -> means.nowMs() - serviceSinceMs < CATCH_UP_MS || takesWrites() && host.hasUnapplied();
             case ClientService.Active _, ClientService.Refusing _ -> false;
         };
     }

@@ -3,12 +3,14 @@ package dev.understudy.pair.host;
 import dev.understudy.data.engine.Conversion;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.UuidSource;
+import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.monitor.History;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.serve.configuration.Durability;
 import dev.understudy.serve.configuration.ServerOptions;
+import dev.understudy.serve.forward.ForwardMessage;
 import dev.understudy.serve.health.HealthFacts;
 import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.role.Epoch;
@@ -40,6 +42,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -72,6 +75,7 @@ public final class DatabaseHost implements AutoCloseable {
     private volatile ServedDatabase served;
     private volatile ActiveBackup model;
     private volatile SourceIntake intake;
+    private volatile PairForwarding forwarding;
     /** Whether the file is being closed; used on the writer. */
     private boolean closed;
     private final Execution.Means means;
@@ -299,9 +303,33 @@ public final class DatabaseHost implements AutoCloseable {
     /** The same at once, on the writer. */
     void serveNow(ClientService service) {
         model.serveNow(service);
+        forwarding().ifPresent(present -> present.forwarder().review());
         if (service instanceof ClientService.Active) {
             offline.redo(this, owner);
         }
+    }
+
+    /** Empty unless the database takes part in a pair, with {@code --forward-writes}. */
+    Optional<PairForwarding> forwarding() {
+        return Optional.ofNullable(forwarding);
+    }
+
+    void setForwarding(PairForwarding next) {
+        forwarding = next;
+    }
+
+    /** Answers a message of the active server or of a backup. Thread-safe. */
+    CompletableFuture<byte[]> answer(ServerId from, byte[] message) {
+        JsonReader reader = new JsonReader(message);
+        reader.beginObject();
+        String word = reader.nextMember() ? reader.name() : "";
+        return forwarding().map(present -> present.answer(from, word, reader))
+                .orElseGet(() -> CompletableFuture.completedFuture(ForwardMessage.verdict(false)));
+    }
+
+    /** Whether the file has records that clients do not see yet. Thread-safe. */
+    boolean hasUnapplied() {
+        return position().index() > file.applied().index();
     }
 
     /** What clients may do, or how they are told of it, has changed. Any thread. */

@@ -9,7 +9,6 @@ import dev.understudy.net.tls.Tls;
 import dev.understudy.pair.peering.Participation;
 import dev.understudy.pair.vote.VoterUpkeep;
 import dev.understudy.serve.configuration.CommitPolicies;
-import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.configuration.PairModel;
 import dev.understudy.serve.configuration.PairSettings;
@@ -134,14 +133,15 @@ public final class PairProbes {
         SortedMap<String, String> settings = group == null ? new TreeMap<>() : GroupProbes.settings(group, failover.voters());
         for (Participation participation : promotable()) {
             PairSettings pair = participations.pair(participation.database());
-            settings.putAll(settings(participation.database(), failover.mode(), pair.policy(), pair.model()));
+            settings.putAll(settings(participation.database(), failover, pair.policy(), pair.model()));
         }
         return settings;
     }
 
     /** The settings of one database that would change its behaviour at a failover. */
-    public static Map<String, String> settings(String database, FailoverMode mode, CommitPolicy policy, PairModel model) {
-        return Map.of(Profile.FAILOVER, mode.word(), "--commit-policy of " + database, CommitPolicies.text(policy),
+    public static Map<String, String> settings(String database, FailoverSettings failover, CommitPolicy policy, PairModel model) {
+        return Map.of(Profile.FAILOVER, failover.mode().word(), "--forward-writes", failover.forwardsWrites() ? "on" : "off",
+                "--commit-policy of " + database, CommitPolicies.text(policy),
                 "--pair-model of " + database, model.word());
     }
 }

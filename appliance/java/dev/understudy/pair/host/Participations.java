@@ -28,6 +28,7 @@ import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.configuration.PairModel;
 import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.ServerOptions;
+import dev.understudy.serve.forward.SharedLocks;
 import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.role.DatabaseStatus;
@@ -53,6 +54,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -84,6 +86,8 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     private final Map<String, SortedSet<String>> found = new ConcurrentHashMap<>();
     private final Supplier<SortedMap<String, HealthJudgement>> health;
     private final FirstEpoch first;
+    private final SharedLocks locks;
+    private final SortedMap<String, PairForwarding> forwardings = new ConcurrentSkipListMap<>();
     /** Done when others can connect. */
     private final CompletableFuture<Void> open = new CompletableFuture<>();
     /** Null until it is known, before anybody is served. */
@@ -103,7 +107,8 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
      * @param health how this server fares with them; not asked before it {@linkplain #join joins} its group
      */
     public Participations(String instance, ServerOptions options, WorkerThreads threads, Map<String, DatabaseHost> hosts,
-            Supplier<SortedMap<String, SyncState>> states, Supplier<SortedMap<String, HealthJudgement>> health) {
+            Supplier<SortedMap<String, SyncState>> states, Supplier<SortedMap<String, HealthJudgement>> health, SharedLocks locks) {
+        this.locks = locks;
         this.health = health;
         this.options = options;
         this.threads = threads;
@@ -290,6 +295,11 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
             host.serve(new ClientService.Draining(Epoch.NONE));
             facts = open.thenApply(done -> known);
         }
+        if (options.failover().forwardsWrites() && !pair(participation.database()).replica()) {
+            PairForwarding forwarding = new PairForwarding(host, participation, peers, locks, threads);
+            forwardings.put(participation.database(), forwarding);
+            forwarding.start();
+        }
         facts.thenAcceptAsync(remembered -> {
             host.facts().setServer(self().name(), key());
             participation.begin(host.copy(), remembered, participant -> registers == null ? new OwnRegister(participant::register)
@@ -411,6 +421,17 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         return host == null ? CompletableFuture.failedFuture(new IOException("no such database")) : host.served().answerVerification(question);
     }
 
+    @Override
+    public CompletableFuture<byte[]> answerCall(String database, ServerId from, byte[] message) {
+        DatabaseHost host = hosts.get(database);
+        return host == null ? CompletableFuture.failedFuture(new IOException("no such database")) : host.answer(from, message);
+    }
+
+    /** The forwarding database whose name sorts first. */
+    public Optional<SharedLocks.Decider> lockDecider() {
+        return forwardings.values().stream().filter(PairForwarding::decidesLocks).findFirst().map(SharedLocks.Decider.class::cast);
+    }
+
     public Copies copies(String database) {
         return new PairCopies(this, database, options.repairsItself());
     }
@@ -514,6 +535,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     }
 
     private void end(Participation participation) {
+        Optional.ofNullable(forwardings.remove(participation.database())).ifPresent(PairForwarding::close);
         if (registers != null) {
             registers.forget(participation.database());
         }

@@ -338,6 +338,7 @@ final class ServedCopy implements LocalCopy {
         }
         long end = Math.min(transactor().gate().released(), file.position().index());
         boolean isDone = apply(end, mayTakeLong);
+        host.forwarding().ifPresent(forwarding -> forwarding.forwarder().shown());
         if (!isDone && !applying) {
             applying = true;
             onWriter(true, () -> {

@@ -25,7 +25,9 @@ import java.util.TreeMap;
  */
 record Hello(long protocol, ServerId server, String instance, String key, String fingerprint, Map<String, Described> databases) {
     /** What this server speaks. */
-    static final long PROTOCOL = 2;
+    static final long PROTOCOL = 3;
+    /** The first protocol that has {@link PeerMethod#CALL}. */
+    static final long CALLING_PROTOCOL = 3;
     /** The first protocol that has {@link PeerMethod#COMPARE}. */
     static final long COMPARING_PROTOCOL = 2;
 

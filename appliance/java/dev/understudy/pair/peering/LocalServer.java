@@ -83,6 +83,9 @@ public interface LocalServer {
     /** Answers a server that compares its contents with those here. */
     CompletableFuture<byte[]> answerVerification(String database, byte[] question);
 
+    /** Answers what an authenticated server has sent by {@link Peers#call}. */
+    CompletableFuture<byte[]> answerCall(String database, ServerId from, byte[] message);
+
     /** Which servers belong together. */
     Membership membership();
 }

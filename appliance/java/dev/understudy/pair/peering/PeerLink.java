@@ -34,6 +34,7 @@ public final class PeerLink implements ConnectionHandler {
     private final boolean restricted;
     private final SnapshotTransfers copies;
     private final Comparisons comparisons;
+    private final PeerCalls calls;
     /** The databases of which the other side was no backup in sync since it is connected. */
     private final Set<String> joining = ConcurrentHashMap.newKeySet();
     /** Who is there; null before the hello. */
@@ -64,6 +65,7 @@ public final class PeerLink implements ConnectionHandler {
         this.restricted = restricted;
         this.copies = new SnapshotTransfers(peers, this);
         this.comparisons = new Comparisons(peers, this);
+        this.calls = new PeerCalls(peers, this);
     }
 
     /** Any thread may call. */
@@ -133,6 +135,10 @@ public final class PeerLink implements ConnectionHandler {
 
     Comparisons comparisons() {
         return comparisons;
+    }
+
+    PeerCalls calls() {
+        return calls;
     }
 
     SnapshotTransfers copies() {
@@ -362,6 +368,7 @@ public final class PeerLink implements ConnectionHandler {
             case PeerMethod.DATABASES -> described(message);
             case PeerMethod.CONTENTS, PeerMethod.ROWS, PeerMethod.CONTENTS_END, PeerMethod.TAKEN -> copies.heard(new MessageReader(message), message);
             case PeerMethod.COMPARE, PeerMethod.COMPARED -> comparisons.heard(message);
+            case PeerMethod.CALL, PeerMethod.RETURN -> calls.heard(message);
             case PeerMethod.CHALLENGE, PeerMethod.PROOF -> LOG.debug("{}: {} at the wrong time", connection.name(), message.method());
             default -> receive(new MessageReader(message));
         }
@@ -419,6 +426,7 @@ public final class PeerLink implements ConnectionHandler {
             plain.onClosed(from, reason);
         }
         copies.close();
+        calls.close();
         if (hello != null) {
             peers.down(this);
         }

@@ -35,6 +35,10 @@ public final class PeerMethod {
     static final String COMPARE = PREFIX + "compare";
     /** The same with the answer. */
     static final String COMPARED = PREFIX + "compared";
+    /** A message outside the failover protocol: the database, a number, and the text. Since protocol 3. */
+    static final String CALL = PREFIX + "call";
+    /** The same with the answer, which is empty if the message was not taken. */
+    static final String RETURN = PREFIX + "return";
 
     private PeerMethod() {}
 

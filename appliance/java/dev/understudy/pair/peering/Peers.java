@@ -11,6 +11,7 @@ import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.PeerStatus;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -374,6 +375,16 @@ public final class Peers implements Participation.Post, AutoCloseable {
         ServerId source = to.roleStatus() == null ? null : to.roleStatus().source();
         PeerLink link = source == null ? null : routes.link(to.database(), source);
         return link != null && link.connection().isReceiving() ? source : copies.from(to.database());
+    }
+
+    /** Sends a message to a server that shares a database. Fails unless both have authenticated each other. */
+    public CompletableFuture<byte[]> call(String database, ServerId to, byte[] message) {
+        PeerLink link = routes.link(database, to);
+        return link == null ? CompletableFuture.failedFuture(new IOException(to + " is not connected")) : link.calls().call(database, message);
+    }
+
+    public boolean isConnected(String database, ServerId server) {
+        return routes.link(database, server) != null;
     }
 
     // ---- what is shown ----

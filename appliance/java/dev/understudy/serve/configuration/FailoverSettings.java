@@ -19,9 +19,10 @@ import java.util.TreeSet;
  * @param model what "_Server" tells of databases that other servers have, where nothing else is said of one
  * @param voteDirectory where a voter keeps its vote, or null when this server does not vote
  * @param registerProgram the program that keeps the registers in {@link FailoverMode#EXTERNAL}, or null when each server keeps them for itself
+ * @param forwardsWrites whether backups forward writes and locks to the active server
  */
 public record FailoverSettings(String serverName, FailoverMode mode, GroupSettings group, SortedSet<String> voters, String remote,
-        CommitPolicy policy, PairModel model, Path voteDirectory, String registerProgram) {
+        CommitPolicy policy, PairModel model, Path voteDirectory, String registerProgram, boolean forwardsWrites) {
     /** A register program named by this prefix and a resource id is the built-in one for Pacemaker. */
     public static final String PACEMAKER_PREFIX = "pacemaker:";
     /** With fewer there is no majority once one is lost. */
@@ -37,7 +38,7 @@ public record FailoverSettings(String serverName, FailoverMode mode, GroupSettin
     /** Those of a server that neither votes nor asks a program. */
     public FailoverSettings(String serverName, FailoverMode mode, GroupSettings group, SortedSet<String> voters, String remote,
             CommitPolicy policy, PairModel model) {
-        this(serverName, mode, group, voters, remote, policy, model, null, null);
+        this(serverName, mode, group, voters, remote, policy, model, null, null, false);
     }
 
     public FailoverSettings {

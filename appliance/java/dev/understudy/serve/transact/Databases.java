@@ -76,12 +76,12 @@ public final class Databases {
         return removed;
     }
 
-    /** Whether there are databases in files, and all of them are backups. */
+    /** Whether there are databases in files, and all of them are backups that take no writes. */
     public boolean areBackups() {
         boolean anyBackup = false;
         for (ServedDatabase database : all()) {
             ClientService service = database.model().service();
-            if (service != null && !(service instanceof ClientService.Backup)) {
+            if (service != null && database.model().takesWrites()) {
                 return false;
             }
             anyBackup |= service != null;

@@ -236,7 +236,7 @@ public final class LockTable {
         if (isCurrent) {
             locks.forEach((lock, line) -> line.forEach(waiter -> {
                 waiter.isNews = false;
-                waiter.set(lock, holders.contains(waiter.number));
+                waiter.set(lock, !suspended && holders.contains(waiter.number));
             }));
             locks.values().removeIf(line -> line.removeIf(waiter -> gone.contains(waiter.number)) && line.isEmpty());
         }

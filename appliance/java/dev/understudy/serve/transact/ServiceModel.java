@@ -81,6 +81,11 @@ public interface ServiceModel {
         return null;
     }
 
+    /** False for a backup or replica that does not forward writes. */
+    default boolean takesWrites() {
+        return true;
+    }
+
     /** Whether transactions that clients have seen at another server may arrive here in a moment. */
     default boolean isCatchingUp() {
         return false;

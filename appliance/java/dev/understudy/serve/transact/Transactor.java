@@ -139,8 +139,10 @@ public final class Transactor {
 
     /** From now on others decide on what may change something; or this server, if null. With nothing half done. */
     public void decideElsewhere(Execution.Elsewhere others) {
-        elsewhere = others;
-        waiting.all().forEach(retry);
+        if (elsewhere != others) {
+            elsewhere = others;
+            waiting.all().forEach(retry);
+        }
     }
 
     /** Executes a transaction as part of the batch; returns false when that would take too long here. */

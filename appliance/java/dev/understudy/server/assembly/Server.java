@@ -121,7 +121,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         threads.timer().scheduleWithFixedDelay(this::releaseIdle, IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
         this.tls = new TlsConfiguration(options.tls(), new Tls(loops.background()), databases);
         SharedLocks sharedLocks = new SharedLocks(locks, threads.timer(), this::lockDecider);
-        this.participations = new Participations(id.toString(), options, threads, hosts, this::syncStates, this::health);
+        this.participations = new Participations(id.toString(), options, threads, hosts, this::syncStates, this::health, sharedLocks);
         this.sessions = new Sessions(new Sessions.Means(id, databases, locks, threads.clientWork(), participations.peers(), this,
                 () -> profile(Probe.ALL)));
         threads.timer().scheduleWithFixedDelay(sessions::sampleLoad, IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
@@ -152,7 +152,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
     }
 
     private SharedLocks.Decider lockDecider() {
-        return clusters.lockDecider().orElse(null);
+        return clusters.lockDecider().or(participations::lockDecider).orElse(null);
     }
 
     private Profile profile(String database) {
@@ -378,7 +378,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         sessions.closeAll(reason);
     }
 
-    /** Lets nobody hold locks while there are only backups. */
+    /** Lets nobody hold locks while there are only read-only backups. */
     private void lookAtLocks() {
         locks.setSuspended(databases.areBackups());
     }

@@ -185,6 +185,8 @@ final class SessionTransactions implements PendingTransaction.Client {
 
     @Override
     public void outcomeUnknown(PendingTransaction transaction) {
+        // Its later writes must not succeed without this one.
+        isGone = true;
         connection.execute(() -> connection.closeWhenSent(UNKNOWN));
     }
 
@@ -369,7 +371,9 @@ final class SessionTransactions implements PendingTransaction.Client {
 
     /** The session is over. */
     void close() {
-        isGone = pending.values().stream().mapToLong(place -> place.transaction().heldBytes()).sum() > ORPHANS_LIMIT_BYTES;
+        if (pending.values().stream().mapToLong(place -> place.transaction().heldBytes()).sum() > ORPHANS_LIMIT_BYTES) {
+            isGone = true;
+        }
         pending.values().forEach(place -> cancel(place.transaction()));
         pending.clear();
         withdrawals.clear();

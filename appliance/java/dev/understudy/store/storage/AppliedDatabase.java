@@ -28,7 +28,7 @@ final class AppliedDatabase {
     private final RecentRecords recent;
     private final List<Fork> forks;
     private Database database;
-    private Position applied;
+    private volatile Position applied;
     /** Applies records to {@link #database}; made when there is one to apply. */
     private TransactionReader reader;
 

@@ -30,7 +30,7 @@ class LayersTest {
             "serve role configuration transact forward,timeline,verify health readiness",
             "relay replication host",
             "cluster file raft host",
-            "pair protocol peering,vote,register host",
+            "pair protocol forward,peering,vote,register host",
             "server session assembly control,metrics http",
             "cli manual . instance agent,appctl,client,migrate,server,tool,witness understudy");
     private static final Map<String, Integer> LAYERS = layers();

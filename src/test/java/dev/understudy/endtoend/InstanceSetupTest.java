@@ -119,7 +119,7 @@ class InstanceSetupTest {
                 && said.contains("'70000' is no port")
                 && said.contains("not reached yet: 127.0.0.1:" + partner + ": Connection refused") && said.contains("yes or no?"), said);
         assertEquals(List.of("--archive", "--remote=ptcp:" + port, "--server-name=" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip(),
-                "--sync-from=tcp:127.0.0.1:" + partner, "--active", "--pair-model=clustered"), options("two"));
+                "--sync-from=tcp:127.0.0.1:" + partner, "--active", "--pair-model=clustered", "--forward-writes"), options("two"));
     }
 
     @Test

@@ -92,7 +92,7 @@ final class ClusterDeployment extends HostedDeployment {
     }
 
     @Override
-    public boolean clientsNeedLeader() {
+    public boolean isPair() {
         return false;
     }
 

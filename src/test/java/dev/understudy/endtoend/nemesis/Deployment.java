@@ -67,9 +67,13 @@ interface Deployment extends AutoCloseable {
         return servers();
     }
 
+    default boolean isPair() {
+        return true;
+    }
+
     /** Whether only one server takes writes. */
     default boolean clientsNeedLeader() {
-        return true;
+        return isPair();
     }
 
     boolean hasOldNodes();

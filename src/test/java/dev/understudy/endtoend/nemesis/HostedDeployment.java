@@ -127,7 +127,7 @@ abstract class HostedDeployment implements Deployment {
             };
             case TRY_PROMOTE -> Deployment.command(any, "understudy/promote", Queries.DATABASE);
             case COMPACT -> Deployment.command(any, "ovsdb-server/compact");
-            case CONVERT -> Deployment.conversion(clientsNeedLeader() ? leader : any, random);
+            case CONVERT -> Deployment.conversion(isPair() ? leader : any, random);
             case RESTART -> node -> {
                 ((HostedNode) node).stop();
                 ((HostedNode) node).start();
@@ -140,7 +140,7 @@ abstract class HostedDeployment implements Deployment {
 
     /** The active server of a pair comes last, as in the manual. */
     private Operation upgrade(HostedNode leader, Random random) {
-        List<HostedNode> candidates = oldNodes().stream().filter(node -> node != leader || !clientsNeedLeader()).toList();
+        List<HostedNode> candidates = oldNodes().stream().filter(node -> node != leader || !isPair()).toList();
         HostedNode node = candidates.isEmpty() ? leader : Planner.pick(candidates, random);
         return _ -> {
             node.stop();

@@ -72,6 +72,11 @@ final class PacemakerDeployment implements Deployment {
     }
 
     @Override
+    public boolean clientsNeedLeader() {
+        return false;
+    }
+
+    @Override
     public boolean hasOldNodes() {
         return !oldNodes.isEmpty();
     }

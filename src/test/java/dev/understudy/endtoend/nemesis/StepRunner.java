@@ -145,7 +145,7 @@ final class StepRunner {
     }
 
     private void checkFullDisk(Node victim, Node leader) {
-        if (victim == leader && !deployment.clientsNeedLeader()) {
+        if (victim == leader && !deployment.isPair()) {
             // The file may have space reserved, so there is no deadline to meet.
             Recovery.poll(victim + " reports in _Server that its full disk has disconnected it", () -> {
                 try (Client client = victim.connect()) {

@@ -262,6 +262,11 @@ final class Site implements LocalServer, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<byte[]> answerCall(String database, ServerId from, byte[] message) {
+        return CompletableFuture.completedFuture(message);
+    }
+
+    @Override
     public CompletableFuture<byte[]> answerVerification(String database, byte[] question) {
         return CompletableFuture.completedFuture(question);
     }

@@ -133,7 +133,11 @@ class MutantsTest {
                         "return follower.isReplica ? self.released() : self.log.last().index();",
                         "return self.log.last().index();"),
                 new Mutant(77, "the window is never full", "Follower", "underwayBytes += bytes;", ""),
-                new Mutant(77, "the window never opens again", "Follower", "underwayBytes -= underway.poll().bytes();", "underway.poll();"));
+                new Mutant(77, "the window never opens again", "Follower", "underwayBytes -= underway.poll().bytes();", "underway.poll();"),
+                new Mutant(10, "forwarding: a term that is not settled is sent again", "../forward/RequestedTerm", "state == TermState.SETTLED &&", ""),
+                new Mutant(10, "forwarding: an answered write is sent again", "../forward/RequestedTerm", " && answers.isEmpty()", ""),
+                new Mutant(10, "forwarding: a term settles before its answers arrive", "../forward/GrantedTerm", " && incoming.isSettled()", ""),
+                new Mutant(10, "forwarding: a reply comes before its write", "../forward/Forwarder", "term.answers().whenAt(index, action)", "action.run()"));
     }
 
     @ParameterizedTest
@@ -159,9 +163,10 @@ class MutantsTest {
         List<String> arguments = new ArrayList<>(List.of("-nowarn", "-proc:none", "-d", directory.resolve("classes").toString(),
                 "-cp", System.getProperty("java.class.path")));
         for (Edit edit : mutant.edits()) {
-            Path copy = sources.resolve(edit.file() + ".java");
+            Path original = SOURCES.resolve(edit.file() + ".java");
+            Path copy = sources.resolve(original.getFileName());
             if (Files.notExists(copy)) {
-                arguments.add(Files.copy(SOURCES.resolve(copy.getFileName()), copy).toString());
+                arguments.add(Files.copy(original, copy).toString());
             }
             String text = Files.readString(copy);
             assertEquals(2, text.split(Pattern.quote(edit.right()), -1).length, "places for: " + mutant);
@@ -184,7 +189,7 @@ class MutantsTest {
 
         @Override
         protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (!name.startsWith("dev.understudy.pair.protocol.") && !name.startsWith("dev.understudy.pair.simulator.")) {
+            if (!name.startsWith("dev.understudy.pair.")) {
                 return super.loadClass(name, resolve);
             }
             synchronized (getClassLoadingLock(name)) {

@@ -139,6 +139,14 @@ final class SimulatedNetwork {
         }
     }
 
+    /** Runs an action when a message that is sent now arrives, if it does. */
+    void deliver(SimulatedServer from, SimulatedServer to, Runnable arrival) {
+        Link link = link(from, to);
+        if (link.isOpen) {
+            link.arrive(link.from(from), link.generation, arrival);
+        }
+    }
+
     private Link link(SimulatedServer one, SimulatedServer other) {
         for (Link link : links) {
             if (link.there.from == one && link.there.to == other || link.there.from == other && link.there.to == one) {

@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -46,6 +47,8 @@ final class SimulatedServer {
     private final double clockRate;
     private Participant participant;
     private ClientService service;
+    /** Null unless the story has forwarding. */
+    private SimulatedForwarding forwarding;
     private boolean isUp;
     private int incarnation;
     private long pausedUntilMs;
@@ -148,6 +151,22 @@ final class SimulatedServer {
         }
     }
 
+    SimulatedForwarding forwarding() {
+        return forwarding;
+    }
+
+    ClientService service() {
+        return service;
+    }
+
+    long shown() {
+        return releasedBefore;
+    }
+
+    boolean isPaused() {
+        return story.nowMs() < pausedUntilMs || !inbox.isEmpty();
+    }
+
     SimulatedLog log() {
         return log;
     }
@@ -184,7 +203,8 @@ final class SimulatedServer {
         isBusy = false;
         pausedUntilMs = 0;
         participant = new Participant(settings, log, disk.facts, localMs());
-        service = null;
+        service = new ClientService.Backup("starting");
+        forwarding = story.forwards() && !isReplica() ? new SimulatedForwarding(story, this) : null;
         PersistentFacts facts = disk.facts;
         boolean isMeant = settings.beginning() == InitialRole.STANDALONE && disk.isBehind(); // An older copy on a server that is told of no other.
         if (settings.beginning().begins() && facts.seen().equals(Epoch.NONE) || isMeant) {
@@ -283,7 +303,7 @@ final class SimulatedServer {
         if (!isUp) {
             return;
         }
-        if (story.nowMs() < pausedUntilMs || !inbox.isEmpty()) {
+        if (isPaused()) {
             inbox.add(event);
             if (inbox.size() == 1) {
                 wakeAt(pausedUntilMs);
@@ -349,7 +369,7 @@ final class SimulatedServer {
 
     /** A client writes; returns whether the server took it, to answer it when it is committed. */
     boolean write(int number) {
-        if (!isUp || story.nowMs() < pausedUntilMs || !inbox.isEmpty() || !(service instanceof ClientService.Active) || diskFails) {
+        if (!isUp || isPaused() || !(service instanceof ClientService.Active) || diskFails) {
             return false;
         }
         writer.execute(() -> {
@@ -437,6 +457,7 @@ final class SimulatedServer {
 
     private void serve(ClientService next) {
         service = next;
+        Optional.ofNullable(forwarding).ifPresent(SimulatedForwarding::serviceChanged);
         switch (next) {
             case ClientService.Backup backup -> {
                 writer.giveUp();
@@ -474,7 +495,9 @@ final class SimulatedServer {
             var write = writer.pending.pollFirstEntry();
             judge.acknowledged(this, log.at(write.getKey()), write.getValue());
             story.acknowledged(write.getValue());
+            Optional.ofNullable(forwarding).ifPresent(present -> present.acknowledged(write.getValue(), write.getKey()));
         }
+        Optional.ofNullable(forwarding).ifPresent(SimulatedForwarding::released);
     }
 
     private void sync() {

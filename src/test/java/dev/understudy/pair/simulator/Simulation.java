@@ -6,13 +6,14 @@ public final class Simulation {
     }
 
     /** Counts of what happened in some stories. */
-    public record Figures(long stories, long acknowledged, long lost, long promotions) {}
+    public record Figures(long stories, long acknowledged, long lost, long promotions, long forwarded) {}
 
     /** Plays stories; throws an {@link AssertionError} at the first that fails. */
     public static Figures play(long firstSeed, long count) {
         long acknowledged = 0;
         long lost = 0;
         long promotions = 0;
+        long forwarded = 0;
         for (long seed = firstSeed; seed < firstSeed + count; seed++) {
             Story story = new Story(seed, false);
             try {
@@ -24,8 +25,9 @@ public final class Simulation {
             acknowledged += story.acknowledgedWrites();
             lost += story.lostWrites();
             promotions += story.promotions();
+            forwarded += story.forwardingClients().forwarded();
         }
-        return new Figures(count, acknowledged, lost, promotions);
+        return new Figures(count, acknowledged, lost, promotions, forwarded);
     }
 
     /** {@code FIRST COUNT} plays so many stories; {@code SEED} alone plays one and prints all that happens. */

@@ -27,6 +27,7 @@ class SimulatorTest {
     private static void play(long firstSeed, long count) {
         Simulation.Figures figures = Simulation.play(firstSeed, count);
         assertTrue(figures.acknowledged() > 100 * count, () -> "the stories were too quiet: " + figures);
+        assertTrue(figures.forwarded() > 5 * count, () -> "too few writes went through backups: " + figures);
         assertTrue(figures.promotions() > count, () -> "the stories were too quiet: " + figures);
     }
 

@@ -28,6 +28,7 @@ final class Story {
     private static final int REST_MS = 5_000;
     private static final int CLIENTS = 3;
     private static final int NOTES_ONE_IN = 8;
+    private static final int FORWARDS_ONE_IN = 10;
     /** As servers have it, but for what is too rare there for so short a story. */
     private static final Timeouts TIMING = new Timeouts(250, 2_000, 500, 500, 500, 0, 2_000, 5_000, false);
     private static final int WRITE_LIMIT_MS = 1_000;
@@ -53,6 +54,8 @@ final class Story {
     /** Whether the register accepts notes, as Pacemaker's does. No server promotes itself there. */
     private final boolean hasNotes;
     private final boolean isForceUsed;
+    private final boolean forwards;
+    private final ForwardingClients forwardingClients = new ForwardingClients();
     /** Whether every server has a connection to every other one, whomever it is told to follow. */
     private final boolean isMeshed;
     /** Whether servers are started as by OVN's resource agent: as backups of an address where nobody is, until one is promoted and the others hear of it. */
@@ -73,6 +76,7 @@ final class Story {
         trace = traced ? new ArrayList<>() : null;
         int count = 2 + random.nextInt(2);
         candidates = count;
+        forwards = seed % FORWARDS_ONE_IN == 0;
         int replicas = Math.max(0, random.nextInt(6) - 3);
         isManual = random.nextInt(3) == 0;
         isForceUsed = random.nextInt(isManual ? 2 : 8) == 0;
@@ -93,7 +97,8 @@ final class Story {
         deathOneIn = random.nextBoolean() ? 0 : 200 + random.nextInt(3_000);
         cast = count + " servers" + (replicas > 0 ? " and " + replicas + " replicas" : "") + ", " + policy + ", "
                 + (isManual ? "manual" : "lease " + timing.leaseMs() + " ms, " + beginning) + (hasNotes ? ", notes" : "")
-                + (hasAgent ? ", started by an agent" : isMeshed ? "" : ", connected as told") + (isForceUsed ? ", force" : "");
+                + (hasAgent ? ", started by an agent" : isMeshed ? "" : ", connected as told") + (isForceUsed ? ", force" : "")
+                + (forwards ? ", forwarding" : "");
         Position start = new Position(uuid(1), 0, uuid(2));
         Register first = new Register(1, new Epoch(1, new ServerId("s0")), new TreeSet<>(List.of(new ServerId("s0"))), null);
         register = new SimulatedRegister(this, judge, first);
@@ -231,6 +236,7 @@ final class Story {
         isRest = true;
         calendar.runUntil(FAULTS_MS + RECOVERY_LIMIT_MS + REST_MS);
         judge.rests();
+        forwardingClients.rests();
     }
 
     private void disturb(List<Fault> faults) {
@@ -416,6 +422,14 @@ final class Story {
         in(100 + random.nextInt(400), this::lookAfterDisks);
     }
 
+    boolean forwards() {
+        return forwards;
+    }
+
+    ForwardingClients forwardingClients() {
+        return forwardingClients;
+    }
+
     boolean isManual() {
         return isManual;
     }
@@ -430,6 +444,9 @@ final class Story {
         }
         int number = ++writes;
         SimulatedServer server = servers.get(random.nextInt(servers.size()));
+        if (server.forwarding() != null) {
+            forwardingClients.write(server.forwarding(), ++writes);
+        }
         waiting.set(number);
         if (server.write(number) && waiting.get(number)) {
             in(WRITE_LIMIT_MS, () -> goOn(number));

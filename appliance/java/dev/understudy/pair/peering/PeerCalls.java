@@ -1,0 +1,79 @@
+package dev.understudy.pair.peering;
+
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.JsonRpcWriter;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Carries messages between authenticated servers over one connection, and their answers. Thread-safe.
+ * A message travels as a string, so that a client's deeply nested request cannot break the connection.
+ */
+final class PeerCalls {
+    private final Peers peers;
+    private final PeerLink link;
+    private final AtomicLong numbers = new AtomicLong();
+    private final Map<Long, CompletableFuture<byte[]>> open = new ConcurrentHashMap<>();
+
+    PeerCalls(Peers peers, PeerLink link) {
+        this.peers = peers;
+        this.link = link;
+    }
+
+    CompletableFuture<byte[]> call(String database, byte[] message) {
+        long number = numbers.incrementAndGet();
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        open.put(number, answer);
+        answer.orTimeout(MessageLimits.SILENCE_MS, TimeUnit.MILLISECONDS).whenComplete((_, _) -> open.remove(number));
+        if (link.connection().isClosed() || link.hello().protocol() < Hello.CALLING_PROTOCOL || !isTrusted(database)) {
+            fail(answer);
+        } else {
+            send(PeerMethod.CALL, database, number, message);
+        }
+        return answer;
+    }
+
+    private boolean isTrusted(String database) {
+        Participation participation = peers.participation(link, database);
+        return participation != null && peers.trust().believes(link, participation);
+    }
+
+    void heard(JsonRpcMessage message) {
+        MessageReader reader = new MessageReader(message);
+        String database = reader.database();
+        long number = reader.number();
+        byte[] text = reader.string().getBytes(StandardCharsets.UTF_8);
+        if (message.method().equals(PeerMethod.RETURN)) {
+            Optional.ofNullable(open.get(number)).ifPresent(text.length == 0 ? this::fail : answer -> answer.complete(text));
+        } else if (isTrusted(database)) {
+            peers.home().answerCall(database, link.server(), text).exceptionally(_ -> new byte[0])
+                    .thenAccept(answer -> send(PeerMethod.RETURN, database, number, answer));
+        } else {
+            send(PeerMethod.RETURN, database, number, new byte[0]);
+        }
+    }
+
+    private void send(String method, String database, long number, byte[] text) {
+        JsonWriter out = new JsonWriter();
+        JsonRpcWriter.beginNotification(out, method);
+        out.beginArray().value(database).value(number).value(new String(text, StandardCharsets.UTF_8)).endArray();
+        JsonRpcWriter.endNotification(out);
+        link.send(out.toByteArray());
+    }
+
+    private void fail(CompletableFuture<byte[]> answer) {
+        answer.completeExceptionally(new IOException("no answer from " + link.server()));
+    }
+
+    /** The connection has ended. */
+    void close() {
+        open.values().forEach(this::fail);
+    }
+}

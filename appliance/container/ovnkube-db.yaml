@@ -33,6 +33,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
+      terminationGracePeriodSeconds: 180
       securityContext: {runAsNonRoot: true, runAsUser: 10641, runAsGroup: 10641, fsGroup: 10641}
       affinity:
         podAntiAffinity:
@@ -52,6 +53,7 @@ spec:
           startupProbe: {exec: {command: [container.sh, probe, livez]}, periodSeconds: 2, timeoutSeconds: 6, failureThreshold: 300}
           livenessProbe: {exec: {command: [container.sh, probe, livez]}, periodSeconds: 10, timeoutSeconds: 6}
           readinessProbe: {exec: {command: [container.sh, probe, readyz]}, periodSeconds: 2, timeoutSeconds: 6}
+          lifecycle: {preStop: {exec: {command: [understudy, drain, --timeout=150]}}}
           resources: {requests: {cpu: 500m, memory: 512Mi}}
           securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           volumeMounts:
@@ -71,6 +73,7 @@ spec:
           startupProbe: {exec: {command: [container.sh, probe, livez]}, periodSeconds: 2, timeoutSeconds: 6, failureThreshold: 300}
           livenessProbe: {exec: {command: [container.sh, probe, livez]}, periodSeconds: 10, timeoutSeconds: 6}
           readinessProbe: {exec: {command: [container.sh, probe, readyz]}, periodSeconds: 2, timeoutSeconds: 6}
+          lifecycle: {preStop: {exec: {command: [understudy, drain, --timeout=150]}}}
           resources: {requests: {cpu: 500m, memory: 512Mi}}
           securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           volumeMounts:

@@ -26,6 +26,7 @@ import dev.understudy.server.control.ConfigurationCommands;
 import dev.understudy.server.control.ConstantCommands;
 import dev.understudy.server.control.CoverageCommands;
 import dev.understudy.server.control.DatabaseCommands;
+import dev.understudy.server.control.DrainCommands;
 import dev.understudy.server.control.FileCommands;
 import dev.understudy.server.control.GeneralCommands;
 import dev.understudy.server.control.LogCommands;
@@ -207,6 +208,7 @@ final class ServerProgram {
         ClusterCommands.register(commands, server);
         ReadinessCommands.register(commands, () -> server.check(), () -> server.resetVotes());
         AuditCommands.register(commands, () -> server.audits());
+        DrainCommands.register(commands, () -> server.drain());
         ConfigurationCommands.register(commands, server, configurator, settings.configurationFile(), resolver);
         if (!settings.columnDiff()) {
             FileCommands.registerColumnDiff(commands, server);

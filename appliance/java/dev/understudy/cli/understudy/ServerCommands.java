@@ -5,6 +5,7 @@ import dev.understudy.cli.ControlSocket;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
+import dev.understudy.cli.Terminal;
 import dev.understudy.cli.Timeout;
 import dev.understudy.cli.instance.Instances;
 import dev.understudy.data.json.JsonWriter;
@@ -19,6 +20,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Commands that a running server carries out: they are its control commands of the same names. */
@@ -33,6 +37,9 @@ final class ServerCommands {
     private static final String STATUS = "understudy/status";
     private static final String CHECK = "--check";
     private static final String JSON = "--json";
+    private static final int PROGRESS_PERIOD_MS = 700;
+    private static final int STANDARD_ERROR = 2;
+    private static final String CLEAR_LINE = "\r\033[K";
     /** The options that say which server is meant, and how long it may take to answer. */
     private static final List<String> ASKING = List.of("target", "timeout");
 
@@ -64,6 +71,8 @@ final class ServerCommands {
                 asking("promote", "[--force] [DB]", 1, "force"),
                 asking("demote", "[DB]", 1),
                 asking("switchover", "[DB] [TARGET]", 2),
+                moving("drain", "[--cancel]", List.of("target", "timeout", "cancel")),
+                moving("rebalance", "", ASKING),
                 asking("rejoin", "[--dry-run|--replace] [DB]", 1, "dry-run", "replace"),
                 new Subcommand(new TopCommand(this::figures, timeout::limitSeconds, out).command(), ASKING));
     }
@@ -74,7 +83,7 @@ final class ServerCommands {
                 timeout.option(),
                 Option.required("sort", key -> flags.add("--sort=" + key)).yielding(),
                 Option.required("limit", count -> flags.add("--limit=" + count)).yielding(),
-                flag("check"), flag("json"), flag("force"), flag("dry-run"), flag("replace"));
+                flag("check"), flag("json"), flag("force"), flag("dry-run"), flag("replace"), flag("cancel").yielding());
     }
 
     /** The options that were given for the server. */
@@ -86,6 +95,25 @@ final class ServerCommands {
     JsonRpcMessage call(String method, List<String> arguments) {
         timeout.start();
         return call(server(), method, arguments);
+    }
+
+    /** The same, and shows the server's progress while it waits, if a person watches. */
+    JsonRpcMessage callWithProgress(String method, List<String> arguments) {
+        CompletableFuture<JsonRpcMessage> answer = CompletableFuture.supplyAsync(() -> call(method, arguments), Thread.ofPlatform().daemon()::start);
+        try {
+            boolean isDrawn = false;
+            while (answer.copy().completeOnTimeout(null, PROGRESS_PERIOD_MS, TimeUnit.MILLISECONDS).join() == null) {
+                JsonRpcMessage progress = Terminal.is(STANDARD_ERROR) ? call("understudy/progress", List.of()) : null;
+                if (progress != null && progress.hasResult()) {
+                    System.err.print(CLEAR_LINE + progress.result().readString().lines().findFirst().orElse(""));
+                    isDrawn = true;
+                }
+            }
+            System.err.print(isDrawn ? CLEAR_LINE : "");
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof FatalException fatal ? fatal : e;
+        }
+        return answer.join();
     }
 
     /** Without a target, takes the only instance that serves a database. */
@@ -109,6 +137,10 @@ final class ServerCommands {
 
     private Subcommand asking(String name, String usage, int most, String... flags) {
         return new Subcommand(new Command(name, usage, 0, most, arguments -> ask(name, arguments)), Stream.concat(ASKING.stream(), Stream.of(flags)).toList());
+    }
+
+    private Subcommand moving(String name, String usage, List<String> options) {
+        return new Subcommand(new Command(name, usage, 0, 0, _ -> show(server(), callWithProgress("understudy/" + name, flags), false)), options);
     }
 
     private int ask(String name, List<String> arguments) {
@@ -206,13 +238,16 @@ final class ServerCommands {
     }
 
     private int ask(String server, String method, List<String> arguments) {
-        JsonRpcMessage answer = call(server, method, arguments);
+        return show(server, call(server, method, arguments), arguments.contains(CHECK));
+    }
+
+    private int show(String server, JsonRpcMessage answer, boolean isCheck) {
         if (answer.kind() == JsonRpcMessage.Kind.ERROR) {
             System.err.println(program + ": " + answer.error().readString().strip());
             return REFUSED;
         }
         String text = answer.result().readString();
-        if (!arguments.contains(CHECK)) {
+        if (!isCheck) {
             print(text);
             return 0;
         }

@@ -27,18 +27,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /** The commands log, show, diff, undo, restore, backup and verify. A server carries them out, unless they need only an archive. */
 final class TimelineCommands {
     private static final List<String> VALUES = List.of("since", "until", "table", "client", "to", "db", "archive", "output", "row", "exclude", "plan");
-    private static final int PROGRESS_PERIOD_MS = 700;
-    private static final int STANDARD_ERROR = 2;
-    private static final String CLEAR_LINE = "\r\033[K";
 
     private final String program;
     private final ServerCommands servers;
@@ -241,27 +235,12 @@ final class TimelineCommands {
         return 0;
     }
 
-    /** Shows the server's progress while it waits, if a person watches. */
     private String ask(String command, List<String> arguments) {
         Optional.ofNullable(given.get("db")).ifPresent(servers::chooseByDatabase);
-        CompletableFuture<JsonRpcMessage> answer = CompletableFuture.supplyAsync(() -> servers.call("understudy/" + command, arguments),
-                task -> Thread.ofPlatform().daemon().start(task));
-        try {
-            boolean isDrawn = false;
-            while (answer.copy().completeOnTimeout(null, PROGRESS_PERIOD_MS, TimeUnit.MILLISECONDS).join() == null) {
-                JsonRpcMessage progress = Terminal.is(STANDARD_ERROR) ? servers.call("understudy/progress", List.of()) : null;
-                if (progress != null && progress.hasResult()) {
-                    System.err.print(CLEAR_LINE + progress.result().readString().lines().findFirst().orElse(""));
-                    isDrawn = true;
-                }
-            }
-            System.err.print(isDrawn ? CLEAR_LINE : "");
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof FatalException fatal ? fatal : e;
+        JsonRpcMessage answer = servers.callWithProgress("understudy/" + command, arguments);
+        if (answer.kind() == JsonRpcMessage.Kind.ERROR) {
+            throw new ArchiveException(answer.error().readString().strip());
         }
-        if (answer.join().kind() == JsonRpcMessage.Kind.ERROR) {
-            throw new ArchiveException(answer.join().error().readString().strip());
-        }
-        return answer.join().result().readString();
+        return answer.result().readString();
     }
 }

@@ -3,6 +3,7 @@ package dev.understudy.cluster.host;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.serve.forward.ForwardMessage;
+import dev.understudy.serve.transact.Siblings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,8 @@ enum ClusterMessage {
 
     /** Another member probes this one, and gets its profile. Earlier releases answer {@link #NO}. */
     PROFILE("profile"),
+    /** Another member drains or rebalances. Earlier releases answer {@link #NO}. */
+    LOAD(Siblings.LOAD),
     /** A server wants to be a member; answered by {@link #YES} when that is under way, or by why it cannot be. */
     JOIN("join"),
     /** A member is to be removed; answered as {@link #JOIN}. */

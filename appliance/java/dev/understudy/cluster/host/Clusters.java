@@ -12,6 +12,7 @@ import dev.understudy.serve.role.RoleChange;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.DatabaseOwner;
 import dev.understudy.serve.transact.ServedDatabase;
+import dev.understudy.serve.transact.Siblings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -125,6 +127,10 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
 
     public List<Probe> probes() {
         return hosts.values().stream().flatMap(host -> MemberProbes.of(host).stream()).toList();
+    }
+
+    public Stream<Siblings> siblings() {
+        return hosts.values().stream().map(host -> new MemberSiblings(this, host));
     }
 
     public Copies copies(String name) {

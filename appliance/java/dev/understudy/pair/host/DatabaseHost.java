@@ -21,6 +21,7 @@ import dev.understudy.serve.transact.Journal;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ReleaseGate;
 import dev.understudy.serve.transact.ServedDatabase;
+import dev.understudy.serve.transact.Siblings;
 import dev.understudy.serve.transact.Transactor;
 import dev.understudy.serve.transact.WorkerThreads;
 import dev.understudy.store.disk.CutTail;
@@ -323,6 +324,9 @@ public final class DatabaseHost implements AutoCloseable {
         JsonReader reader = new JsonReader(message);
         reader.beginObject();
         String word = reader.nextMember() ? reader.name() : "";
+        if (word.equals(Siblings.LOAD)) {
+            return owner.answerLoad(reader);
+        }
         return forwarding().map(present -> present.answer(from, word, reader))
                 .orElseGet(() -> CompletableFuture.completedFuture(ForwardMessage.verdict(false)));
     }

@@ -39,6 +39,7 @@ import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.role.VoterTrouble;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.RandomUuids;
+import dev.understudy.serve.transact.Siblings;
 import dev.understudy.serve.transact.WorkerThreads;
 import dev.understudy.store.disk.DiskWatch;
 import java.io.IOException;
@@ -430,6 +431,10 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     /** The forwarding database whose name sorts first. */
     public Optional<SharedLocks.Decider> lockDecider() {
         return forwardings.values().stream().filter(PairForwarding::decidesLocks).findFirst().map(SharedLocks.Decider.class::cast);
+    }
+
+    public Stream<Siblings> siblings() {
+        return new TreeMap<>(all).values().stream().map(participation -> new PairSiblings(this, participation, options.failover()));
     }
 
     public Copies copies(String database) {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * How a server fares with one database. This is the one place where that is decided: whoever shows it, counts it or acts on it takes it from here.
@@ -45,6 +46,13 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
     public static HealthJudgement of(boolean isServing, List<Finding> findings, Resilience resilience) {
         return new HealthJudgement(isServing, false, UNKNOWN, findings.stream().sorted(Comparator.comparing(Finding::health).reversed()).toList(),
                 Finding.worst(findings) == Health.GOOD ? resilience : Resilience.NONE, null);
+    }
+
+    /** The same for a server that drains. It can still take over, but wants no clients. */
+    public HealthJudgement drained() {
+        Finding drain = new Finding("drain", Health.DEGRADED, "this server is drained", "restart it, or run: understudy drain --cancel");
+        List<Finding> all = Stream.concat(findings.stream(), Stream.of(drain)).sorted(Comparator.comparing(Finding::health).reversed()).toList();
+        return new HealthJudgement(false, isFit, backups, all, Resilience.NONE, archive);
     }
 
     public Health health() {

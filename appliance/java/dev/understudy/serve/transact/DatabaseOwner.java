@@ -1,5 +1,8 @@
 package dev.understudy.serve.transact;
 
+import dev.understudy.data.json.JsonReader;
+import java.util.concurrent.CompletableFuture;
+
 /** Who is told of what becomes of a database that another server has a part in; by any thread, and must not block. */
 public interface DatabaseOwner {
     /** What serves the database is another now: it has become available, or has another schema. */
@@ -16,4 +19,7 @@ public interface DatabaseOwner {
 
     /** Clients would wait in vain here, and are to be disconnected so that they try another server. */
     void dismissClients(String reason);
+
+    /** Answers a sibling that drains or rebalances. The reader is at the value of {@link Siblings#LOAD}. */
+    CompletableFuture<byte[]> answerLoad(JsonReader request);
 }

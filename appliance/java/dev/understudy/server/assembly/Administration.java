@@ -16,6 +16,7 @@ import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.readiness.CheckReport;
 import dev.understudy.serve.role.DatabaseStatus;
 import dev.understudy.serve.role.RoleChange;
+import dev.understudy.server.drain.Drain;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
@@ -152,6 +153,8 @@ public interface Administration extends AutoCloseable {
 
     /** The archives and the verifiers of the databases. */
     Audits audits();
+
+    Drain drain();
 
     /** Closes every session, so that clients come back: {@code CONN: disconnecting (REASON)} is logged for each. */
     void reconnectAll(String reason);

@@ -20,6 +20,7 @@ import dev.understudy.serve.role.VoterTrouble;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.ServiceModel;
+import dev.understudy.server.drain.Drain;
 import dev.understudy.server.session.Remotes;
 import dev.understudy.store.disk.DiskWatch;
 import dev.understudy.store.disk.FilePaths;
@@ -77,7 +78,8 @@ final class HealthWatch implements AutoCloseable {
      */
     record Sources(Databases databases, Map<String, DatabaseHost> hosts, Clusters clusters, Supplier<List<DatabaseStatus>> copies,
             Supplier<ServerId> self, Function<String, PairSettings> pair, Function<String, String> obstacle, Relays relays,
-            Remotes remotes, Tls tls, FailoverSettings failover, Supplier<VoterTrouble> voter, Audits audits, MemoryBudget budget, ReadinessWatch readiness) {}
+            Remotes remotes, Tls tls, FailoverSettings failover, Supplier<VoterTrouble> voter, Audits audits, MemoryBudget budget,
+            ReadinessWatch readiness, Drain drain) {}
 
     /** @param dateMs ms since 1970 */
     HealthWatch(Sources sources, LongSupplier dateMs) {
@@ -142,7 +144,8 @@ final class HealthWatch implements AutoCloseable {
                 HealthFacts facts = new HealthFacts(database.name(), part, disk(database.name()), deaf, isReachable, sources.audits().facts(database.name()),
                         new HealthFacts.Memory(budget.bytes(Use.DATA), budget.dataLimitBytes(), budget.isUnderPressure(),
                                 sources.audits().othersLimits(database.name())), sources.readiness().findings(database.name()));
-                all.put(database.name(), dated(database.name(), HealthJudgement.of(facts)));
+                HealthJudgement judgement = HealthJudgement.of(facts);
+                all.put(database.name(), dated(database.name(), sources.drain().isOn() ? judgement.drained() : judgement));
             }
         }
         return all;

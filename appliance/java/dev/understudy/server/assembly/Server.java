@@ -6,6 +6,7 @@ import dev.understudy.cluster.file.MemberHint;
 import dev.understudy.cluster.host.ClusterAdministration;
 import dev.understudy.cluster.host.ClusterResources;
 import dev.understudy.cluster.host.Clusters;
+import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
@@ -47,6 +48,8 @@ import dev.understudy.serve.transact.LockTable;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.WorkerThreads;
+import dev.understudy.server.drain.ClientMover;
+import dev.understudy.server.drain.Drain;
 import dev.understudy.server.session.Remotes;
 import dev.understudy.server.session.Sessions;
 import dev.understudy.server.session.TlsConfiguration;
@@ -67,6 +70,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** An OVSDB server: databases, remotes, and the sessions that the remotes bring, in one process. */
 public final class Server implements Administration, Sessions.Converter, DatabaseOwner, AutoCloseable {
@@ -99,6 +103,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private final MemoryTrim memoryTrim;
     private final HealthWatch health;
     private final ReadinessWatch readiness;
+    private final ClientMover mover;
+    private final Drain drain;
     private boolean columnDiffs;
 
     public Server(ServerOptions options) {
@@ -141,9 +147,11 @@ public final class Server implements Administration, Sessions.Converter, Databas
                 memberNetwork, memberDisk, this::profile), this, sharedLocks);
         this.readiness = new ReadinessWatch(new ServerReadiness(options, new PairProbes(participations, hosts, options.failover(), tls.tls()), clusters,
                 tls.tls()));
+        this.mover = new ClientMover(sessions, databases, () -> Stream.concat(clusters.siblings(), participations.siblings()).toList(), this::health);
+        this.drain = new Drain(mover);
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
                 () -> participations.pairing().server(), backups::settings, backups::obstacle, relays, remotes, tls.tls(),
-                options.failover(), participations::voterTrouble, audits, threads.budget(), readiness), options.tape()::dateMs);
+                options.failover(), participations::voterTrouble, audits, threads.budget(), readiness, drain), options.tape()::dateMs);
         participations.join(tls.tls(), remotes::sources, backups::activeIs); // The members hear at once how this server fares.
         Optional.ofNullable(participations.group()).ifPresent(group -> group.setProfile(() -> profile(Probe.ALL).encode()));
         if (options.tape().isLive()) {
@@ -468,6 +476,16 @@ public final class Server implements Administration, Sessions.Converter, Databas
     @Override
     public Observation observation() {
         return new Observation(databases, sessions, hosts, remotes, loops, tls.tls(), health);
+    }
+
+    @Override
+    public Drain drain() {
+        return drain;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> answerLoad(JsonReader request) {
+        return CompletableFuture.supplyAsync(() -> mover.answer(request), threads.administration());
     }
 
     @Override

@@ -47,6 +47,7 @@ final class Session implements ConnectionHandler, Watcher {
     private final SessionOutput output;
     private volatile boolean databaseChangeAware;
     private volatile boolean isBackup;
+    private volatile boolean isMoved;
     /** What the client says as another server; null as long as it has not said that it is one. */
     private volatile PeerLink peer;
     /** How many have reason to take no further requests. */
@@ -121,6 +122,24 @@ final class Session implements ConnectionHandler, Watcher {
     /** Any thread may call. */
     void close(CloseReason reason) {
         connection.close(reason);
+    }
+
+    /** Whether the client can be expected to reconnect and resume, and was connected so long ago. Thread-safe. */
+    boolean isMovable(long ageMs) {
+        return !isMoved && monitors.isClusterAware() && connection.ageMs() >= ageMs;
+    }
+
+    /** Takes no more requests, and disconnects the client once it has its replies, so that it tries its next address. Thread-safe. */
+    void move() {
+        isMoved = true;
+        connection.execute(() -> {
+            pause();
+            transactions.leaveIfDone();
+        });
+    }
+
+    boolean isMoved() {
+        return isMoved;
     }
 
     /** A database is not served any more, or no longer the one that it was. Any thread may call. */

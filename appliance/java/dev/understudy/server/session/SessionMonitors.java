@@ -70,6 +70,7 @@ final class SessionMonitors {
     /** Whether the client wants to know the id of each transaction. */
     private boolean eachTransaction;
     private boolean closed;
+    private volatile boolean isClusterAware;
     private final AtomicLong conditionChanges = new AtomicLong();
 
     /** A monitor with the database that it watches. */
@@ -110,6 +111,11 @@ final class SessionMonitors {
     /** Whether the client watches {@code _Server}, as those do who look for a leader. */
     boolean watchesServer() {
         return watches.values().stream().anyMatch(watch -> watch.database.isReserved());
+    }
+
+    /** Whether the client watches {@code _Server} and has a database's contents, like the libraries that reconnect and resume. Thread-safe. */
+    boolean isClusterAware() {
+        return isClusterAware;
     }
 
     /** From now on transactions are told one by one, as long as the client keeps up: a relay wants to know the id of each. */
@@ -254,6 +260,7 @@ final class SessionMonitors {
         send(watch, rows, opening.toByteArray(), tellsSince ? SINCE_END : END);
         output.afterwards(() -> {
             watch.hasContents = true;
+            isClusterAware = watchesServer() && watches.values().stream().anyMatch(one -> one.hasContents && !one.database.isReserved());
             endTurn();
         });
         send(watch, next);

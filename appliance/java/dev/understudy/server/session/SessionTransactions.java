@@ -34,6 +34,7 @@ final class SessionTransactions implements PendingTransaction.Client {
 
     private static final int CLAIM_LIMIT_CHARACTERS = 1_024;
     private static final CloseReason ELSEWHERE = CloseReason.local("its writes are for another server now");
+    private static final CloseReason MOVED = CloseReason.local("moved by drain or rebalance");
     private static final CloseReason UNKNOWN = CloseReason.local("not active any more, and whether a write was made is unknown");
 
     private final Session session;
@@ -196,6 +197,7 @@ final class SessionTransactions implements PendingTransaction.Client {
             ReplyOrder.Place place = pending.get(transaction.id());
             if (place != null && place.transaction() == transaction) {
                 window.leave(place);
+                leaveIfDone();
             }
         });
     }
@@ -359,6 +361,8 @@ final class SessionTransactions implements PendingTransaction.Client {
     void leaveIfDone() {
         if (goesElsewhere && order.isEmpty()) {
             connection.closeWhenSent(ELSEWHERE);
+        } else if (session.isMoved() && !owesReplies()) {
+            connection.closeWhenSent(MOVED);
         } else if (inputEnded && pending.isEmpty() && order.isEmpty()) {
             monitors.close();
             connection.closeWhenSent(CloseReason.END_OF_FILE);

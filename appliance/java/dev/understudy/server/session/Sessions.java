@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -131,6 +133,20 @@ public final class Sessions {
     /** Ends all sessions because the server ends; the clients hear first that the databases are gone, as from Open vSwitch's server. */
     public void dismiss(Collection<ServedDatabase> databases) {
         sessions.forEach(session -> session.dismiss(databases));
+    }
+
+    /** How many clients can be moved, among those that connected at least so long ago. */
+    public long countMovable(long ageMs) {
+        return sessions.stream().filter(session -> session.isMovable(ageMs)).count();
+    }
+
+    /** Disconnects up to so many of them, and returns their number. Clients that hold a lock come last. */
+    public int move(long count, long ageMs) {
+        Map<Boolean, List<Session>> byHolding = sessions.stream().filter(session -> count > 0 && session.isMovable(ageMs))
+                .collect(Collectors.partitioningBy(session -> !session.lockState().held().isEmpty()));
+        List<Session> chosen = Stream.concat(byHolding.get(false).stream(), byHolding.get(true).stream()).limit(count).toList();
+        chosen.forEach(Session::move);
+        return chosen.size();
     }
 
     /** Closes all sessions. */

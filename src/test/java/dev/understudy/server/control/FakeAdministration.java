@@ -13,6 +13,7 @@ import dev.understudy.serve.role.RoleChange;
 import dev.understudy.server.assembly.Administration;
 import dev.understudy.server.assembly.Audits;
 import dev.understudy.server.assembly.Observation;
+import dev.understudy.server.drain.Drain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,11 @@ public final class FakeAdministration implements Administration {
     @Override
     public Audits audits() {
         throw new AdministrationException("no archives");
+    }
+
+    @Override
+    public Drain drain() {
+        throw new UnsupportedOperationException("there are no clients");
     }
 
     @Override

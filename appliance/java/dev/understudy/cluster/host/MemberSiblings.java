@@ -1,0 +1,25 @@
+package dev.understudy.cluster.host;
+
+import dev.understudy.cluster.raft.Member;
+import dev.understudy.cluster.raft.MemberStatus;
+import dev.understudy.serve.transact.Copies;
+import dev.understudy.serve.transact.Siblings;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The other members of a cluster, by their addresses. */
+record MemberSiblings(Clusters clusters, ClusterHost host) implements Siblings {
+    @Override
+    public Map<String, Copies.Channel> channels() {
+        Member member = host.supervisor().member();
+        return host.state().member().members().stream().filter(peer -> member != null && peer.isConnected() && !peer.id().equals(host.self().id()))
+                .collect(Collectors.toMap(MemberStatus.Peer::address, peer -> message -> member.query(peer.id(), message), (first, _) -> first));
+    }
+
+    @Override
+    public void handOver(String server) {
+        if (host.leads()) {
+            clusters.transferLeadership(host.self().database(), server);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package dev.understudy.server.drain;
+
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.serve.health.HealthJudgement;
+import dev.understudy.serve.transact.Copies;
+import dev.understudy.serve.transact.Databases;
+import dev.understudy.serve.transact.Siblings;
+import dev.understudy.server.session.Sessions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/** Moves clients in batches, each once the previous one has resumed. Thread-safe. */
+public final class ClientMover {
+    /** The name of this server among the loads. */
+    static final String SELF = "this server";
+    static final int BATCH_CLIENTS = 50;
+    static final int POLL_MS = 50;
+
+    private static final int ANSWER_LIMIT_MS = 3_000;
+    /** The next batch starts after this time anyway, because clients may have gone for good. */
+    private static final int RESUME_LIMIT_MS = 3_000;
+    /** The pause between the batches of a relay, which cannot see where its clients go. */
+    private static final int RELAY_PAUSE_MS = 1_000;
+
+    private final Sessions sessions;
+    private final Databases databases;
+    private final Supplier<List<Siblings>> siblings;
+    private final Supplier<SortedMap<String, HealthJudgement>> health;
+
+    /** @param siblings one for each paired or clustered database */
+    public ClientMover(Sessions sessions, Databases databases, Supplier<List<Siblings>> siblings, Supplier<SortedMap<String, HealthJudgement>> health) {
+        this.sessions = sessions;
+        this.databases = databases;
+        this.siblings = siblings;
+        this.health = health;
+    }
+
+    /** See {@link dev.understudy.serve.transact.DatabaseOwner#answerLoad}. */
+    public byte[] answer(JsonReader request) {
+        return own(Load.Request.read(request)).encode();
+    }
+
+    private Load own(Load.Request request) {
+        int moved = sessions.move(request.count(), request.ageMs());
+        return new Load(countMovable(0), moved, health.get().values().stream().allMatch(HealthJudgement::isServing),
+                databases.all().stream().allMatch(database -> database.model().takesWrites()));
+    }
+
+    long countMovable(long ageMs) {
+        return sessions.countMovable(ageMs);
+    }
+
+    List<Siblings> siblings() {
+        return siblings.get();
+    }
+
+    boolean isRelay() {
+        return databases.all().stream().anyMatch(database -> database.model().word().equals("relay"));
+    }
+
+    /** The loads of the other servers of one database. Blocks. */
+    static SortedMap<String, Load> loads(Siblings others) {
+        Map<String, CompletableFuture<Load>> answers = new HashMap<>();
+        others.channels().forEach((name, channel) -> answers.put(name, ask(channel, Load.Request.QUERY)));
+        SortedMap<String, Load> loads = new TreeMap<>();
+        answers.forEach((name, answer) -> loads.put(name, answer.join()));
+        return loads;
+    }
+
+    private static CompletableFuture<Load> ask(Copies.Channel channel, Load.Request request) {
+        return channel.ask(request.encode()).thenApply(Load::decode).orTimeout(ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS).exceptionally(_ -> Load.UNKNOWN);
+    }
+
+    /** The loads of this server and of the siblings of its first database. A server counts the clients of all its databases together. Blocks. */
+    SortedMap<String, Load> loads() {
+        SortedMap<String, Load> loads = siblings().stream().findFirst().map(ClientMover::loads).orElseGet(TreeMap::new);
+        loads.put(SELF, own(Load.Request.QUERY));
+        return loads;
+    }
+
+    /** Moves a batch away from one of the servers in {@link #loads()}, and waits for it to resume. Returns its size. */
+    long move(String server, long count, long ageMs) {
+        long startMs = nowMs();
+        long before = total();
+        Load.Request request = new Load.Request(Math.min(count, BATCH_CLIENTS), ageMs + nowMs() - startMs);
+        long moved = server.equals(SELF) ? own(request).moved() : siblings().stream().findFirst().map(others -> others.channels().get(server))
+                .map(channel -> ask(channel, request).join().moved()).orElse(0L);
+        long deadlineMs = nowMs() + (siblings().isEmpty() ? RELAY_PAUSE_MS : RESUME_LIMIT_MS);
+        // A few stragglers do not hold up the rest.
+        while (total() < before - moved / 10 && nowMs() < deadlineMs) {
+            pause(POLL_MS);
+        }
+        return moved;
+    }
+
+    private long total() {
+        return loads().values().stream().mapToLong(Load::clients).sum();
+    }
+
+    static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    static void pause(long ms) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ms));
+    }
+}

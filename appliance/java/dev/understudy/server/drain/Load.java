@@ -1,0 +1,50 @@
+package dev.understudy.server.drain;
+
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonWriter;
+import dev.understudy.serve.transact.Siblings;
+
+/**
+ * What a server reports to one that drains or rebalances.
+ *
+ * @param clients how many of its clients can be moved. A client counts once it has resumed
+ * @param moved how many it has disconnected for this request
+ * @param isReady whether it serves all its databases, and does not drain
+ */
+record Load(long clients, long moved, boolean isReady, boolean takesWrites) {
+    /** Of a server that does not answer, or runs an earlier release. */
+    static final Load UNKNOWN = new Load(0, 0, false, false);
+
+    /** Requests the load, after moving up to so many clients that connected at least so long ago. */
+    record Request(long count, long ageMs) {
+        static final Request QUERY = new Request(0, 0);
+
+        byte[] encode() {
+            return new JsonWriter().beginObject().name(Siblings.LOAD).beginArray().value(count).value(ageMs).endArray().endObject().toByteArray();
+        }
+
+        static Request read(JsonReader array) {
+            array.beginArray();
+            return new Request(next(array).readLong(), next(array).readLong());
+        }
+    }
+
+    boolean takesClients() {
+        return isReady && takesWrites;
+    }
+
+    byte[] encode() {
+        return new JsonWriter().beginArray().value(clients).value(moved).value(isReady).value(takesWrites).endArray().toByteArray();
+    }
+
+    static Load decode(byte[] answer) {
+        JsonReader array = new JsonReader(answer);
+        array.beginArray();
+        return new Load(next(array).readLong(), next(array).readLong(), next(array).readBoolean(), next(array).readBoolean());
+    }
+
+    private static JsonReader next(JsonReader array) {
+        array.nextElement();
+        return array;
+    }
+}

@@ -1,0 +1,75 @@
+package dev.understudy.server.drain;
+
+import dev.understudy.base.vlog.LongWork;
+import dev.understudy.serve.configuration.AdministrationException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** One run of {@code understudy rebalance}: the busiest server sheds clients until none has many more than the mean. */
+final class Rebalance {
+    private static final int TOLERANCE_PERCENT = 5;
+    /** It gives up when this many clients in a row have come back to their server. */
+    private static final int RETURNED_LIMIT_CLIENTS = ClientMover.BATCH_CLIENTS;
+
+    private final ClientMover mover;
+    private SortedMap<String, Long> clients;
+
+    Rebalance(ClientMover mover) {
+        this.mover = mover;
+    }
+
+    /** @throws AdministrationException unless the load is even in the end */
+    String run() {
+        long startMs = ClientMover.nowMs();
+        long moved = 0;
+        long returned = 0;
+        count();
+        try (LongWork work = LongWork.begin("moving clients", clients.keySet().stream().mapToLong(this::excess).sum())) {
+            for (String busiest = busiest(); excess(busiest) > mean() * TOLERANCE_PERCENT / 100; busiest = busiest()) {
+                long before = clients.get(busiest);
+                long batch = returned < RETURNED_LIMIT_CLIENTS ? mover.move(busiest, excess(busiest), ClientMover.nowMs() - startMs) : 0;
+                if (batch == 0) {
+                    throw new AdministrationException("the load is still uneven (" + describe() + "): the clients of " + busiest
+                            + " have already been moved once, need the leader, or have no other address");
+                }
+                count();
+                returned = clients.getOrDefault(busiest, 0L) < before ? 0 : returned + batch;
+                moved += batch;
+                work.reach(moved);
+            }
+        }
+        return "balanced: " + moved + " clients disconnected; " + describe();
+    }
+
+    private void count() {
+        clients = new TreeMap<>();
+        mover.loads().forEach((server, load) -> {
+            if (load.takesClients()) {
+                clients.put(server, load.clients());
+            }
+        });
+        if (clients.size() < 2) {
+            throw new AdministrationException("cannot rebalance: it needs two healthy servers that take writes, as in a cluster or a pair with "
+                    + "--forward-writes; check them with: understudy status");
+        }
+    }
+
+    private String busiest() {
+        return Collections.max(clients.keySet(), Comparator.comparing(clients::get));
+    }
+
+    private long mean() {
+        return Math.ceilDiv(clients.values().stream().mapToLong(Long::longValue).sum(), clients.size());
+    }
+
+    private long excess(String server) {
+        return Math.max(0, clients.get(server) - mean());
+    }
+
+    private String describe() {
+        return clients.entrySet().stream().map(server -> server.getValue() + " on " + server.getKey()).collect(Collectors.joining(", "));
+    }
+}

@@ -41,6 +41,8 @@ import org.slf4j.event.Level;
 public final class Participation implements CopyEvents {
     /** How often the participant is told the time. */
     private static final int TICK_MS = 50;
+    /** A tick that is later than this shows that the process has paused. */
+    private static final int PAUSE_MIN_MS = 200;
     /** After what time facts that could not be saved are saved again. */
     private static final int SAVE_AGAIN_MS = 500;
     /** Why a server is a backup that was told to be one. */
@@ -95,6 +97,7 @@ public final class Participation implements CopyEvents {
     /** What follows is used by what the mailbox does, one thing at a time. */
     private Participant participant;
     private RegisterStore register;
+    private long tickedMs;
     /** The newest facts, and the last that are known to be on disk. */
     private volatile PersistentFacts facts;
     private PersistentFacts saved;
@@ -127,6 +130,7 @@ public final class Participation implements CopyEvents {
         mailbox.start(guarded(() -> {
             copy.advanceLog();
             participant = new Participant(settings, copy.log(), facts, nowMs());
+            tickedMs = nowMs();
             register = stores.apply(participant);
             register.listen(trouble -> tell(new Event.Unanswered(trouble)));
             step(new Event.Tick());
@@ -223,6 +227,11 @@ public final class Participation implements CopyEvents {
             }
             post(() -> {
                 ticking.set(false);
+                long lateMs = nowMs() - tickedMs - TICK_MS;
+                tickedMs = nowMs();
+                if (lateMs > PAUSE_MIN_MS) {
+                    step(new Event.Paused(lateMs));
+                }
                 if (copy.hasRecovered()) {
                     step(new Event.Recovered());
                 }

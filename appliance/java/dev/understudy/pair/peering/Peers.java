@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Peers implements Participation.Post, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("failover");
+    private static final int LOOK_GAP_LIMIT_MS = 1_500;
     private static final String SELF = "Self replicating is not allowed: the source is this server itself";
     private static final String ONLY_REPLICA = "only a replica may follow on this connection, which may not write";
 
@@ -48,6 +49,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
     private final Set<String> replacing = ConcurrentHashMap.newKeySet();
     private final Routes routes = new Routes();
     private final PeerTrust trust;
+    private long lookedMs;
+    private long awakeMs = 1;
     /** Why sources could not be followed last, by database, so that each reason is logged once. */
     private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
@@ -301,6 +304,9 @@ public final class Peers implements Participation.Post, AutoCloseable {
      * about once in a second, by one thread at a time.
      */
     public void look() {
+        // Time in which this process did not run does not count as silence.
+        awakeMs += Math.min(clockMs.getAsLong() - lookedMs, LOOK_GAP_LIMIT_MS);
+        lookedMs = clockMs.getAsLong();
         for (PeerLink link : routes.links()) {
             if (link.hasToldOtherRefusals()) {
                 link.announce();
@@ -308,7 +314,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
             }
         }
         for (PeerLink link : routes.links()) {
-            if (link.isSilent(clockMs.getAsLong())) {
+            if (link.isSilent(awakeMs)) {
                 LOG.warn("{}: server {} is silent, disconnecting", link.connection().name(), link.hello().server());
                 link.connection().close(new CloseReason(CloseReason.Kind.FAILURE, "silent for too long"));
             }

@@ -83,6 +83,10 @@ final class ActiveRole implements Role {
     public Role step(Event event, long nowMs) {
         Role next = switch (event) {
             case Event.Tick tick -> tick(nowMs);
+            case Event.Paused(long durationMs) -> {
+                followers.all().forEach(follower -> follower.getValue().excuse(durationMs, nowMs));
+                yield this;
+            }
             case Event.Written written -> {
                 followers.feed();
                 yield this;

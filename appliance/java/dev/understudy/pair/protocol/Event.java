@@ -12,6 +12,9 @@ public sealed interface Event {
     /** Time has passed. */
     record Tick() implements Event {}
 
+    /** This process did not run for a while, so it could not hear the others. Comes before the next {@link Tick}. */
+    record Paused(long durationMs) implements Event {}
+
     /** The active server's own writer added records, or a fork. */
     record Written(Position last) implements Event {}
 

@@ -62,6 +62,12 @@ final class Follower {
         heardMs = nowMs;
     }
 
+    /** A pause of this server does not count as the follower's silence. */
+    void excuse(long durationMs, long nowMs) {
+        heardMs = Math.min(nowMs, heardMs + durationMs);
+        progressMs = Math.min(nowMs, progressMs + durationMs);
+    }
+
     /** Whether nothing is under way to it. */
     boolean hasAll() {
         return held >= sent;

@@ -86,6 +86,7 @@ final class FollowingRole implements Role {
     public Role step(Event event, long nowMs) {
         switch (event) {
             case Event.Tick tick -> retry(nowMs);
+            case Event.Paused(long durationMs) -> heardMs = Math.min(nowMs, heardMs + durationMs);
             case Event.Lead(ServerId active) -> {
                 isLed = self.settings.isReplica() && active != null;
                 if (active != null && !active.equals(self.id) && !active.equals(source)) {

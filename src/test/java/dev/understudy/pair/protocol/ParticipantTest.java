@@ -14,6 +14,7 @@ import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -168,6 +169,18 @@ class ParticipantTest extends ParticipantStage {
         assertEquals(new TreeSet<>(List.of(A)), next.inSync());
         assertFalse(has(Effect.Release.class, effects));
         assertTrue(has(Effect.Release.class, take(new Event.Answered(next, nowMs))));
+    }
+
+    @Test
+    void rule3ABackupIsNotBlamedForAPauseOfTheActiveServer() {
+        lead(new CommitPolicy.Sync(1));
+        join(B);
+        write();
+        nowMs += 2 * timing.answerLimitMs();
+        take(new Event.Paused(2 * timing.answerLimitMs()));
+        assertFalse(has(Effect.Propose.class, take(new Event.Tick())));
+        nowMs += timing.answerLimitMs();
+        assertEquals(Set.of(A), only(Effect.Propose.class, take(new Event.Tick())).next().inSync());
     }
 
     @Test

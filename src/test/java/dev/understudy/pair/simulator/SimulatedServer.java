@@ -281,6 +281,10 @@ final class SimulatedServer {
 
     void pause(int ms) {
         pausedUntilMs = story.nowMs() + ms;
+        if (story.forwards()) {
+            // Not in all stories: a real server overlooks a pause that begins within a step.
+            handle(new Event.Paused(ms));
+        }
     }
 
     void setDiskFails(boolean fails) {

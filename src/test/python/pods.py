@@ -101,6 +101,12 @@ class Pod:
     def leads(self):
         return self.north.succeeds("container.sh", "probe", "primary")
 
+    def drain(self):
+        for container, manifest in zip(self.containers, POD["containers"]):
+            result = container.run(*manifest["lifecycle"]["preStop"]["exec"]["command"])
+            assert result.returncode == 0, result.stderr
+            assert not container.succeeds(*manifest["readinessProbe"]["exec"]["command"])
+
     def delete(self):
         for container in self.containers:
             container.stop()
@@ -147,6 +153,7 @@ def cluster():
     (WORK / "haproxy.cfg").write_text(MANIFESTS["ConfigMap"]["data"]["haproxy.cfg"].replace("resolvers cluster init-addr", "init-addr"))
     subprocess.Popen(["haproxy", "-q", "-f", WORK / "haproxy.cfg"], env={**os.environ, "POD_IP": "127.0.0.1"})
     until("the leader's service takes a write", lambda: nbctl("127.0.0.1", "--may-exist", "ls-add", "before").returncode == 0)
+    leader.drain()
     leader.delete()
     others = [pod for pod in pods if pod is not leader]
     assert any("leadership_transfer" in pod.north.run("ovs-appctl", "-t", "ovsdb-server", "cluster/status", "OVN_Northbound").stdout for pod in others)

@@ -134,9 +134,9 @@ class MutantsTest {
                         "return self.log.last().index();"),
                 new Mutant(77, "the window is never full", "Follower", "underwayBytes += bytes;", ""),
                 new Mutant(77, "the window never opens again", "Follower", "underwayBytes -= underway.poll().bytes();", "underway.poll();"),
-                new Mutant(10, "forwarding: a term that is not settled is sent again", "../forward/RequestedTerm", "state == TermState.SETTLED &&", ""),
-                new Mutant(10, "forwarding: an answered write is sent again", "../forward/RequestedTerm", " && answers.isEmpty()", ""),
-                new Mutant(10, "forwarding: a term settles before its answers arrive", "../forward/GrantedTerm", " && incoming.isSettled()", ""),
+                new Mutant(40, "forwarding: a term that is not settled is sent again", "../forward/RequestedTerm", "state == TermState.SETTLED &&", ""),
+                new Mutant(40, "forwarding: an answered write is sent again", "../forward/RequestedTerm", " && answers.isEmpty()", ""),
+                new Mutant(440, "forwarding: a term settles before its answers arrive", "../forward/GrantedTerm", " && incoming.isSettled()", ""),
                 new Mutant(10, "forwarding: a reply comes before its write", "../forward/Forwarder", "term.answers().whenAt(index, action)", "action.run()"));
     }
 

@@ -99,6 +99,11 @@ final class ActiveBackup implements ServiceModel {
     }
 
     @Override
+    public boolean mayForward() {
+        return !(service instanceof ClientService.Active) && host.forwarding().isPresent();
+    }
+
+    @Override
     public boolean takesWrites() {
         return !(service instanceof ClientService.Backup) || host.forwarding().filter(PairForwarding::takesWrites).isPresent();
     }

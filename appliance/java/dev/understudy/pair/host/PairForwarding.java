@@ -114,7 +114,8 @@ final class PairForwarding implements ForwardingCopy, SharedLocks.Decider {
         if (view.takesWrites != before.takesWrites) {
             host.tellOfService();
             if (isBackup && !view.takesWrites) {
-                LOG.warn("{}: refusing writes until this backup follows an active server that has --forward-writes", participation.database());
+                LOG.warn("{}: this backup refuses writes for now: {}", participation.database(), status() != null && status().isFollowing()
+                        ? "the active server takes no forwarded ones; check that it has --forward-writes" : "it follows no active server");
             }
         }
     }

@@ -36,6 +36,8 @@ final class ActiveRole implements Role {
     private long confirmedMs;
     private long askedMs;
     private long heartbeatMs;
+    /** Until when backups may stay disconnected, because they may have given up on this server during its pause. */
+    private long reconnectMs = Long.MIN_VALUE;
     /** Whom to hand over to; or null. */
     private ServerId successor;
     /** Whether it was told to stop being active, whoever comes after it. */
@@ -85,6 +87,7 @@ final class ActiveRole implements Role {
             case Event.Tick tick -> tick(nowMs);
             case Event.Paused(long durationMs) -> {
                 followers.all().forEach(follower -> follower.getValue().excuse(durationMs, nowMs));
+                reconnectMs = durationMs >= self.timing.answerLimitMs() ? nowMs + self.timing.answerLimitMs() : reconnectMs;
                 yield this;
             }
             case Event.Written written -> {
@@ -221,7 +224,7 @@ final class ActiveRole implements Role {
     private boolean isLate(ServerId server, long nowMs) {
         Follower follower = followers.of(server);
         if (!follower.isStreaming) {
-            return nowMs - follower.heardMs >= self.timing.graceMs();
+            return nowMs - follower.heardMs >= self.timing.graceMs() && nowMs >= reconnectMs;
         }
         return self.policy() instanceof CommitPolicy.Async(long maximumLag) && self.log.last().index() - follower.held > maximumLag
                 || nowMs - Math.min(follower.heardMs, follower.progressMs) >= self.timing.answerLimitMs();

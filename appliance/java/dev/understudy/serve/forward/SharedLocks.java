@@ -214,7 +214,8 @@ public final class SharedLocks {
             report.beginArray().value(claim.number()).value(claim.lock()).value(claim.state().name()).value(claim.stole()).endArray();
         }
         database.ask(leader, report.endArray().name(LAST_REQUEST).value(lines.version()).endObject().toByteArray()).whenComplete((answer, failure) -> {
-            boolean isTaken = failure == null && !Arrays.equals(answer, ForwardMessage.NO);
+            // A grant that is this late would be revoked again at once.
+            boolean isTaken = failure == null && !Arrays.equals(answer, ForwardMessage.NO) && database.nowMs() - nowMs < HOLD_LIMIT_MS;
             answered(leader, reportedTerm, lines.version(), nowMs, isTaken ? answer : null);
         });
     }

@@ -86,6 +86,11 @@ public interface ServiceModel {
         return true;
     }
 
+    /** Whether this server of a pair forwards writes, or may be about to. */
+    default boolean mayForward() {
+        return false;
+    }
+
     /** Whether transactions that clients have seen at another server may arrive here in a moment. */
     default boolean isCatchingUp() {
         return false;

@@ -161,6 +161,11 @@ final class Session implements ConnectionHandler, Watcher {
             case REQUEST -> {
                 if (message.method().equals("transact")) {
                     transact(message);
+                } else if (message.method().equals("unlock") && transactions.forwarded().precede(message)) {
+                    transactions.forwarded().hold(() -> {
+                        inTurn(message);
+                        transactions.leaveIfDone();
+                    });
                 } else if (!order.isEmpty()) {
                     inTurn(message);
                 } else {
@@ -190,7 +195,9 @@ final class Session implements ConnectionHandler, Watcher {
     private void transact(JsonRpcMessage request) {
         try {
             ServedDatabase database = database(request.params(), request.method());
-            if (!transactions.transact(request, database, System.nanoTime())) {
+            if (transactions.forwarded().precede(request)) {
+                transactions.forwarded().hold(() -> transact(request));
+            } else if (!transactions.transact(request, database, System.nanoTime())) {
                 inTurn(() -> transact(request), true);
             }
         } catch (OvsdbException e) {

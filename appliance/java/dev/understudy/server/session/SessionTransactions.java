@@ -46,6 +46,7 @@ final class SessionTransactions implements PendingTransaction.Client {
     private final ReplyOrder order;
     private final SessionOutput output;
     private final TransactionWindow window;
+    private final ForwardedWrites forwarded;
     private final long openedNs = System.nanoTime();
     /** The places of requests to withdraw transactions that are not answered yet. */
     private final Map<PendingTransaction, ReplyOrder.Place> withdrawals = new HashMap<>(0);
@@ -66,6 +67,7 @@ final class SessionTransactions implements PendingTransaction.Client {
             SessionMonitors monitors) {
         this.output = output;
         this.window = new TransactionWindow(session, order, connection);
+        this.forwarded = new ForwardedWrites(session, connection);
         this.session = session;
         this.order = order;
         this.connection = connection;
@@ -90,6 +92,7 @@ final class SessionTransactions implements PendingTransaction.Client {
         count.incrementAndGet();
         connection.account().add(Use.REQUESTS, transaction.heldBytes());
         window.enter(place);
+        forwarded.submitted(transaction);
         database.model().transact(transaction, session.loop());
         return true;
     }
@@ -100,8 +103,13 @@ final class SessionTransactions implements PendingTransaction.Client {
         if (place != null) {
             connection.account().add(Use.REQUESTS, -transaction.heldBytes());
             window.leave(place);
+            forwarded.ended(transaction);
         }
         return place;
+    }
+
+    ForwardedWrites forwarded() {
+        return forwarded;
     }
 
     /** How many transactions the client has asked for. Any thread may call. */
@@ -197,6 +205,7 @@ final class SessionTransactions implements PendingTransaction.Client {
             ReplyOrder.Place place = pending.get(transaction.id());
             if (place != null && place.transaction() == transaction) {
                 window.leave(place);
+                forwarded.ended(transaction);
                 leaveIfDone();
             }
         });
@@ -363,7 +372,7 @@ final class SessionTransactions implements PendingTransaction.Client {
             connection.closeWhenSent(ELSEWHERE);
         } else if (session.isMoved() && !owesReplies()) {
             connection.closeWhenSent(MOVED);
-        } else if (inputEnded && pending.isEmpty() && order.isEmpty()) {
+        } else if (inputEnded && pending.isEmpty() && order.isEmpty() && !forwarded.isHolding()) {
             monitors.close();
             connection.closeWhenSent(CloseReason.END_OF_FILE);
         }

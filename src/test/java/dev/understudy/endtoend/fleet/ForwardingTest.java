@@ -145,6 +145,21 @@ class ForwardingTest {
     }
 
     @Test
+    void aPipelinedReadOrUnlockDoesNotOvertakeAWrite() {
+        try (JsonRpcClient client = connectToBackup()) {
+            for (int turn = 0; turn < 20; turn++) {
+                JsonNode write = client.request("transact", transaction(INCREMENT));
+                assertEquals(counter(client.transact(transaction(READ))), counter(client.reply(write).expectResult()));
+                client.call("lock", Json.of("['P']"));
+                client.notification(LIMIT);
+                JsonNode fenced = client.request("transact", transaction("{'op':'assert','lock':'P'}," + INCREMENT));
+                client.call("unlock", Json.of("['P']")).expectResult();
+                counter(client.reply(fenced).expectResult());
+            }
+        }
+    }
+
+    @Test
     void aWaitingWriteSurvivesSwitchoversAndAnotherCanBeCanceled() {
         try (JsonRpcClient client = connectToBackup()) {
             client.call("set_db_change_aware", Json.of("[true]"));

@@ -179,6 +179,9 @@ class ParticipantTest extends ParticipantStage {
         nowMs += 2 * timing.answerLimitMs();
         take(new Event.Paused(2 * timing.answerLimitMs()));
         assertFalse(has(Effect.Propose.class, take(new Event.Tick())));
+        take(new Event.Disconnected(B));
+        nowMs += timing.graceMs();
+        assertFalse(has(Effect.Propose.class, take(new Event.Tick())));
         nowMs += timing.answerLimitMs();
         assertEquals(Set.of(A), only(Effect.Propose.class, take(new Event.Tick())).next().inSync());
     }

@@ -71,7 +71,7 @@ final class ServerCommands {
                 asking("promote", "[--force] [DB]", 1, "force"),
                 asking("demote", "[DB]", 1),
                 asking("switchover", "[DB] [TARGET]", 2),
-                moving("drain", "[--cancel]", List.of("target", "timeout", "cancel")),
+                moving("drain", "[--cancel|--force]", List.of("target", "timeout", "cancel", "force")),
                 moving("rebalance", "", ASKING),
                 asking("rejoin", "[--dry-run|--replace] [DB]", 1, "dry-run", "replace"),
                 new Subcommand(new TopCommand(this::figures, timeout::limitSeconds, out).command(), ASKING));

@@ -4,7 +4,10 @@ import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberStatus;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.Siblings;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The other members of a cluster, by their addresses. */
@@ -17,9 +20,18 @@ record MemberSiblings(Clusters clusters, ClusterHost host) implements Siblings {
     }
 
     @Override
+    public boolean leads() {
+        return host.leads();
+    }
+
+    @Override
+    public Optional<String> shortage(Set<String> remaining) {
+        List<String> voters = host.state().member().members().stream().filter(MemberStatus.Peer::votes).map(MemberStatus.Peer::address).toList();
+        return voters.stream().filter(remaining::contains).count() > voters.size() / 2 ? Optional.empty() : Optional.of("the ready members are no majority");
+    }
+
+    @Override
     public void handOver(String server) {
-        if (host.leads()) {
-            clusters.transferLeadership(host.self().database(), server);
-        }
+        clusters.transferLeadership(host.self().database(), server);
     }
 }

@@ -1,16 +1,22 @@
 package dev.understudy.pair.host;
 
+import dev.understudy.net.group.Presence;
 import dev.understudy.pair.peering.Participation;
 import dev.understudy.pair.peering.Peers;
 import dev.understudy.pair.peering.RequestOutcome;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.configuration.FailoverSettings;
+import dev.understudy.serve.role.CommitPolicy;
+import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.Siblings;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The servers that share a database's records with this one. A backup is connected only to the active server. */
 record PairSiblings(Participations participations, Participation participation, FailoverSettings failover) implements Siblings {
@@ -22,14 +28,28 @@ record PairSiblings(Participations participations, Participation participation, 
     }
 
     @Override
+    public boolean leads() {
+        return participation.roleStatus() != null && participation.roleStatus().isActive();
+    }
+
+    @Override
+    public Optional<String> shortage(Set<String> remaining) {
+        RoleStatus status = participation.roleStatus();
+        if (status != null && status.policy() instanceof CommitPolicy.SyncStrict(int backups) && status.isInSync(participation.self())
+                && status.register().backups() <= backups) {
+            return Optional.of("sync-strict has no backup to spare");
+        }
+        long voters = Stream.ofNullable(participations.group()).flatMap(group -> group.members().stream())
+                .filter(member -> !member.isSelf() && member.presence() == Presence.PRESENT && failover.voters().contains(member.name())).count();
+        return failover.voters().isEmpty() || voters > failover.voters().size() / 2 ? Optional.empty() : Optional.of("the other voters are no majority");
+    }
+
+    @Override
     public void handOver(String server) {
-        if (participation.roleStatus() == null || !participation.roleStatus().isActive()) {
-            return;
-        } else if (failover.mode() == FailoverMode.EXTERNAL) {
+        if (failover.mode() == FailoverMode.EXTERNAL) {
             throw new AdministrationException("this server is active; move the promoted role with the cluster manager first");
         } else if (!failover.forwardsWrites()) {
-            throw new AdministrationException("this server is active and has no --forward-writes, so clients that know only its address would lose "
-                    + "write access; if there are none, first run: understudy switchover");
+            throw new AdministrationException(NO_SUCCESSOR);
         }
         RequestOutcome outcome = participations.pairing().switchOver(participation.database(), server).join();
         if (!outcome.done()) {

@@ -1,17 +1,25 @@
 package dev.understudy.serve.transact;
 
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** The other servers that could take the clients of a database. Thread-safe. */
 public interface Siblings {
     /** The first member of the message that {@link DatabaseOwner#answerLoad} answers. */
     String LOAD = "load";
+    String NO_SUCCESSOR = "no other server takes writes; give all servers of a pair --forward-writes, or first run: understudy switchover";
 
     /** For that message, by the servers' names. */
     Map<String, Copies.Channel> channels();
 
+    boolean leads();
+
+    /** Why writes would stop if only these siblings were left; empty if they would continue. */
+    Optional<String> shortage(Set<String> remaining);
+
     /**
-     * If this server leads, makes another one lead. Blocks.
+     * Makes another server lead instead of this one. Blocks.
      *
      * @throws AdministrationException if that fails, or must be left to the operator
      */

@@ -48,13 +48,17 @@ public final class ClientMover {
     }
 
     private Load own(Load.Request request) {
-        int moved = sessions.move(request.count(), request.ageMs());
+        int moved = sessions.move(request.count(), request.ageMs(), request.withLockHolders());
         return new Load(countMovable(0), moved, health.get().values().stream().allMatch(HealthJudgement::isServing),
                 databases.all().stream().allMatch(database -> database.model().takesWrites()));
     }
 
     long countMovable(long ageMs) {
         return sessions.countMovable(ageMs);
+    }
+
+    long countLeaving() {
+        return sessions.countMoved();
     }
 
     List<Siblings> siblings() {
@@ -86,10 +90,10 @@ public final class ClientMover {
     }
 
     /** Moves a batch away from one of the servers in {@link #loads()}, and waits for it to resume. Returns its size. */
-    long move(String server, long count, long ageMs) {
+    long move(String server, long count, long ageMs, boolean withLockHolders) {
         long startMs = nowMs();
         long before = total();
-        Load.Request request = new Load.Request(Math.min(count, BATCH_CLIENTS), ageMs + nowMs() - startMs);
+        Load.Request request = new Load.Request(Math.min(count, BATCH_CLIENTS), ageMs + nowMs() - startMs, withLockHolders);
         long moved = server.equals(SELF) ? own(request).moved() : siblings().stream().findFirst().map(others -> others.channels().get(server))
                 .map(channel -> ask(channel, request).join().moved()).orElse(0L);
         long deadlineMs = nowMs() + (siblings().isEmpty() ? RELAY_PAUSE_MS : RESUME_LIMIT_MS);

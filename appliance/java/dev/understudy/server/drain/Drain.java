@@ -3,9 +3,10 @@ package dev.understudy.server.drain;
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.transact.Siblings;
-import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -22,7 +23,7 @@ public final class Drain {
     private final ClientMover mover;
     /** Completes, with the reason, when the current drain is canceled. */
     private CompletableFuture<String> canceled = CompletableFuture.completedFuture("");
-    private final Lock moving = new ReentrantLock();
+    private final ReentrantLock moving = new ReentrantLock();
 
     public Drain(ClientMover mover) {
         this.mover = mover;
@@ -41,17 +42,26 @@ public final class Drain {
     /**
      * Returns a line for the operator when the clients have left. The server stays drained until it is restarted or the drain is canceled.
      *
+     * @param isForced whether to drain although writes would stop without this server
      * @throws AdministrationException if the drain is refused or canceled
      */
-    public String run() {
-        if (mover.siblings().isEmpty() && !mover.isRelay() || !hasTakers(Load::isReady)) {
-            throw new AdministrationException("cannot drain: " + ALONE);
+    public String run(boolean isForced) {
+        if (mover.siblings().isEmpty() && !mover.isRelay()) {
+            throw new AdministrationException("this server is standalone, so its clients have nowhere to go");
         }
-        CompletableFuture<String> current = begin();
+        for (Siblings others : mover.siblings()) {
+            Set<String> ready = names(others, Load::isReady);
+            Optional<String> refusal = ready.isEmpty() ? Optional.of(ALONE) : others.shortage(ready).filter(_ -> !isForced)
+                    .map(reason -> "writes would stop without this server, because " + reason + "; see understudy status, or add --force");
+            if (refusal.isPresent()) {
+                throw new AdministrationException("cannot drain: " + refusal.get());
+            }
+        }
         moving.lock();
+        CompletableFuture<String> current = begin();
         try {
             // Two servers that start to drain at the same time now see each other as not ready.
-            mover.siblings().stream().filter(_ -> !current.isDone()).forEach(Drain::handOver);
+            mover.siblings().stream().filter(Siblings::leads).forEach(Drain::handOver);
             return moveAll(current);
         } catch (AdministrationException e) {
             current.complete(e.getMessage());
@@ -72,10 +82,12 @@ public final class Drain {
         return canceled;
     }
 
-    /** A load balancer must not avoid the only server that is left. */
+    /** A load balancer must not avoid the leader, or the only server that is left. */
     private void watch(CompletableFuture<String> current) {
         for (long relievedMs = ClientMover.nowMs(); !current.isDone(); ClientMover.pause(WATCH_PERIOD_MS)) {
-            if (hasTakers(Load::takesClients)) {
+            if (!moving.isLocked() && mover.siblings().stream().anyMatch(Siblings::leads)) {
+                current.complete("this server leads again");
+            } else if (hasTakers()) {
                 relievedMs = ClientMover.nowMs();
             } else if (ClientMover.nowMs() - relievedMs >= ALONE_LIMIT_MS) {
                 current.complete(ALONE);
@@ -83,19 +95,23 @@ public final class Drain {
         }
     }
 
-    private boolean hasTakers(Predicate<Load> condition) {
-        return mover.siblings().stream().allMatch(others -> ClientMover.loads(others).values().stream().anyMatch(condition));
+    private boolean hasTakers() {
+        return mover.siblings().stream().noneMatch(others -> names(others, Load::takesClients).isEmpty());
     }
 
-    /** Tries each ready server, because a replica or a listener cannot lead. */
+    private static Set<String> names(Siblings others, Predicate<Load> condition) {
+        SortedMap<String, Load> loads = ClientMover.loads(others);
+        loads.values().removeIf(condition.negate());
+        return loads.keySet();
+    }
+
+    /** Tries each server, because a listener or a lagging backup cannot lead. */
     private static void handOver(Siblings others) {
-        AdministrationException failure = new AdministrationException(ALONE);
-        for (Map.Entry<String, Load> other : ClientMover.loads(others).entrySet()) {
+        AdministrationException failure = new AdministrationException(Siblings.NO_SUCCESSOR);
+        for (String other : names(others, Load::takesClients)) {
             try {
-                if (other.getValue().isReady()) {
-                    others.handOver(other.getKey());
-                    return;
-                }
+                others.handOver(other);
+                return;
             } catch (AdministrationException e) {
                 failure = e;
             }
@@ -108,13 +124,15 @@ public final class Drain {
         long moved = 0;
         try (LongWork work = LongWork.begin("moving clients away", mover.countMovable(0))) {
             while (!current.isDone()) {
-                if (!hasTakers(Load::takesClients)) {
+                if (!hasTakers()) {
                     ClientMover.pause(ClientMover.POLL_MS);
                 } else if (mover.countMovable(ClientMover.nowMs() - startMs) > 0) {
-                    moved += mover.move(ClientMover.SELF, ClientMover.BATCH_CLIENTS, ClientMover.nowMs() - startMs);
+                    moved += mover.move(ClientMover.SELF, ClientMover.BATCH_CLIENTS, ClientMover.nowMs() - startMs, true);
                     work.reach(moved);
                 } else {
-                    return "drained: " + moved + " clients disconnected; " + mover.countMovable(0) + " came back or are new, and stay until the server stops";
+                    long leaving = mover.countLeaving();
+                    return "drained: " + (moved - Math.min(moved, leaving)) + " clients disconnected; " + mover.countMovable(0) + " came back or are new"
+                            + (leaving == 0 ? "" : "; " + leaving + " leave once they have read their replies");
                 }
             }
         }

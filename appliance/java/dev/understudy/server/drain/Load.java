@@ -16,16 +16,17 @@ record Load(long clients, long moved, boolean isReady, boolean takesWrites) {
     static final Load UNKNOWN = new Load(0, 0, false, false);
 
     /** Requests the load, after moving up to so many clients that connected at least so long ago. */
-    record Request(long count, long ageMs) {
-        static final Request QUERY = new Request(0, 0);
+    record Request(long count, long ageMs, boolean withLockHolders) {
+        static final Request QUERY = new Request(0, 0, false);
 
         byte[] encode() {
-            return new JsonWriter().beginObject().name(Siblings.LOAD).beginArray().value(count).value(ageMs).endArray().endObject().toByteArray();
+            return new JsonWriter().beginObject().name(Siblings.LOAD).beginArray().value(count).value(ageMs).value(withLockHolders).endArray()
+                    .endObject().toByteArray();
         }
 
         static Request read(JsonReader array) {
             array.beginArray();
-            return new Request(next(array).readLong(), next(array).readLong());
+            return new Request(next(array).readLong(), next(array).readLong(), next(array).readBoolean());
         }
     }
 

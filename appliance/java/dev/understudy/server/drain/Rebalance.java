@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /** One run of {@code understudy rebalance}: the busiest server sheds clients until none has many more than the mean. */
 final class Rebalance {
     private static final int TOLERANCE_PERCENT = 5;
-    /** It gives up when this many clients in a row have come back to their server. */
+    /** It stops when this many clients in a row have come back to their server. */
     private static final int RETURNED_LIMIT_CLIENTS = ClientMover.BATCH_CLIENTS;
 
     private final ClientMover mover;
@@ -21,7 +21,7 @@ final class Rebalance {
         this.mover = mover;
     }
 
-    /** @throws AdministrationException unless the load is even in the end */
+    /** @throws AdministrationException unless at least two servers take clients */
     String run() {
         long startMs = ClientMover.nowMs();
         long moved = 0;
@@ -30,10 +30,10 @@ final class Rebalance {
         try (LongWork work = LongWork.begin("moving clients", clients.keySet().stream().mapToLong(this::excess).sum())) {
             for (String busiest = busiest(); excess(busiest) > mean() * TOLERANCE_PERCENT / 100; busiest = busiest()) {
                 long before = clients.get(busiest);
-                long batch = returned < RETURNED_LIMIT_CLIENTS ? mover.move(busiest, excess(busiest), ClientMover.nowMs() - startMs) : 0;
+                long batch = returned < RETURNED_LIMIT_CLIENTS ? mover.move(busiest, excess(busiest), ClientMover.nowMs() - startMs, false) : 0;
                 if (batch == 0) {
-                    throw new AdministrationException("the load is still uneven (" + describe() + "): the clients of " + busiest
-                            + " have already been moved once, need the leader, or have no other address");
+                    return "partly balanced: " + moved + " clients disconnected; " + describe() + "; the clients of " + busiest
+                            + " hold a lock, need the leader, have no other address, or have just been moved";
                 }
                 count();
                 returned = clients.getOrDefault(busiest, 0L) < before ? 0 : returned + batch;

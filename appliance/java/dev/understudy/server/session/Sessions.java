@@ -19,8 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,11 +138,15 @@ public final class Sessions {
         return sessions.stream().filter(session -> session.isMovable(ageMs)).count();
     }
 
-    /** Disconnects up to so many of them, and returns their number. Clients that hold a lock come last. */
-    public int move(long count, long ageMs) {
-        Map<Boolean, List<Session>> byHolding = sessions.stream().filter(session -> count > 0 && session.isMovable(ageMs))
-                .collect(Collectors.partitioningBy(session -> !session.lockState().held().isEmpty()));
-        List<Session> chosen = Stream.concat(byHolding.get(false).stream(), byHolding.get(true).stream()).limit(count).toList();
+    /** How many clients are being moved, and are still connected. */
+    public long countMoved() {
+        return sessions.stream().filter(Session::isMoved).count();
+    }
+
+    /** Disconnects up to so many movable clients, and returns their number. */
+    public int move(long count, long ageMs, boolean withLockHolders) {
+        List<Session> chosen = sessions.stream().filter(session -> session.isMovable(ageMs) && (withLockHolders || session.lockState().held().isEmpty()))
+                .limit(count).toList();
         chosen.forEach(Session::move);
         return chosen.size();
     }

@@ -65,6 +65,7 @@ class DrainTest {
             assertEquals(1, controllers.countOn(servers.remote(drained)));
             assertTrue(controllers.connections().stream().allMatch(remotes -> remotes.size() <= 2), controllers.connections()::toString);
             assertEquals(503, readiness(servers.server(drained)));
+            assertRefused(servers.understudy(servers.leader(), "drain"), model == Servers.Model.PAIR ? "no other healthy server" : "no majority");
 
             servers.understudy(drained, "drain", "--cancel").output();
             servers.awaitOk();
@@ -80,15 +81,19 @@ class DrainTest {
     }
 
     @Test
-    void theLastHealthyServerDoesNotDrain() throws IOException {
-        try (Servers pair = start(Servers.Model.PAIR)) {
-            assertRefused(pair.understudy(0, "drain"), "understudy switchover");
+    void aServerThatIsNeededDoesNotDrain() throws IOException {
+        try (Servers pair = start(Servers.Model.PAIR, "--commit-policy=sync-strict")) {
+            assertRefused(pair.understudy(1, "drain"), "no backup to spare");
+            assertRefused(pair.understudy(0, "drain", "--force"), "understudy switchover");
             assertRefused(pair.understudy(0, "rebalance"), "--forward-writes");
-            pair.understudy(1, "drain").output();
+            pair.understudy(1, "drain", "--force").output();
             pair.awaitStatus(1, "this server is drained");
-            assertRefused(pair.understudy(0, "drain"), "no other healthy server");
-            pair.server(0).kill();
-            pair.server(1).awaitLog("no longer draining: no other healthy server");
+            pair.understudy(0, "switchover").output();
+            pair.server(1).awaitLog("no longer draining: this server leads again");
+            pair.awaitOk();
+            pair.understudy(0, "drain", "--force").output();
+            pair.server(1).kill();
+            pair.server(0).awaitLog("no longer draining: no other healthy server");
         }
     }
 
@@ -102,7 +107,7 @@ class DrainTest {
             controllers.start(2, endpoint.active() + "," + later.active());
             controllers.write(source, "before");
             source.control(0, "ovsdb-server/add-remote", later.passive());
-            assertRefused(source.understudy(0, "drain"), "no other healthy server");
+            assertRefused(source.understudy(0, "drain"), "standalone");
             String result = Servers.control(relay, "understudy/drain");
             assertTrue(result.startsWith("drained: 2 clients"), result);
             controllers.write(source, "after");

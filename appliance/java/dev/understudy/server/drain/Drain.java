@@ -58,7 +58,14 @@ public final class Drain {
             }
         }
         moving.lock();
-        CompletableFuture<String> current = begin();
+        try {
+            return leave(begin());
+        } finally {
+            moving.unlock();
+        }
+    }
+
+    private String leave(CompletableFuture<String> current) {
         try {
             // Two servers that start to drain at the same time now see each other as not ready.
             mover.siblings().stream().filter(Siblings::leads).forEach(Drain::handOver);
@@ -66,8 +73,6 @@ public final class Drain {
         } catch (AdministrationException e) {
             current.complete(e.getMessage());
             throw new AdministrationException("cannot drain: " + e.getMessage(), e);
-        } finally {
-            moving.unlock();
         }
     }
 

@@ -180,4 +180,13 @@ abstract class HostedDeployment implements Deployment {
         wiring.close();
         Runtime.getRuntime().removeShutdownHook(killAtExit);
     }
+
+    /** The option that lets a backup take writes. Earlier releases lack it. */
+    List<String> forwarding(HostedNode node) {
+        return node.build().equals(setup.options().build()) ? List.of("--forward-writes") : List.of();
+    }
+
+    boolean forwardsEverywhere() {
+        return members.stream().noneMatch(node -> forwarding(node).isEmpty());
+    }
 }

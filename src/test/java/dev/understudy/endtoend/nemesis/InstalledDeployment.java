@@ -28,8 +28,13 @@ final class InstalledDeployment extends PairDeployment {
     }
 
     private List<String> options(HostedNode node) {
-        return Stream.concat(Stream.of("--remote=" + node.listener(), "--sync-from=tcp:" + source(node), "--pair-model=clustered", "--archive"),
-                roleOptions(node).stream()).toList();
+        return Stream.of(List.of("--remote=" + node.listener(), "--sync-from=tcp:" + source(node), "--pair-model=clustered", "--archive"), forwarding(node),
+                roleOptions(node)).flatMap(List::stream).toList();
+    }
+
+    @Override
+    public boolean clientsNeedLeader() {
+        return !forwardsEverywhere();
     }
 
     @Override

@@ -31,15 +31,14 @@ final class WitnessDeployment extends HostedDeployment {
     ProcessHandle launch(HostedNode node) throws IOException {
         String group = groups.computeIfAbsent(node, _ -> hosts.stream().map(voter -> voter + "=" + voter.groupAddress()).collect(Collectors.joining(",")));
         List<String> options = List.of("--server-name=" + node, "--group=" + group, "--group-secret=" + node.secretFile());
-        List<String> forwarding = node.build().equals(setup.options().build()) ? List.of("--forward-writes") : List.of();
-        return node.spawn((members.contains(node) ? node.server().with("--failover=vote", "--sync-from=group", "--pair-model=clustered").with(forwarding)
+        return node.spawn((members.contains(node) ? node.server().with("--failover=vote", "--sync-from=group", "--pair-model=clustered")
+                .with(forwarding(node))
                 : node.daemon("witness").with(node.host().disk().resolve("vote").toString())).with(options));
     }
 
-    /** The backups of earlier releases do not forward. */
     @Override
     public boolean clientsNeedLeader() {
-        return members.stream().anyMatch(node -> !node.build().equals(setup.options().build()));
+        return !forwardsEverywhere();
     }
 
     @Override

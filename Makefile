@@ -10,42 +10,56 @@ FORKS ?= 3
 # Maven only starts other programs, so optimizing its own code would waste CPU time.
 export MAVEN_OPTS ?= -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
 
+define HELP
+Build and run:
+  run               serve a sample database from a pair, on PORT=$(PORT) and the next port
+  demo-failover     kill a pair's active server and count lost writes (SERVERS=peer for Open vSwitch)
+  lab *             run a three-node Pacemaker cluster on this machine
+  build             compile into target/ and build the class archives
+  packages          build the .deb and the .rpm in target/
+  release           build the packages, a tarball, an SBOM and checksums in target/release (SIGNING_KEY=)
+  man               regenerate docs/man
+  class-lists       regenerate the class lists for the class archives
+  clean             remove target/
+
+Test:
+  test *            install the tests' Debian packages and run the short tests (FORKS=$(FORKS) classes at a time)
+  test-long *       run the long tests
+  lint              run the compiler's warnings and Error Prone
+  test-all *        run test, lint and test-long, as CI does
+  release-check *   run every suite that CI does not (SUITES=, MINUTES=20, SEED=)
+  test-packages *   test the release, the container image and the manual on temporary machines
+  test-newest       compare with Debian's newest Open vSwitch and OVN
+  test-pacemaker *  test on real Pacemaker clusters
+  test-pacemaker3 * do the same with Pacemaker 3
+  test-upgrade *    test rolling upgrades from earlier releases
+
+Test with random faults (SEED=$(SEED)):
+  nemesis *         overlap operator actions with faults, and check the history (MINUTES=120)
+  chaos *           inject overlapping faults into a pair with a witness (SECONDS=$(SECONDS))
+  chaos-cluster *   inject process, network, disk and power faults into a cluster (ROUNDS=1)
+  drill *           run operator procedures (ROUNDS=10, ACTS=, DEPLOYMENT=, OTHER=)
+  overload          run badly behaved clients against servers with small heaps (MINUTES=20)
+  simulate          simulate one failover with a full trace, or many (SEEDS=)
+  simulate-cluster  simulate clusters in one JVM (SECONDS=$(SECONDS))
+  soak *            repeat the random tests with fresh seeds (MINUTES=60)
+  nemesis-reverts * revert fixes one at a time, and check that the nemesis fails
+  simulate-reverts  do the same with the cluster simulator
+
+Benchmark (most take ROWS=, SERVERS= and ROUNDS=):
+  bench             one server, compared with Open vSwitch
+  bench-cluster     three-member clusters, compared with Open vSwitch
+  bench-fleet       a southbound database with up to 5,000 simulated hypervisors
+  bench-failover *  pairs during faults (SEED=)
+  bench-pacemaker * Pacemaker clusters during faults, compared with OVN's agent (SEED=)
+  bench-distance *  a pair and a cluster with 20 ms between hosts (MINUTES=10, DEPLOYMENT=)
+  bench-night       memory growth under mixed load (MINUTES=$(MINUTES))
+
+* needs root
+endef
+
 help:
-	@echo "make run    build, then serve a sample database by a pair of servers in the foreground (PORT=$(PORT) and the next)"
-	@echo "make demo-failover  build, then kill the active one of a pair under writers, and count what is lost (SERVERS=peer: of Open vSwitch's)"
-	@echo "make test   install the Debian packages that the tests need (as root), then run the tests, but for the long ones"
-	@echo "make test-long  the long tests, with the package, Pacemaker and an upgrade (FORKS=$(FORKS) test classes at a time)"
-	@echo "make lint   check the Java sources with the compiler's warnings and Error Prone"
-	@echo "make test-all  test, lint and test-long, as CI runs them"
-	@echo "make soak MINUTES=60  run the random tests with fresh seeds"
-	@echo "make overload SEED=1 MINUTES=20  run badly behaved clients against a standalone server, a pair, a cluster and a relay with small heaps"
-	@echo "make test-packages  as root: build the packages, then install and use them as the manual says, on machines of their own with a real systemd"
-	@echo "make test-newest  the tests that compare with Open vSwitch, and some with OVN, beside the newest version that Debian has"
-	@echo "make test-pacemaker  as root: the tests with real Pacemaker clusters, which take a quarter of an hour"
-	@echo "make test-pacemaker3  the same on Pacemaker 3, from Debian 13"
-	@echo "make bench  build, then measure this server against the newest Open vSwitch's in turn (ROWS=, SERVERS=, ROUNDS=)"
-	@echo "make bench-fleet  build, then measure a southbound database with up to 5,000 hypervisors, beside the newest Open vSwitch (ROWS=, SERVERS=)"
-	@echo "make bench-night MINUTES=480  build, then see whether the memory of a server grows under hours of mixed load"
-	@echo "make bench-failover  build, then measure pairs of servers through faults, as root (ROWS=, SERVERS=, ROUNDS=, SEED=)"
-	@echo "make bench-cluster  build, then measure clusters of three servers against Open vSwitch's (ROWS=, SERVERS=, ROUNDS=)"
-	@echo "make bench-distance MINUTES=10  as root: measure a pair and a cluster with 20 ms between hosts, and fail if the leader changes (DEPLOYMENT=)"
-	@echo "make lab    build, then run a Pacemaker cluster of three nodes on this machine, as root, to look at and to break"
-	@echo "make bench-pacemaker  build, then measure such clusters through incidents, ours beside OVN's agent, as root (ROWS=, SERVERS=, ROUNDS=, SEED=)"
-	@echo "make simulate SEED=1 SEEDS=1000    play so many failovers with random faults; without SEEDS one, told in full"
-	@echo "make simulate-cluster SEED=1 SECONDS=60    run whole clusters in one JVM through random faults, late messages and old files"
-	@echo "make simulate-reverts  revert fixes one at a time, and check that the cluster simulator notices"
-	@echo "make chaos SEED=1 SECONDS=60    a preset of the nemesis: overlapping faults on a pair with a witness"
-	@echo "make chaos-cluster ROUNDS=1    a preset of the nemesis: process, network, disk and power faults in turn on a cluster"
-	@echo "make drill SEED=1 ROUNDS=10    a preset of the nemesis: operator procedures, with each way to start servers (ACTS=, DEPLOYMENT=, OTHER=)"
-	@echo "make nemesis SEED=1 MINUTES=120    build, then overlap operator actions with faults on pairs and clusters and check the history, as root"
-	@echo "make test-upgrade  as root: build earlier releases from git, then upgrade a cluster and a pair with a witness from them under writers"
-	@echo "make nemesis-reverts  as root: revert fixes one at a time, and check that the nemesis notices"
-	@echo "make release-check  as root: run every suite that CI does not, and print one table (SUITES=, MINUTES=20 for each random run, SEED=)"
-	@echo "make build  compile into target/ and make the class archives, without running tests"
-	@echo "make packages  build target/*.deb and target/*.rpm, with a Java runtime of their own"
-	@echo "make class-lists  note anew which classes the programs load, for the class archives"
-	@echo "make man    write the man pages of docs/man, from the manuals in appliance/resources"
-	@echo "make clean  remove target/"
+	@:$(info $(HELP))
 
 run: tools target/understudy.jar
 	@exec appliance/bin/sample $(PORT)
@@ -90,7 +104,7 @@ overload: build
 
 test-packages: tools
 	@src/test/bin/install-packages packages
-	$(MAKE) packages
+	$(MAKE) release target/release-$(lastword $(RELEASES))/understudy.deb
 	$(MVN) -B test -DforkCount=1 -Dtest='*IT'
 
 CLIENT_TESTS = OvnTest,ResumeTest,VsctlTest,PythonIdlTest,PythonIndexTest,FailoverClientsTest
@@ -187,6 +201,13 @@ target/release-%/target/understudy.jar:
 	rm target/release-$*.tar
 	cd target/release-$* && { JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 $(MVN) -B -q process-classes || { rm -f target/understudy.jar; exit 1; }; }
 
+# The Debian package of an earlier release. gzip is faster than its default compression.
+target/release-%/understudy.deb: target/release-%/target/understudy.jar
+	cd $(@D) && $(MVN) -B -q -Ppackages -Dmaven.test.skip -Dpackage.compression=gzip package
+	cp $(@D)/target/understudy_*.deb $@
+
+.PRECIOUS: target/release-%/target/understudy.jar
+
 nemesis-reverts: build
 	@src/test/bin/install-packages
 	@exec src/test/bin/nemesis-reverts
@@ -196,7 +217,6 @@ release-check: tools
 
 build: tools target/built
 
-# Made anew when a file is newer than what was built last.
 target/built: pom.xml $(shell find appliance ocf src)
 	$(MVN) -B -q -DskipTests package
 	@touch $@
@@ -204,6 +224,11 @@ target/built: pom.xml $(shell find appliance ocf src)
 packages: tools target/understudy.jar
 	$(MVN) -B -q -Ppackages exec:exec@stage exec:exec@deb exec:exec@rpm
 	@ls -l target/*.deb target/*.rpm
+
+release: packages
+	$(MVN) -B -q -Ppackages cyclonedx:makeBom exec:exec@release
+	appliance/package/checksums target/release "$$SIGNING_KEY"
+	@ls -l target/release
 
 class-lists: build
 	@rm -f target/built target/*.jsa
@@ -230,4 +255,4 @@ simulate-cluster: build
 simulate-reverts: build
 	@exec src/test/bin/simulate-reverts
 
-.PHONY: help run test test-long lint test-all soak overload test-newest test-pacemaker test-pacemaker3 test-packages packages class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-distance bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools
+.PHONY: help run test test-long lint test-all soak overload test-newest test-pacemaker test-pacemaker3 test-packages packages release class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-distance bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools

@@ -4,10 +4,15 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.understudy</groupId>
   <artifactId>understudy</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>jar</packaging>
   <name>Understudy</name>
   <description>An OVSDB server on the JVM: standalone, active-backup or clustered.</description>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+    </license>
+  </licenses>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -22,12 +27,13 @@
     <test.jvm.options>-XX:TieredStopAtLevel=1</test.jvm.options>
     <!-- The time of every file in the jar and in the packages, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <netty.classifier>linux-x86_64</netty.classifier>
     <!-- The version that Netty's bill of materials names. -->
+    <tcnative.version>2.0.86.Final</tcnative.version>
     <zstd.version>1.6.0-3</zstd.version>
-    <tcnative.version>2.0.84.Final</tcnative.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <ratis.version>3.3.0</ratis.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -54,34 +60,13 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
       <version>${netty.version}</version>
-      <classifier>linux-x86_64</classifier>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <version>${netty.version}</version>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
+      <classifier>${netty.classifier}</classifier>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-tcnative-boringssl-static</artifactId>
       <version>${tcnative.version}</version>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <!-- Its libraries for other systems. -->
-          <groupId>io.netty</groupId>
-          <artifactId>netty-tcnative-boringssl-static</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-boringssl-static</artifactId>
-      <version>${tcnative.version}</version>
-      <classifier>linux-aarch_64</classifier>
+      <classifier>${netty.classifier}</classifier>
       <scope>runtime</scope>
       <exclusions>
         <exclusion>
@@ -371,20 +356,8 @@
         <test.jvm.options/>
       </properties>
     </profile>
-    <!-- The packages contain the Java runtime of the machine that builds them, and are labelled with its architecture. -->
     <profile>
-      <id>amd64</id>
-      <activation>
-        <os>
-          <arch>amd64</arch>
-        </os>
-      </activation>
-      <properties>
-        <deb.architecture>amd64</deb.architecture>
-        <rpm.architecture>x86_64</rpm.architecture>
-      </properties>
-    </profile>
-    <profile>
+      <!-- For development in a checkout. There are no arm64 packages. -->
       <id>arm64</id>
       <activation>
         <os>
@@ -392,13 +365,12 @@
         </os>
       </activation>
       <properties>
-        <deb.architecture>arm64</deb.architecture>
-        <rpm.architecture>aarch64</rpm.architecture>
+        <netty.classifier>linux-aarch_64</netty.classifier>
       </properties>
     </profile>
     <profile>
-      <!-- The packages for Debian and for Red Hat, of one directory in which everything lies as it will be installed.
-           "make packages" calls these executions by name. In a lifecycle, the extra dependency would make Maven recompile the jar. -->
+      <!-- Builds every artifact from one staged directory.
+           The Makefile calls these executions by name. In a lifecycle, the extra dependency would make Maven recompile the jar. -->
       <id>packages</id>
       <properties>
         <!-- See docs/decisions/packages.md. -->
@@ -441,7 +413,7 @@
                   <executable>${project.basedir}/appliance/package/deb</executable>
                   <arguments>
                     <argument>${project.version}</argument>
-                    <argument>${deb.architecture}</argument>
+                    <argument>amd64</argument>
                     <argument>${project.build.outputTimestamp}</argument>
                     <argument>${xz.preset}</argument>
                   </arguments>
@@ -467,13 +439,40 @@
                     <argument>${project.build.directory}/package/root</argument>
                     <argument>${project.build.directory}</argument>
                     <argument>${project.version}</argument>
-                    <argument>${rpm.architecture}</argument>
+                    <argument>x86_64</argument>
                     <argument>${project.build.outputTimestamp}</argument>
                     <argument>${xz.preset}</argument>
                   </arguments>
                 </configuration>
               </execution>
+              <execution>
+                <id>release</id>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/appliance/package/release</executable>
+                  <arguments>
+                    <argument>${project.version}</argument>
+                    <argument>${project.build.outputTimestamp}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
             </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <configuration>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <!-- The plugin derives it from the version, so builds with different JDKs would share it. -->
+              <includeBomSerialNumber>false</includeBomSerialNumber>
+              <outputFormat>json</outputFormat>
+              <outputDirectory>${project.build.directory}/package</outputDirectory>
+              <skipAttach>true</skipAttach>
+            </configuration>
           </plugin>
         </plugins>
       </build>

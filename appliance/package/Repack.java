@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
-import java.util.List;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
@@ -13,32 +13,34 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Writes a jar anew without compression and without the native libraries of other systems. The package compresses all jars together, which makes it
+ * Rewrites jars without compression and without the native libraries of other systems. The package compresses all jars together, which makes it
  * smaller, and the JVM need not inflate what it loads.
  */
 public final class Repack {
+    private static final String MAIN_JAR = "understudy.jar";
     private static final Pattern LIBRARY = Pattern.compile("META-INF/native/.*|.*/libzstd-jni.*");
 
     private Repack() {
     }
 
-    /**
-     * Repacks jars.
-     *
-     * @param arguments the directory in which they are, that in which they shall be, how the names of such libraries end that are kept, and each jar
-     */
+    /** Repacks the main jar and its class path from the first directory into the second. The first may also hold libraries of earlier builds. */
     public static void main(String[] arguments) throws IOException {
-        for (String jar : List.of(arguments).subList(3, arguments.length)) {
-            repack(Path.of(arguments[0], jar), Path.of(arguments[1], jar), arguments[2]);
+        try (JarFile main = new JarFile(Path.of(arguments[0], MAIN_JAR).toFile())) {
+            for (String jar : (MAIN_JAR + " " + main.getManifest().getMainAttributes().getValue("Class-Path")).split(" ")) {
+                // Netty's native libraries are shipped unpacked.
+                if (!jar.contains("-linux-")) {
+                    repack(Path.of(arguments[0], jar), Path.of(arguments[1], jar));
+                }
+            }
         }
     }
 
-    private static void repack(Path source, Path target, String kept) throws IOException {
+    private static void repack(Path source, Path target) throws IOException {
         try (ZipFile jar = new ZipFile(source.toFile()); OutputStream file = Files.newOutputStream(target);
                 ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(file))) {
             out.setMethod(ZipOutputStream.STORED);
             for (ZipEntry entry : Collections.list(jar.entries())) {
-                if (!LIBRARY.matcher(entry.getName()).matches() || entry.getName().endsWith(kept)) {
+                if (!LIBRARY.matcher(entry.getName()).matches() || entry.getName().endsWith("x86_64.so")) {
                     copy(jar, entry, out);
                 }
             }

@@ -72,15 +72,15 @@ public final class Rpm {
     }
 
     private static void describe(RpmBuilder.PackageInformation information) {
-        information.setSummary("OVSDB server whose stand-in is always ready");
+        information.setSummary("OVSDB server with synchronous replication and automatic failover");
         information.setDescription("""
-                Understudy serves databases of the Open vSwitch Database protocol (RFC 7047)
-                and takes the place of ovsdb-server under OVN, OpenStack and Kubernetes.
-                Of several servers one is active; the others follow it record by record, and
-                take over without losing a write that was acknowledged.
+                Understudy is a database server for the OVSDB protocol (RFC 7047). It replaces
+                Open vSwitch's ovsdb-server under OVN, OpenStack and Kubernetes, and runs
+                standalone, as an active-backup pair, as a Raft cluster or as a relay.
 
-                The package brings its own Java runtime. The programs that have the names of
-                Open vSwitch's are in /usr/lib/understudy/bin.""");
+                The package includes a Java runtime. The programs with Open vSwitch's names
+                are in /usr/lib/understudy/bin. Installation builds class archives for faster
+                starts, which take about 115 MB in addition to the installed size.""");
         information.setGroup("System Environment/Daemons");
         information.setLicense("Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND BSD-2-Clause AND BSD-3-Clause AND MIT");
         information.setBuildHost("localhost");

@@ -72,7 +72,7 @@ rm /other.deb
 process=$(systemctl show -P MainPID understudy@theatre)
 mkdir -p /run/systemd/system/understudy@theatre.service.d
 touch /run/systemd/system/understudy@theatre.service.d/50-pacemaker.conf
-dpkg -i "$package" 2>&1 | grep "process $process .* still runs the version before"
+dpkg -i "$package" 2>&1 | grep "process $process .* still runs the previous version"
 [ "$(systemctl show -P MainPID understudy@theatre)" = "$process" ]
 rm -r /run/systemd/system/understudy@theatre.service.d
 

@@ -27,7 +27,7 @@ class ReleaseCheckTest {
     private static final String SCRIPT = "src/test/bin/release-check";
     private static final Set<String> IN_CI = Set.of("test", "lint", "test-long", "test-all");
     private static final Pattern NOT_A_SUITE =
-            Pattern.compile("help|run|build|packages|class-lists|man|clean|tools|lab|release-check|demo-.*|bench(-.*)?|target/.*");
+            Pattern.compile("help|run|build|packages|release|class-lists|man|clean|tools|lab|release-check|demo-.*|bench(-.*)?|target/.*");
     private static final Pattern RULE = Pattern.compile("(?m)^([a-z][^:=\\n]*):(?!=)");
 
     @TempDir

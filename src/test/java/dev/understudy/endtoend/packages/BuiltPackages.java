@@ -3,6 +3,7 @@ package dev.understudy.endtoend.packages;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.understudy.support.Program;
+import dev.understudy.support.pair.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ final class BuiltPackages {
         for (Path file : List.of(Path.of("appliance/resources/dev/understudy/sample/theatre.ovsschema"), Path.of("rpm/rpmlint.toml"))) {
             Files.copy(file, directory.resolve(file.getFileName()));
         }
+        Shell.run("cp", "-r", SCRIPTS.resolve("lib").toString(), directory.toString());
     }
 
     /** Runs a script on a fresh machine that sees the directory as /packages. If the script fails, the test fails with its output. */

@@ -1,5 +1,6 @@
 package dev.understudy.endtoend.packages;
 
+import dev.understudy.support.pair.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,11 +18,14 @@ class PackagesIT {
     @BeforeAll
     static void collectThePackages() throws Exception {
         BuiltPackages.copyTo(packages);
+        // "make test-packages" builds these for the release-*.sh scripts.
+        Shell.run("cp", "-r", "target/release", "appliance/package/checksums", packages.toString());
+        Files.copy(Path.of("target/release-c25a4d6/understudy.deb"), Files.createDirectory(packages.resolve("earlier")).resolve("understudy.deb"));
     }
 
     static List<Path> scripts() throws Exception {
         try (Stream<Path> scripts = Files.list(BuiltPackages.SCRIPTS)) {
-            return scripts.sorted().toList();
+            return scripts.filter(Files::isRegularFile).sorted().toList();
         }
     }
 

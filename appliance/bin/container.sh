@@ -15,7 +15,7 @@ probe() {
     exec 3<> "/dev/tcp/127.0.0.1/$http_port"
     printf 'GET /%s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' "$1" >&3
     read -r -t "$answer_limit_seconds" _ status _ <&3
-    [ "$status" = 200 ] || die "/$1 answers $status"
+    [ "$status" = 200 ] || die "probe failed: /$1 returned HTTP status $status"
 }
 
 serve() {

@@ -17,7 +17,7 @@ case $0 in */*) self=$0 ;; *) self=./$0 ;; esac
 
 mode=run
 case ${1:-} in --jsvc | --reload | --show) mode=${1#--} && shift ;; esac
-[ $# -ge 1 ] || die "which one? usage: instance.sh [--jsvc] NAME [OPTION]..."
+[ $# -ge 1 ] || die "missing instance name; usage: instance.sh [--jsvc] NAME [OPTION]..."
 name=$1
 shift
 export OVS_RUNDIR="${OVS_RUNDIR:-/run/understudy}" OVS_LOGDIR="${OVS_LOGDIR:-/var/log/understudy}" OVS_DBDIR="${OVS_DBDIR:-/var/lib/understudy}"

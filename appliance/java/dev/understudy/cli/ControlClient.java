@@ -43,7 +43,8 @@ public record ControlClient(String target, DefaultDirectories directories, Durat
             }
             return reply.result().readString().lines().toList();
         } catch (ExecutionException e) {
-            throw new FatalException(target + ": cannot be asked (" + (e.getCause() instanceof IOException io ? SystemError.text(io) : e.getCause()) + ")", e);
+            throw new FatalException(target + ": cannot reach the control socket ("
+                    + (e.getCause() instanceof IOException io ? SystemError.text(io) : e.getCause()) + ")", e);
         } catch (TimeoutException | InterruptedException e) {
             call.cancel(true);
             throw new FatalException(target + ": " + command + ": no reply within " + limit.toSeconds() + " s", e);

@@ -19,7 +19,7 @@ public final class Detachment {
     public static void announce(boolean changeDirectory, boolean printing) {
         String descriptor = System.getProperty(DESCRIPTOR_PROPERTY);
         if (descriptor == null) {
-            throw new FatalException("--detach needs the launcher: start the program by its script");
+            throw new FatalException("--detach needs the launcher: start the program with its script, not with java");
         }
         Vlog.system().closeConsole();
         if (changeDirectory) {
@@ -28,7 +28,7 @@ public final class Detachment {
         Posix.releaseStandardStreams(printing);
         // After a crash the launcher has most likely been told by the first process, and is gone.
         if (!Posix.writeNewline(Integer.parseInt(descriptor)) && !CrashRestarts.isRestart()) {
-            throw new FatalException("cannot tell the launcher that the program is ready");
+            throw new FatalException("--detach: cannot report readiness to the launcher script, which may have exited");
         }
     }
 }

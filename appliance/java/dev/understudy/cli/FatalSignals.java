@@ -57,7 +57,7 @@ public final class FatalSignals {
         try {
             cleaner.join(TimeUnit.SECONDS.toMillis(TEARDOWN_LIMIT_SECONDS));
         } catch (InterruptedException e) {
-            LOG.debug("not waiting for the end of cleaning up");
+            LOG.debug("interrupted; exiting before the cleanup has finished");
         }
         Vlog.system().drain();
         Posix.dieBySignal(signal.getNumber());

@@ -30,19 +30,19 @@ public final class HttpOptions {
     public HttpSettings settings(TlsOptions tls, UnaryOperator<String> lasting) {
         if (address == null) {
             if (token != null) {
-                throw new FatalException("--http-token=" + token + ": there is no --http");
+                throw new FatalException("--http-token=" + token + ": requires --http");
             } else if (!readers.isEmpty()) {
-                throw new FatalException("--http-reader: there is no --http");
+                throw new FatalException("--http-reader: requires --http");
             }
             return null;
         }
         HttpSettings settings = new HttpSettings(parse(), token == null ? null : Path.of(lasting.apply(token)), Set.copyOf(readers));
         if (token != null && (!Files.isReadable(settings.token()) || Files.isDirectory(settings.token()))) {
-            throw new FatalException("--http-token=" + token + ": is no file that can be read");
+            throw new FatalException("--http-token=" + token + ": not a readable file");
         } else if (readers.contains("") || !readers.isEmpty() && settings.isLocal()) {
-            throw new FatalException("--http-reader needs the name of a certificate, and an --http address other than loopback, where there is no TLS");
+            throw new FatalException("--http-reader needs the name of a certificate, and a non-loopback --http address (loopback does not use TLS)");
         } else if (!settings.isLocal() && (tls.privateKey() == null || tls.certificate() == null || tls.caCert() == null)) {
-            throw new FatalException("--http=" + address + ": other hosts are answered over TLS only, which needs --private-key, --certificate and --ca-cert");
+            throw new FatalException("--http=" + address + ": a non-loopback address uses TLS, which needs --private-key, --certificate and --ca-cert");
         }
         return settings;
     }

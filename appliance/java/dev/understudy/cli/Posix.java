@@ -187,7 +187,7 @@ public final class Posix {
 
     private static void require(int result, String what, String spec) {
         if (result != 0) {
-            throw new FatalException("fail to set " + what + " to that of --user=" + spec + ", aborting: it takes root to do so");
+            throw new FatalException("cannot set the " + what + " for --user=" + spec + "; start the program as root");
         }
     }
 

@@ -31,7 +31,7 @@ public final class ProgramRunner {
             System.err.print(complaints);
             return lines;
         } catch (IOException e) {
-            throw new FatalException(command.getFirst() + " cannot be run: " + e.getMessage());
+            throw new FatalException("cannot run " + command.getFirst() + ": " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new FatalException("interrupted");

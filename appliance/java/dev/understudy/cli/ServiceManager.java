@@ -66,7 +66,7 @@ public final class ServiceManager implements AutoCloseable {
                 retryMs = arrived ? RETRY_MIN_MS : Math.min(2 * retryMs, intervalMs);
             }
         } catch (InterruptedException e) {
-            LOG.debug("the service manager is told no more");
+            LOG.debug("stopped sending notifications to systemd");
         }
     }
 
@@ -99,7 +99,7 @@ public final class ServiceManager implements AutoCloseable {
         try {
             return status.get();
         } catch (RuntimeException e) {
-            LOG.warn("the status is not known", e);
+            LOG.warn("cannot determine the status to report to systemd; will retry", e);
             return "status not known: " + e;
         }
     }
@@ -118,9 +118,9 @@ public final class ServiceManager implements AutoCloseable {
     private synchronized boolean send(String message) {
         boolean arrives = socket == null || Posix.sendDatagram(socket, message.getBytes(StandardCharsets.UTF_8));
         if (isHeard && !arrives) {
-            LOG.warn("{}: cannot tell the service manager: {}", socket, message.lines().findFirst().orElse(""));
+            LOG.warn("{}: cannot notify systemd of {}", socket, message.lines().findFirst().orElse(""));
         } else if (arrives && !isHeard) {
-            LOG.info("{}: the service manager listens again", socket);
+            LOG.info("{}: systemd is receiving notifications again", socket);
         }
         isHeard = arrives;
         return arrives;

@@ -65,7 +65,7 @@ public final class TapeOptions {
 
     private Tape tape(Opener recording) {
         if (record != null && replay != null) {
-            throw new FatalException("--record and --replay exclude each other");
+            throw new FatalException("--record and --replay are mutually exclusive");
         } else if (record != null) {
             return open("--record", record, recording);
         }

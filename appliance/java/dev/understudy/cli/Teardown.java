@@ -55,7 +55,7 @@ public final class Teardown {
         try {
             thing.close();
         } catch (Exception e) {
-            LOG.warn("closing failed", e);
+            LOG.warn("a cleanup step failed; continuing to shut down", e);
         }
     }
 }

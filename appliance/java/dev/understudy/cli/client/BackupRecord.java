@@ -64,7 +64,7 @@ final class BackupRecord implements AutoCloseable {
                 file.write(left);
             }
         } catch (IOException e) {
-            throw new FatalException("temporary file: write error (" + SystemError.text(e) + ")");
+            throw new FatalException("cannot write the backup's temporary file (" + SystemError.text(e) + ")");
         }
     }
 
@@ -101,7 +101,7 @@ final class BackupRecord implements AutoCloseable {
                 out.bytes(part.array(), 0, part.position());
             }
         } catch (IOException e) {
-            throw new FatalException("temporary file: read error (" + SystemError.text(e) + ")");
+            throw new FatalException("cannot read the backup's temporary file (" + SystemError.text(e) + ")");
         }
     }
 
@@ -112,7 +112,7 @@ final class BackupRecord implements AutoCloseable {
                 file.close();
             }
         } catch (IOException e) {
-            ClientProgram.LOG.warn("temporary file cannot be closed ({})", SystemError.text(e));
+            ClientProgram.LOG.warn("cannot close the backup's temporary file ({})", SystemError.text(e));
         }
     }
 }

@@ -48,7 +48,7 @@ final class LockCommands {
                         print(message.params());
                         out.flush();
                     }
-                    case ERROR -> ClientProgram.LOG.debug("{}: server refused: {}", server.name(), ServerRequests.text(message.error()));
+                    case ERROR -> ClientProgram.LOG.debug("{}: the server rejected a request: {}", server.name(), ServerRequests.text(message.error()));
                     case REQUEST -> server.rpc().echo(message);
                 }
             }

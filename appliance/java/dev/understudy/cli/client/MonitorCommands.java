@@ -69,7 +69,7 @@ final class MonitorCommands {
         TableSchema table = table(server.schema(), arguments.get(1), "");
         JsonReader condition = JsonArguments.json(arguments.getFirst());
         if (condition.peek() != JsonToken.ARRAY) {
-            throw new FatalException("\"" + arguments.getFirst() + "\": a condition is an array");
+            throw new FatalException("\"" + arguments.getFirst() + "\": a condition must be a JSON array");
         }
         Condition.read(condition, table, new DatumReader(condition, null, new Interner(1)));
         List<String> columns = arguments.subList(2, arguments.size());
@@ -130,7 +130,7 @@ final class MonitorCommands {
                 if (RpcConnection.answers(message, request)) {
                     throw ServerRequests.refused(message);
                 }
-                ClientProgram.LOG.warn("{}: server refused: {}", server.name(), ServerRequests.text(message.error()));
+                ClientProgram.LOG.warn("{}: the server rejected a request: {}", server.name(), ServerRequests.text(message.error()));
             }
             case NOTIFICATION -> {
                 printNotification(server, message, printer);

@@ -129,7 +129,7 @@ final class PrintableTable {
 
     private void endCell() {
         if (text.length() < start(cells)) {
-            throw new FatalException("table is too large");
+            throw new FatalException("table is too large to print; select fewer columns");
         }
         if (cells == ends.length) {
             ends = Arrays.copyOf(ends, 2 * cells);

@@ -131,7 +131,7 @@ final class ServerFinder {
 
     private RpcConnection waitForOne(Remote remote) {
         if (options.tapes().areGiven()) {
-            throw new FatalException(options.tapes().given() + ": " + remote.text() + ": only a connection that the program makes can be recorded");
+            throw new FatalException(options.tapes().given() + ": " + remote.text() + ": only outgoing connections can be recorded or replayed");
         }
         ServerSocketChannel listener;
         try {

@@ -67,7 +67,7 @@ public final class ContainerMain {
         if (members.isEmpty()) {
             return programs.own("ovsdb-tool", "create", database, schema);
         } else if (!members.contains(host)) {
-            throw new FatalException("UNDERSTUDY_HOST='" + host + "' is none of UNDERSTUDY_MEMBERS");
+            throw new FatalException("UNDERSTUDY_HOST='" + host + "' is not listed in UNDERSTUDY_MEMBERS");
         }
         String port = variable("UNDERSTUDY_RAFT_PORT", "6643");
         List<String> others = members.stream().filter(member -> !member.equals(host)).toList();
@@ -98,7 +98,7 @@ public final class ContainerMain {
             if (silent.isEmpty()) {
                 return true;
             }
-            System.err.println("container.sh: waiting for " + String.join(" ", silent) + " to say whether there is a cluster already");
+            System.err.println("container.sh: waiting for " + String.join(" ", silent) + " to report whether a cluster already exists");
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(RETRY_SECONDS));
         }
     }

@@ -41,9 +41,9 @@ final class InstanceFile {
 
     private static String word(String text) {
         if (text.contains("\r")) {
-            throw new IllegalArgumentException("there is a carriage return in the middle: save the file with the line ends of Unix");
+            throw new IllegalArgumentException("the line contains a carriage return; save the file with Unix line endings");
         } else if (text.contains("\0")) {
-            throw new IllegalArgumentException("there is a null character: save the file as UTF-8");
+            throw new IllegalArgumentException("the line contains a null character; save the file as UTF-8");
         }
         String line = text.strip();
         if (line.isEmpty() || line.startsWith("#")) {

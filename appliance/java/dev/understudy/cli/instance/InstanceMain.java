@@ -37,7 +37,7 @@ public final class InstanceMain {
             default -> {
                 for (Path database : instance.missing()) {
                     if (!isRepairable(database, arguments)) {
-                        throw new FatalException(database + " is missing: '" + instance.setupCommand() + "' makes it anew");
+                        throw new FatalException(database + " is missing; if it is lost, recreate it with: " + instance.setupCommand());
                     }
                 }
                 System.out.println("kind=" + instance.kind() + " jvm_options=" + quoted(String.join(" ", instance.jvmOptions())));

@@ -50,7 +50,7 @@ public final class Instances {
     /** An instance as its service would start it. A database and a socket that the file does not name get their defaults. */
     public Instance read(String name) {
         if (!Files.isReadable(description(name))) {
-            throw new FatalException(description(name) + " is not there, or not readable: 'understudy setup' makes one");
+            throw new FatalException(description(name) + " is missing or unreadable; to create the instance, run: understudy setup " + name);
         }
         String kind = Instance.SERVER;
         List<String> arguments = new ArrayList<>();
@@ -106,11 +106,11 @@ public final class Instances {
         }
         Instance instance = read(name);
         if (!instance.missing().isEmpty()) {
-            throw new FatalException(name + " does not run, and " + instance.missing().getFirst() + " is missing; make it anew with: "
+            throw new FatalException(name + " is not running, and " + instance.missing().getFirst() + " is missing; if it is lost, recreate it with: "
                     + instance.setupCommand());
         }
         String failure = failure(directories.instancesLog().resolve(name + ".log"));
-        throw new FatalException(name + " does not run" + (failure.isEmpty() ? "" : ", because its last start failed: " + failure)
+        throw new FatalException(name + " is not running" + (failure.isEmpty() ? "" : ", because its last start failed: " + failure)
                 + "; start it with: systemctl start understudy@" + name);
     }
 

@@ -29,7 +29,7 @@ public final class SampleMain {
             A pair of servers holds the sample database "Theatre":
               active  tcp:127.0.0.1:%1$d  process %3$d  %5$s
               backup  tcp:127.0.0.1:%2$d  process %4$d  %6$s
-            Talk to them from another terminal, where you first type
+            To try them, open another terminal and first type
               export PATH=%9$s:$PATH
 
             watch the backup
@@ -37,7 +37,7 @@ public final class SampleMain {
             write to the active server
               ovsdb-client transact tcp:127.0.0.1:%1$d \\
                 '["Theatre",{"op":"mutate","table":"Role","where":[["name","==","Hamlet"]],"mutations":[["lines","+=",1]]}]'
-            see who is what
+            show their roles
               ovs-appctl -t %8$s understudy/status
             let the active server hand over to the backup
               ovs-appctl -t %7$s understudy/switchover
@@ -95,7 +95,7 @@ public final class SampleMain {
             long startNanos = System.nanoTime();
             while (!backup.reports("understudy/status", ".* yes .* following .*") && pause()) {
                 if (System.nanoTime() - startNanos > START_LIMIT.toNanos()) {
-                    throw new FatalException("the servers do not find each other. Their last complaints:\n" + lastComplaint(active) + lastComplaint(backup));
+                    throw new FatalException("the backup did not start replicating. Last logged problems:\n" + lastComplaint(active) + lastComplaint(backup));
                 }
             }
             System.out.printf(INSTRUCTIONS, active.port(), backup.port(), active.process().pid(), backup.process().pid(), active.files(), backup.files(),

@@ -25,7 +25,7 @@ public final class ServiceAccount {
                 users().lookupPrincipalByName(USER);
             }
         } catch (IOException e) {
-            throw new FatalException("there is no user " + USER + ", as whom the server runs: the package makes it");
+            throw new FatalException("the service account " + USER + " does not exist; install the Understudy package, which creates it");
         }
     }
 
@@ -60,7 +60,7 @@ public final class ServiceAccount {
                 view.setOwner(users().lookupPrincipalByName(USER));
                 view.setGroup(users().lookupPrincipalByGroupName(USER));
             } catch (IOException e) {
-                throw new FatalException(file + ": cannot be given to the user " + USER + ": " + e.getMessage());
+                throw new FatalException(file + ": cannot change the owner to " + USER + ": " + e.getMessage());
             }
         }
     }

@@ -47,7 +47,7 @@ final class ClusterMigration {
         destinationSocket = (isToInstance ? target.socket : otherControl).resolveSibling(target.name + ".migrate-to");
         database = databases(destination).stream().findFirst().orElseThrow(() -> new FatalException("the new server has no database"));
         if (!databases(source).stream().allMatch(database::equals)) {
-            throw new FatalException("the old server has other databases than " + database);
+            throw new FatalException("the old server has databases other than " + database + "; move each to a server of its own first");
         }
         remotes = source.ask("ovsdb-server/list-remotes").stream().filter(remote -> !remote.endsWith(SOURCE_SUFFIX)).toList();
         sockets = isToInstance ? SocketHandover.from(target, other, remotes) : new SocketHandover(target, remotes);
@@ -59,7 +59,7 @@ final class ClusterMigration {
         migration.sockets.link();
         TextFiles.append(target.configuration, migration.sockets.otherRemoteOptions());
         System.out.println(target.unit() + " serves " + migration.database
-                + ". Stop and mask the service of the other server (systemctl mask --now UNIT), and continue on the next host.");
+                + ". Stop and mask the old server's service (systemctl mask --now UNIT), and continue on the next host.");
     }
 
     static void fromInstance(Target target, Path control) {
@@ -68,7 +68,7 @@ final class ClusterMigration {
         migration.sockets.returnTo(migration.destination);
         target.systemctl("disable", "--now", target.unit());
         System.out.println(target.unit() + " is stopped, and the server at " + control + " serves " + migration.database
-                + ". Go on with the next host. From its next start on it needs:");
+                + ". Continue on the next host. Add these options to that server's command line before it restarts:");
         migration.sockets.otherRemoteOptions().forEach(System.out::println);
         System.err.println("Running clients reject this cluster as stale until they restart. For OVN: ovn-appctl -t DAEMON sb-cluster-state-reset (or nb-...)");
     }
@@ -84,7 +84,7 @@ final class ClusterMigration {
             if (isFirstHost) {
                 moveDatabase();
             } else if (isDestinationEmpty()) {
-                throw new FatalException("the database has not moved yet: do that on the host that leads Open vSwitch's cluster");
+                throw new FatalException("the database has not moved yet: first run this command on the host that leads Open vSwitch's cluster");
             } else {
                 prepareTls(destinationSocket);
                 target.checkpoint();
@@ -96,7 +96,8 @@ final class ClusterMigration {
                     remotes.forEach(remote -> removeFromSource("remote", remote));
                 }
                 sockets.otherRemotes().forEach(remote -> destination.ask("ovsdb-server/add-remote", remote));
-            }, () -> Target.warn("the database has moved, but not all of these remotes: " + String.join(" ", remotes)));
+            }, () -> Target.warn("the database has moved, but some remotes may not have; check these with ovs-appctl ovsdb-server/list-remotes: "
+                    + String.join(" ", remotes)));
         } finally {
             source.attempt("ovsdb-server/remove-remote", "punix:" + sourceSocket);
             destination.attempt("ovsdb-server/remove-remote", "punix:" + destinationSocket);
@@ -105,11 +106,11 @@ final class ClusterMigration {
 
     private void moveDatabase() {
         if (!leads(source == target.control ? destination : source)) {
-            throw new FatalException("begin on the host that leads Open vSwitch's cluster");
+            throw new FatalException("the local Open vSwitch member is not the leader; begin on the host that leads Open vSwitch's cluster");
         } else if (!isDestinationEmpty()) {
             throw new FatalException("the new cluster is not empty. If the database has moved already, stop and mask the old server");
         } else if (!destination.ask("ovsdb-server/list-remotes").stream().allMatch(remote -> remote.startsWith("punix:"))) {
-            throw new FatalException("the new cluster must have no clients yet: remove all its remotes but unix sockets, on each host");
+            throw new FatalException("the new cluster must have no clients yet: on each host, remove all its remotes except Unix sockets");
         }
         source.ask("ovsdb-server/add-remote", "punix:" + sourceSocket);
         prepareTls(sourceSocket);
@@ -124,17 +125,17 @@ final class ClusterMigration {
     /** Writes pause from the removal of the remotes until the destination has them. */
     private void cutOver(Mirror mirror) {
         if (!mirror.awaitCopy()) {
-            throw new FatalException("the database could not be copied");
+            throw new FatalException("the database could not be copied to the new cluster");
         }
         System.out.println("the new cluster follows the old one");
         target.await(ELECTION_LIMIT, "this host does not lead both clusters: try again", () -> leads(source) && leads(destination));
-        target.await(KICK_LIMIT, "the old cluster does not remove its other members", this::kickNext);
+        target.await(KICK_LIMIT, "timed out removing the old cluster's other members; check its cluster/status", this::kickNext);
         if (source == target.control) {
             target.pause(DEPARTURE_TIME);
         }
         remotes.forEach(remote -> removeFromSource("remote", remote));
         if (!mirror.finish()) {
-            throw new FatalException("the last writes could not be copied");
+            throw new FatalException("the last writes could not be copied to the new cluster");
         }
         target.checkpoint();
     }
@@ -143,7 +144,7 @@ final class ClusterMigration {
         remotes.forEach(remote -> source.attempt("ovsdb-server/add-remote", remote));
         mirror.finish();
         if (!clearDestination()) {
-            Target.warn("the new cluster has an outdated copy: recreate it");
+            Target.warn("the new cluster has an outdated copy that could not be cleared; recreate the new cluster before you retry");
         }
         Target.warn("the old cluster continues, with every acknowledged write. Members missing from its cluster/status must rejoin it");
     }

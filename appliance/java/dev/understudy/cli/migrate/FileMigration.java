@@ -13,7 +13,7 @@ final class FileMigration {
     static void toInstance(Target target, Path file) {
         target.checkUnused();
         if (!Files.isReadable(file)) {
-            throw new FatalException("--from=" + file + ": no such file");
+            throw new FatalException("--from=" + file + ": no such file, or it is not readable");
         }
         target.attempt(() -> {
             if (target.isClustered(file)) {
@@ -26,15 +26,15 @@ final class FileMigration {
             TextFiles.write(target.configuration,
                     List.of("# Instance " + target.name + ", from " + file + ". One option of ovsdb-server(1) a line, without quotes."));
         }, target::discard);
-        System.out.println(target.database + " has what is in " + file + ". Add '--remote=ptcp:PORT' to " + target.configuration
-                + ", then: systemctl enable --now " + target.unit());
+        System.out.println("Copied " + file + " to " + target.database + ". Add '--remote=ptcp:PORT' to " + target.configuration
+                + ", then run: systemctl enable --now " + target.unit());
     }
 
     static void fromInstance(Target target, Path file) {
         if (Files.exists(file)) {
-            throw new FatalException(file + " is there already: put it elsewhere first");
+            throw new FatalException(file + " already exists; move it away or choose another file");
         } else if (!Files.isDirectory(file.getParent())) {
-            throw new FatalException("there is no directory for " + file);
+            throw new FatalException("cannot write " + file + ": its directory does not exist");
         } else if (!Files.exists(target.database)) {
             throw new FatalException("there is no instance " + target.name + ": " + target.database + " is missing");
         }
@@ -46,12 +46,12 @@ final class FileMigration {
         }, () -> {
             if (wasActive) {
                 target.systemctl("start", target.unit());
-                Target.warn("nothing was changed; the instance goes on");
+                Target.warn("nothing was changed; the instance is running again");
             }
             TextFiles.delete(file);
         });
         target.systemctl("disable", target.unit());
         new SocketHandover(target, List.of()).forget();
-        System.out.println(target.unit() + " is stopped; " + file + " is for Open vSwitch's server to serve. " + target.database + " stays.");
+        System.out.println(target.unit() + " is stopped. Start Open vSwitch's ovsdb-server on " + file + ". " + target.database + " was kept.");
     }
 }

@@ -44,7 +44,7 @@ final class LiveMigration {
             remotes.forEach(remote -> old.attempt("ovsdb-server/add-remote", remote));
             old.attempt("ovsdb-server/remove-remote", "punix:" + privateSocket);
             target.discard();
-            Target.warn("nothing was changed; the other server goes on");
+            Target.warn("nothing was changed; the old server continues to serve the database");
         });
         // The instance may have acknowledged writes by now, so nothing below is rolled back.
         TextFiles.write(target.configuration, TextFiles.read(target.configuration).stream().filter(line -> !line.startsWith("--sync-from=")).toList());
@@ -53,10 +53,10 @@ final class LiveMigration {
         sockets.link();
         old.ask("ovsdb-server/remove-remote", "punix:" + privateSocket);
         System.out.printf("""
-                %s serves %s, with everything that was acknowledged.
-                The other server runs on without clients, and must not come back at the next boot. Stop and mask its service: systemctl mask --now UNIT
+                %s serves %s, with every acknowledged write.
+                The old server is still running, without clients, and must not start at the next boot. Stop and mask its service: systemctl mask --now UNIT
                 Disabling it is not enough, because another unit, such as ovn-central, may start it.
-                To go back:  understudy migrate %s --back-to=FILE, and have it serve that file.
+                To go back, run 'understudy migrate %s --back-to=FILE' and start the old server on that file.
                 """, target.unit(), database, target.name);
     }
 
@@ -67,7 +67,7 @@ final class LiveMigration {
         } else if (databases.size() > 1) {
             throw new FatalException("the server has several databases (" + String.join(" ", databases) + "): move each to a server of its own first");
         } else if (old.attempt("cluster/status", databases.getFirst())) {
-            throw new FatalException(databases.getFirst() + " is a cluster: see /usr/share/doc/understudy/migration-cluster.md");
+            throw new FatalException(databases.getFirst() + " is a clustered database; to migrate it, see /usr/share/doc/understudy/migration-cluster.md");
         }
         return databases.getFirst();
     }
@@ -89,9 +89,9 @@ final class LiveMigration {
         TextFiles.append(target.configuration, remoteOptions);
         new TlsHandover(target, old, source).adopt();
         TextFiles.append(target.configuration, List.of("--sync-from=" + source));
-        System.out.println("following the server at " + old.target());
+        System.out.println("replicating from the server at " + old.target());
         target.systemctl("start", target.unit());
-        target.await(FOLLOW_LIMIT, "the instance does not get the database; /var/log/understudy/" + target.name + ".log says why",
+        target.await(FOLLOW_LIMIT, "the instance did not start replicating in time; see /var/log/understudy/" + target.name + ".log",
                 () -> target.control.ask("ovsdb-server/sync-status").stream().anyMatch(line -> line.contains("replicating")));
     }
 
@@ -101,7 +101,7 @@ final class LiveMigration {
         for (int attempts = 1; !digest(privateSocket, database).equals(digest(target.socket, database)); attempts++) {
             target.checkpoint();
             if (attempts == COMPARE_LIMIT_ATTEMPTS) {
-                throw new FatalException("the two copies do not become equal");
+                throw new FatalException("the instance's copy still differs from the old server's; see /var/log/understudy/" + target.name + ".log");
             }
         }
         target.checkpoint();

@@ -35,9 +35,9 @@ public final class MigrateMain {
                 () -> LocalManuals.of("understudy", "understudy", new DefaultDirectories(System.getenv()), "migrate", List.of()));
         List<String> names = new OptionParser(List.of(pathOption("from"), pathOption("control"), pathOption("back-to"), help), arguments, true).parse();
         if (names.size() != 1 || !names.getFirst().matches("[\\w-][\\w.-]*")) {
-            throw new FatalException("'" + String.join(" ", names) + "' is no name for an instance; use --help for help");
+            throw new FatalException("'" + String.join(" ", names) + "' is not a valid instance name; use --help for help");
         } else if (given.size() != 1 || given.containsValue(null)) {
-            throw new FatalException("one of --from, --control and --back-to is wanted; use --help for help");
+            throw new FatalException("exactly one of --from, --control and --back-to is required; use --help for help");
         }
         Target target = new Target(names.getFirst());
         Path control = given.get("control");

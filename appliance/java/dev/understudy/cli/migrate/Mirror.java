@@ -13,7 +13,7 @@ final class Mirror {
         try {
             process = new ProcessBuilder(programs.own("understudy", "mirror", from, to, database)).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         } catch (IOException e) {
-            throw new FatalException("the database could not be copied: " + e.getMessage(), e);
+            throw new FatalException("cannot start 'understudy mirror' to copy the database: " + e.getMessage(), e);
         }
     }
 

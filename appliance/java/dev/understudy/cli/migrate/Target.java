@@ -38,7 +38,7 @@ final class Target {
 
     Target(String name) {
         if (!account.isRoot()) {
-            throw new FatalException("this takes root");
+            throw new FatalException("this command must be run as root");
         }
         this.name = name;
         configuration = instances.description(name);
@@ -70,7 +70,7 @@ final class Target {
 
     void checkUnused() {
         if (Files.exists(configuration) || Files.exists(database)) {
-            throw new FatalException("there is an instance " + name + " already: choose another name");
+            throw new FatalException("instance " + name + " already exists; choose another name");
         }
     }
 

@@ -62,7 +62,7 @@ final class TlsHandover {
         if (!given.startsWith("/") && isInDatabase) {
             throw new FatalException(problem + "that column has the relative name " + given + ": store an absolute path there");
         } else if (!given.startsWith("/") && !process.sees(file) && !name.equals("bootstrap-ca-cert")) {
-            throw new FatalException(problem + "there is no " + file + ": copy the file there, or restart the other server with an absolute path");
+            throw new FatalException(problem + "there is no " + file + ": copy the file there, or restart the old server with an absolute path");
         } else if (process.sees(file) && !canInstanceRead(file)) {
             throw new FatalException(problem + "the service cannot read " + file + ": let the user understudy read it, outside /home, /root and /tmp");
         }

@@ -30,7 +30,7 @@ final class ArchiveOptions {
 
     private void turnOn(String value) {
         if ("".equals(value)) {
-            throw new FatalException("--archive=: the directory is missing");
+            throw new FatalException("--archive=: the directory name is empty");
         }
         isOn = true;
         directory = value;

@@ -54,7 +54,7 @@ final class HeapKeeper {
                 Runtime runtime = Runtime.getRuntime();
                 new HeapKeeper(usedBytes(runtime), heapBytes(runtime)).keep(runtime, server);
             } catch (InterruptedException e) {
-                LOG.debug("the heap is no longer looked after");
+                LOG.debug("stopped monitoring the heap size");
             }
         });
     }
@@ -74,7 +74,7 @@ final class HeapKeeper {
                 }
                 long after = heapBytes(runtime);
                 collected(usedBytes(runtime), after);
-                LOG.debug("collected a heap of {} MiB, which is now of {} MiB", before >> 20, after >> 20);
+                LOG.debug("garbage collection resized the heap from {} MiB to {} MiB", before >> 20, after >> 20);
             }
         }
     }

@@ -127,11 +127,11 @@ final class PairOptionsReader {
 
     private void checkSource(List<String> remotes) {
         if (PairSettings.GROUP.equals(source) && members == null) {
-            throw wrong("--sync-from", source, "there is no --group");
+            throw wrong("--sync-from", source, "requires --group");
         } else if (active && mode.startsAsBackup()) {
-            throw new FatalException("--active is mutually exclusive with --failover=" + mode.word() + ": a server starts as backup then");
+            throw new FatalException("--active is mutually exclusive with --failover=" + mode.word() + ": in that mode, every server starts as a backup");
         } else if (replica && (source == null || active)) {
-            throw new FatalException(source == null ? "--replica: there is no --sync-from to have contents from"
+            throw new FatalException(source == null ? "--replica: requires --sync-from, the server to replicate from"
                     : "--replica is mutually exclusive with --active");
         } else if (forwardsWrites && (replica || excludedTables != null)) {
             throw new FatalException("--forward-writes is mutually exclusive with --replica and --sync-exclude-tables; use a relay instead");
@@ -139,7 +139,7 @@ final class PairOptionsReader {
             Remote remote = parse(source);
             for (String own : remotes) {
                 if (remote != null && isSame(remote, parse(own))) {
-                    throw wrong("--sync-from", source, "Self replicating is not allowed: this server itself listens there, by --remote=" + own);
+                    throw wrong("--sync-from", source, "Self replicating is not allowed: that is this server's own --remote=" + own);
                 }
             }
         }
@@ -191,9 +191,9 @@ final class PairOptionsReader {
         }
         String option = "--ssl-server-certificates";
         if (tls.privateKey() == null) {
-            throw wrong(option, serverCertificates, "has no effect: there is no --private-key, and so nobody who connects by ssl:");
+            throw wrong(option, serverCertificates, "has no effect: TLS is off without --private-key");
         } else if ("none".equals(tls.caCert())) {
-            throw wrong(option, serverCertificates, "has no effect: with --ca-cert=none nobody's certificate is verified");
+            throw wrong(option, serverCertificates, "has no effect: --ca-cert=none disables certificate verification");
         }
         try {
             ServerCertificates.parse(serverCertificates);
@@ -207,15 +207,15 @@ final class PairOptionsReader {
         if (registerProgram == null) {
             return null;
         } else if (mode != FailoverMode.EXTERNAL) {
-            throw wrong("--register-program", registerProgram, "there is no --failover=external");
+            throw wrong("--register-program", registerProgram, "requires --failover=external");
         } else if (members == null) {
-            throw wrong("--register-program", registerProgram, "there is no --group whose members could be compared");
+            throw wrong("--register-program", registerProgram, "requires --group");
         } else if (registerProgram.matches(FailoverSettings.PACEMAKER_PREFIX + "[\\p{L}\\p{N}_.-]+")) {
             return registerProgram;
         }
         Path program = Path.of(lasting.apply(registerProgram));
         if (!Files.isExecutable(program) || Files.isDirectory(program)) {
-            throw wrong("--register-program", registerProgram, "is no program that can be run");
+            throw wrong("--register-program", registerProgram, "not an executable file");
         }
         return program.toString();
     }
@@ -223,7 +223,7 @@ final class PairOptionsReader {
     private Path voteDirectory(GroupSettings group, UnaryOperator<String> lasting, Supplier<List<Path>> files) {
         if (mode != FailoverMode.VOTE) {
             if (voteDirectory != null) {
-                throw wrong("--vote-directory", voteDirectory, "there is no --failover=vote");
+                throw wrong("--vote-directory", voteDirectory, "requires --failover=vote");
             }
             return null;
         }
@@ -243,7 +243,7 @@ final class PairOptionsReader {
         CommitPolicy read = policy == null ? FailoverSettings.DEFAULT_POLICY : CommitPolicies.parse(policy, maximumLagRecords);
         if (maximumLagRecords != null && !(read instanceof CommitPolicy.Async)) {
             throw wrong("--maximum-lag", maximumLagRecords.toString(),
-                    "there is no --commit-policy=async: with the other policies nothing acknowledged is lost");
+                    "requires --commit-policy=async");
         }
         return read;
     }
@@ -261,31 +261,31 @@ final class PairOptionsReader {
             refuseWithoutGroup("--group-remote", groupRemote);
             refuseWithoutGroup("--voters", voters);
             if (mode == FailoverMode.VOTE) {
-                throw wrong("--failover", mode.word(), "there is no --group whose members could vote");
+                throw wrong("--failover", mode.word(), "requires --group, which lists the voters");
             }
             return null;
         } else if (serverName == null) {
-            throw wrong("--group", members, "there is no --server-name to say which of them this server is");
+            throw wrong("--group", members, "requires --server-name, this server's name in the list");
         } else if (secret == null) {
-            throw wrong("--group", members, "there is no --group-secret, by which members know each other");
+            throw wrong("--group", members, "requires --group-secret, the file that contains the group's shared secret");
         }
         Path file = Path.of(lasting.apply(secret));
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
-            throw wrong("--group-secret", secret, "is no file that can be read");
+            throw wrong("--group-secret", secret, "not a readable file");
         }
         return checked("--group", members, text -> GroupSettings.of(name(), text, file));
     }
 
     private static void refuseWithoutGroup(String option, String value) {
         if (value != null) {
-            throw wrong(option, value, "there is no --group");
+            throw wrong(option, value, "requires --group");
         }
     }
 
     private SortedSet<String> voters(GroupSettings group) {
         if (mode != FailoverMode.VOTE) {
             if (voters != null) {
-                throw wrong("--voters", voters, "there is no --failover=vote");
+                throw wrong("--voters", voters, "requires --failover=vote");
             }
             return Collections.emptySortedSet();
         }
@@ -298,7 +298,7 @@ final class PairOptionsReader {
         }
         if (names.size() < FailoverSettings.LEAST_VOTERS) {
             throw wrong(voters == null ? "--group" : "--voters", voters == null ? members : voters, "--failover=vote needs "
-                    + FailoverSettings.LEAST_VOTERS + " voters or more, so that a majority is left when one is lost; a witness is one, too");
+                    + FailoverSettings.LEAST_VOTERS + " voters or more, so that a majority remains if one fails; add a server or a witness");
         }
         checkVotePorts(group, names);
         return names;
@@ -320,7 +320,7 @@ final class PairOptionsReader {
         for (MemberAddress voter : group.members()) {
             for (MemberAddress other : group.members()) {
                 if (names.contains(voter.name()) && voter.host().equals(other.host()) && voter.port() + FailoverSettings.VOTE_PORT_OFFSET == other.port()) {
-                    throw wrong("--group", members, "the voter " + voter.name() + " needs the port of " + other.name() + " too, the one after its own");
+                    throw wrong("--group", members, "voter " + voter.name() + " also uses the port after its own; give " + other.name() + " another port");
                 }
             }
         }

@@ -37,12 +37,12 @@ final class RestartConfiguration implements AutoCloseable {
     static RestartConfiguration open() {
         String descriptor = System.getProperty(DESCRIPTOR_PROPERTY);
         if (descriptor == null) {
-            throw new FatalException("--monitor needs the launcher: start the server by its script");
+            throw new FatalException("--monitor needs the launcher: start the server with the ovsdb-server script, not with java");
         }
         try {
             return new RestartConfiguration(FileChannel.open(Path.of("/dev/fd", descriptor), StandardOpenOption.READ, StandardOpenOption.WRITE));
         } catch (IOException e) {
-            throw new FatalException("cannot use the file that the launcher has made: " + e.getMessage());
+            throw new FatalException("--monitor: cannot open the temporary file that preserves the configuration across crashes: " + e.getMessage());
         }
     }
 
@@ -55,7 +55,7 @@ final class RestartConfiguration implements AutoCloseable {
             }
             return ConfigurationReader.read(text.array(), name -> name);
         } catch (IOException | AdministrationException e) {
-            LOG.warn("what was configured before the crash cannot be read, so the command line counts: {}", e.getMessage());
+            LOG.warn("cannot read the configuration saved before the crash: {}; using the command line, so repeat any ovs-appctl changes", e.getMessage());
             return null;
         }
     }
@@ -67,7 +67,7 @@ final class RestartConfiguration implements AutoCloseable {
             file.truncate(0);
             file.write(text, 0);
         } catch (IOException e) {
-            LOG.warn("cannot keep the configuration for the case of a crash: {}", e.getMessage());
+            LOG.warn("cannot save the configuration for --monitor: {}; changes made with ovs-appctl may be lost after a crash", e.getMessage());
         }
     }
 

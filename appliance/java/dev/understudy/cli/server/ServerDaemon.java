@@ -26,7 +26,7 @@ public final class ServerDaemon {
         try {
             starting.await();
             int status = server.run(arguments);
-            ready.completeExceptionally(new IllegalStateException("the server ended with status " + status + "; its log says why"));
+            ready.completeExceptionally(new IllegalStateException("the server exited with status " + status + "; see its log for the cause"));
         } catch (InterruptedException e) {
             ready.completeExceptionally(e);
         }

@@ -175,11 +175,11 @@ final class ServerProgram {
     private static void tellWhereNoCertificatesAreShown(Administration server, String source) {
         for (ClusterState cluster : server.clustering().states()) {
             if (!cluster.address().startsWith("ssl:")) {
-                LOG.warn("--ssl-server-certificates has no effect on the cluster of {}: its servers reach this one at {}", cluster.name(), cluster.address());
+                LOG.warn("--ssl-server-certificates has no effect on the cluster of {}: its address {} does not use TLS", cluster.name(), cluster.address());
             }
         }
         if (source != null && !source.equals(PairSettings.GROUP) && !source.startsWith("ssl:")) {
-            LOG.warn("--ssl-server-certificates has no effect on --sync-from={}", source);
+            LOG.warn("--ssl-server-certificates has no effect on --sync-from={}, which does not use TLS", source);
         }
     }
 

@@ -74,7 +74,7 @@ record AddressCommand(ToolEnvironment surroundings) {
             // If a member has the new address already, the command is being repeated.
             List<UuidAtom> found = find(servers, pairs.get(pairs.get(i).contains(":") && find(servers, pairs.get(i)).isEmpty() ? i + 1 : i));
             if (found.size() != 1) {
-                throw new FatalException(pairs.get(i) + ": does not name one member; the members are " + String.join(", ", servers.values()));
+                throw new FatalException(pairs.get(i) + ": does not match exactly one member; the members are " + String.join(", ", servers.values()));
             } else if (addresses.put(found.getFirst(), pairs.get(i + 1)) != null) {
                 throw new FatalException(pairs.get(i) + ": this member is named twice");
             }

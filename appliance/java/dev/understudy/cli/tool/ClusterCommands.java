@@ -127,7 +127,7 @@ final class ClusterCommands {
             LoggedDatabase log = LoggedDatabase.read(standalone, surroundings.uuids(), null);
             create(arguments, log.database().schema(), log.ephemeral(), log.database().snapshot(), reachedIndex + INDEX_LEAP);
         } catch (IOException e) {
-            throw IoErrors.of(clustered + ": cannot be copied", e);
+            throw IoErrors.of(clustered + ": cannot copy the database into the new cluster", e);
         } finally {
             delete(directory);
         }
@@ -297,7 +297,7 @@ final class ClusterCommands {
                 Path last = file.resolveSibling(file.getFileName() + ".lost");
                 Path next = file.resolveSibling(file.getFileName() + ".recovered");
                 if (Files.exists(last)) {
-                    throw new FatalException(last + ": is left of an earlier recovery, and may be needed (move it away)");
+                    throw new FatalException(last + ": remains from an earlier recovery and may still be needed; move it elsewhere, then retry");
                 }
                 if (electionTimerMs == 0) {
                     electionTimerMs = MemberSummary.read(file).identity().electionTimerMs();
@@ -308,11 +308,11 @@ final class ClusterCommands {
                 surroundings.disk().rename(next, file);
                 surroundings.disk().syncDirectory(file.getParent());
                 Files.deleteIfExists(next.resolveSibling("." + next.getFileName() + ".~lock~"));
-                LOG.warn("{}: begins another cluster now, with what this server had; what only other servers had is lost. These must not be started with their "
-                        + "old files: a majority of them would be the old cluster again. What this server was is in {}", name, last);
+                LOG.warn("{}: created a new cluster from this member's data; writes that only other members had are lost. Do not start them with their "
+                        + "old files: a majority of them would revive the old cluster. This member's old data is saved in {}", name, last);
             }
         } catch (IOException e) {
-            throw IoErrors.of(name + ": cannot begin another cluster", e);
+            throw IoErrors.of(name + ": cannot create a new cluster from this member", e);
         }
     }
 
@@ -339,7 +339,7 @@ final class ClusterCommands {
         try (ReadableLog readable = ReadableLog.of(clustered); RecordFile file = RecordFile.open(readable.path(), EnumSet.of(FileKind.CLUSTERED))) {
             ClusterLog log = ClusterLog.read(file);
             if (log.failure() != null && mayBeDamaged) {
-                LOG.warn("{}; the rest of the file is left out", log.failure().getMessage());
+                LOG.warn("{}; ignoring the rest of the file", log.failure().getMessage());
             } else if (log.failure() != null && !(log.isTorn() && log.ownTerm() >= 0)) {
                 throw log.failure();
             }

@@ -42,7 +42,7 @@ record ReadableLog(Path path, boolean isCopy) implements AutoCloseable {
             return new ReadableLog(copy, true);
         } catch (IOException | RuntimeException e) {
             delete(copy);
-            throw e instanceof IOException io ? IoErrors.of(file + ": cannot read what the server has", io) : (RuntimeException) e;
+            throw e instanceof IOException io ? IoErrors.of(file + ": cannot read this cluster member's data", io) : (RuntimeException) e;
         }
     }
 
@@ -53,9 +53,9 @@ record ReadableLog(Path path, boolean isCopy) implements AutoCloseable {
             try {
                 new DirectoryExport(file, MemberSummary.read(file).identity(), true).verify();
             } catch (DamagedFileException e) {
-                throw IoErrors.of(file + ": this server would not start", new IOException(e.withAdvice(), e));
+                throw IoErrors.of(file + ": a server cannot start from this database", new IOException(e.withAdvice(), e));
             } catch (IOException e) {
-                throw IoErrors.of(file + ": this server would not start", e);
+                throw IoErrors.of(file + ": a server cannot start from this database", e);
             }
         }
         return of(file);

@@ -12,14 +12,14 @@ enum DeploymentModel {
     /** One server. */
     ALONE("one server", List.of(), List.of("schema", "listen", "server-name")),
     /** Two servers, without anybody who decides. */
-    PAIR("two servers; you decide which of them is written to", List.of("partner", "active"), List.of("schema", "listen", "server-name")),
+    PAIR("two servers with manual failover", List.of("partner", "active"), List.of("schema", "listen", "server-name")),
     /** Servers that vote, perhaps with a witness. */
-    GROUP("two servers and a witness, or more servers, which decide that by themselves", List.of("group", "group-secret"),
+    GROUP("two servers and a witness, or more servers, with automatic failover", List.of("group", "group-secret"),
             List.of("schema", "listen", "server-name")),
     /** The voter that has no database. */
-    WITNESS("the witness of such a group, without a database", List.of("witness"), List.of("group", "group-secret", "server-name")),
+    WITNESS("a group's witness, which votes but has no database", List.of("witness"), List.of("group", "group-secret", "server-name")),
     /** Servers of which a majority has each write. */
-    CLUSTER("three servers or more, of which a majority has each write", List.of("cluster", "address", "join", "cluster-secret"), List.of("schema", "listen"));
+    CLUSTER("a Raft cluster of three or more servers", List.of("cluster", "address", "join", "cluster-secret"), List.of("schema", "listen"));
 
     private final String description;
     /** The options that only this one has, but for those that another one names, too. */
@@ -45,7 +45,7 @@ enum DeploymentModel {
     /** Reads its word. */
     static DeploymentModel read(String word) {
         return Stream.of(values()).filter(model -> model.word().equals(word)).findFirst()
-                .orElseThrow(() -> new FatalException("'" + word + "' is none of " + String.join(", ",
+                .orElseThrow(() -> new FatalException("'" + word + "' is not one of " + String.join(", ",
                 Stream.of(values()).map(DeploymentModel::word).toList())));
     }
 
@@ -58,7 +58,7 @@ enum DeploymentModel {
     void check(Map<String, String> given) {
         for (String option : given.keySet()) {
             if (!own.contains(option) && !others.contains(option)) {
-                throw new FatalException("--" + option + " says nothing of " + description);
+                throw new FatalException("--" + option + " does not apply to " + description);
             }
         }
     }

@@ -55,7 +55,7 @@ final class Dialog {
                 if (answer.equals(insisted)) {
                     return value;
                 }
-                out.println("The same answer again takes it all the same.");
+                out.println("Enter the same answer again to use it anyway.");
                 insisted = answer;
             } catch (FatalException wrong) {
                 if (!isAnswered) {
@@ -79,7 +79,7 @@ final class Dialog {
             String line = in.readLine();
             if (line == null) {
                 out.println();
-                throw new FatalException("no answer, so nothing was made");
+                throw new FatalException("the input ended without an answer; nothing was created");
             }
             return line.isBlank() ? offered : line.strip();
         } catch (IOException e) {

@@ -38,12 +38,12 @@ final class FreePorts {
     /** Refuses that of an instance. */
     void check(int port) {
         if (owners.containsKey(port)) {
-            throw new FatalException("port " + port + " is that of the instance " + owners.get(port) + "; " + free(port) + " is free");
+            throw new FatalException("port " + port + " is assigned to instance " + owners.get(port) + "; " + free(port) + " is free");
         }
     }
 
     /** That somebody listens on a port now; empty when nobody does. */
     String use(int port) {
-        return ThisHost.isFree(port) ? "" : "port " + port + " is in use now; 'ss -ltnp' shows by whom, and " + free(port) + " is free";
+        return ThisHost.isFree(port) ? "" : "port " + port + " is in use ('ss -ltnp' shows the process); " + free(port) + " is free";
     }
 }

@@ -74,7 +74,7 @@ final class InitialDatabase {
     void clustered(String instance, String scheme, FreePorts ports, boolean isReplacement, boolean isGuided) {
         if (Instance.membership(database) != null) {
             if (given.containsKey("address") || given.containsKey("join")) {
-                throw new FatalException(database + " is that of a member already: leave out --address and --join, or move it away");
+                throw new FatalException(database + " already belongs to a cluster member; omit --address and --join, or move the file away");
             }
             return;
         }
@@ -88,10 +88,10 @@ final class InitialDatabase {
             ports.check(place.port());
             return place;
         };
-        ListenAddress own = dialog.ask("Where the other members of the cluster reach this one", given.getOrDefault("address", isGuided ? null : offered),
-                offered, reading, place -> ThisHost.isOwn(place) ? ports.use(place.port()) : place.host() + " is no address of this host");
+        ListenAddress own = dialog.ask("This member's cluster address (HOST[:PORT])", given.getOrDefault("address", isGuided ? null : offered),
+                offered, reading, place -> ThisHost.isOwn(place) ? ports.use(place.port()) : place.host() + " is not an address of this host");
         String address = scheme + ":" + own;
-        String question = "Where one reaches a member that is there" + (isReplacement ? "" : "; Enter to begin a new cluster");
+        String question = "Address of an existing member to join" + (isReplacement ? "" : ", or Enter to start a new cluster");
         ListenAddress other = dialog.ask(question, given.getOrDefault("join", isGuided || isReplacement ? null : ""), "",
                 text -> text.isEmpty() && !isReplacement ? null : ListenAddress.read(text, own.port()),
                 place -> place == null ? "" : ThisHost.unreachable(place));
@@ -99,7 +99,7 @@ final class InitialDatabase {
             Path contents = Files.exists(database) ? kept() : schema(instance, true);
             command = programs.own("ovsdb-tool", "create-cluster", database.toString(), contents.toString(), address);
         } else if (Files.exists(database)) {
-            throw new FatalException(database + " is there, and who joins a cluster gets its contents from the others: move it away");
+            throw new FatalException(database + " already exists, but a joining member gets its data from the cluster; move the file away first");
         } else {
             command = programs.own("ovsdb-tool", "join-cluster", database.toString(), databaseName(instance), address, scheme + ":" + other);
         }
@@ -111,7 +111,7 @@ final class InitialDatabase {
     }
 
     private Path schema(String instance, boolean mayBeDatabase) {
-        return dialog.ask(schemaQuestion("The schema of its database"), given.get("schema"), offeredSchema(instance), text -> readSchema(text, mayBeDatabase));
+        return dialog.ask(schemaQuestion("Database schema"), given.get("schema"), offeredSchema(instance), text -> readSchema(text, mayBeDatabase));
     }
 
     private String schemaQuestion(String question) {
@@ -143,25 +143,25 @@ final class InitialDatabase {
 
     /** Who joins needs no schema, but the name that is in it. */
     private String databaseName(String instance) {
-        return dialog.ask(schemaQuestion("The name of the database, such as OVN_Northbound, or its schema"), given.get("schema"), offeredSchema(instance),
+        return dialog.ask(schemaQuestion("Database name, such as OVN_Northbound, or schema"), given.get("schema"), offeredSchema(instance),
                 text -> !schemas.containsKey(text) && Identifier.isValid(text) ? text : SchemaFile.read(readSchema(text, false)).name());
     }
 
     /** Makes the database, in a place where the account of the server can keep it. */
     void make(ServiceAccount account) {
         if (command.isEmpty()) {
-            System.out.println("found " + database + ", which stays as it is");
+            System.out.println("keeping the existing database " + database);
         } else {
             Path directory = database.toAbsolutePath().getParent();
             if (!Files.isDirectory(directory)) {
-                throw new FatalException("there is no directory " + directory);
+                throw new FatalException("cannot create the database: there is no directory " + directory);
             } else if (!Files.isWritable(directory)) {
-                throw new FatalException("no right to write to " + directory + ": this takes root");
+                throw new FatalException("cannot write to " + directory + "; run this command as root");
             } else if (!account.mayWrite(directory)) {
                 takeNewDisk(directory, account);
             }
             create();
-            System.out.println("made " + database);
+            System.out.println("created " + database);
         }
         // Also one that was there: a setup that was broken off left it to root, or somebody has copied it.
         account.own(database);
@@ -182,7 +182,7 @@ final class InitialDatabase {
             throw e;
         }
         if (isConverted) {
-            System.out.println("the database that was there is " + kept() + " now");
+            System.out.println("saved the standalone database as " + kept());
         }
     }
 
@@ -190,7 +190,7 @@ final class InitialDatabase {
         try {
             Files.move(from, to);
         } catch (IOException e) {
-            throw new FatalException(from + " cannot be called " + to + ": " + IoErrors.reason(e));
+            throw new FatalException("cannot rename " + from + " to " + to + ": " + IoErrors.reason(e));
         }
     }
 
@@ -198,7 +198,7 @@ final class InitialDatabase {
     private static void takeNewDisk(Path directory, ServiceAccount account) {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, file -> !file.endsWith("lost+found"))) {
             if (files.iterator().hasNext()) {
-                throw new FatalException("the user understudy may not write to " + directory + ", as the server has to");
+                throw new FatalException("the user understudy cannot write to " + directory + "; the server runs as that user, so grant it access");
             }
             account.own(directory);
         } catch (IOException e) {

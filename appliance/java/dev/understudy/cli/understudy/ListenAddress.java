@@ -31,7 +31,7 @@ record ListenAddress(String host, int port) {
     static int port(String text) {
         int port = text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
         if (port < 1 || port > PORT_MAX) {
-            throw new FatalException("'" + text + "' is no port: they go from 1 to " + PORT_MAX);
+            throw new FatalException("'" + text + "' is not a port number from 1 to " + PORT_MAX);
         }
         return port;
     }

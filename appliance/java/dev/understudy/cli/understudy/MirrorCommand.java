@@ -39,7 +39,7 @@ final class MirrorCommand {
                 mirror(from, to, arguments.get(2));
                 return 0;
             } catch (IOException e) {
-                throw new FatalException("from " + arguments.get(0) + " to " + arguments.get(1) + ": " + SystemError.text(e));
+                throw new FatalException("cannot mirror from " + arguments.get(0) + " to " + arguments.get(1) + ": " + SystemError.text(e));
             } catch (InterruptedException e) {
                 throw new FatalException("interrupted", e);
             }
@@ -160,7 +160,7 @@ final class MirrorCommand {
     private static void transact(RpcConnection to, JsonWriter operations, String demand) throws IOException {
         String hint = " (the database at " + to.name() + " " + demand + ")";
         if (TransactResults.missingRows(to.call("transact", operations.endArray()), hint) > 0) {
-            throw new FatalException("a row is missing" + hint);
+            throw new FatalException("cannot mirror a change because a row is missing" + hint);
         }
     }
 }

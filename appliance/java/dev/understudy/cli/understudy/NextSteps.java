@@ -16,19 +16,19 @@ final class NextSteps {
         this.instance = instance;
         lines.addAll(List.of("", "Check it:             understudy check -t " + instance,
                 "Start it:             systemctl enable --now understudy@" + instance,
-                "See how it is doing:  understudy status -t " + instance));
+                "Show its health:      understudy status -t " + instance));
     }
 
     void server(DefaultDirectories directories) {
-        lines.add("Ask it:               understudy client dump unix:" + directories.instancesRun().resolve(instance + ".sock"));
+        lines.add("Query it:             understudy client dump unix:" + directories.instancesRun().resolve(instance + ".sock"));
     }
 
     void pair(ListenAddress partner, boolean isActive) {
         lines.addAll(List.of("",
-                "On " + partner.host() + ", the same with --partner=" + ThisHost.name() + (isActive ? "." : " --active."),
-                "Hand over, with nothing lost:   understudy switchover -t " + instance,
-                "If the active server is dead:   understudy promote -t " + instance + "     (on the other one, when it is certain)",
-                "With Pacemaker instead of systemd, which then must not start it: /usr/share/doc/understudy/pacemaker.md"));
+                "On " + partner.host() + ", run the same setup with --partner=" + ThisHost.name() + (isActive ? "." : " --active."),
+                "Switch over without data loss:  understudy switchover -t " + instance,
+                "If the active server is dead:   understudy promote -t " + instance + "     (on the backup, once you are sure)",
+                "To use Pacemaker instead, leave the systemd unit disabled and see /usr/share/doc/understudy/pacemaker.md"));
     }
 
     void group(String members, Path secret) {
@@ -37,17 +37,17 @@ final class NextSteps {
                 "  understudy setup INSTANCE --schema=FILE --listen=PORT --server-name=NAME --group=" + members + " --group-secret=" + secret,
                 "On a witness:",
                 "  understudy setup " + instance + " --witness --server-name=NAME --group=" + members + " --group-secret=" + secret,
-                "The first time, all of them have to be started before one is active."));
+                "On the first start, no server becomes active until all members are running."));
     }
 
     /** @param secret the option that names it */
     void cluster(ClusterHeader member, Optional<String> secret) {
         if (secret.isEmpty()) {
-            lines.addAll(List.of("", "Without --cluster-secret, whoever reaches " + member.localAddress()
-                    + (member.localAddress().startsWith("ssl:") ? " with a certificate of the authority" : "") + " can act as a member."));
+            lines.addAll(List.of("", "Without --cluster-secret, anyone who can connect to " + member.localAddress()
+                    + (member.localAddress().startsWith("ssl:") ? " with a certificate from the same CA" : "") + " can act as a member."));
         }
         lines.addAll(List.of("",
-                "On each other host, once this one runs, with the same --listen:",
+                "On each other host, once this member is running, with the same --listen:",
                 "  understudy setup " + instance + " --schema=" + member.name() + " --join="
                         + member.localAddress().substring(member.localAddress().indexOf(':') + 1) + secret.map(" "::concat).orElse("")));
     }

@@ -57,15 +57,15 @@ final class RemoveCommand {
 
     private void remove(String name) {
         if (!instances.names().contains(name)) {
-            throw new FatalException("there is no instance '" + name + "' here" + (instances.names().isEmpty() ? ""
-                    : ", but " + String.join(", ", instances.names())));
+            throw new FatalException("there is no instance '" + name + "' on this host" + (instances.names().isEmpty() ? ""
+                    : "; the instances are: " + String.join(", ", instances.names())));
         }
         Instance instance = instances.read(name);
         if (!Files.isWritable(directories.instances())) {
-            throw new FatalException("no right to write to " + directories.instances() + ": this takes root");
+            throw new FatalException("cannot write to " + directories.instances() + "; run this command as root");
         }
         if (instances.process(name) != 0 && !stops) {
-            throw new FatalException(name + " runs; to stop it and then remove it: understudy remove " + name + " --stop");
+            throw new FatalException(name + " is running; to stop and remove it, run: understudy remove " + name + " --stop");
         }
         List<Path> data = data(instance);
         List<String> farewell = farewell(instance);
@@ -81,7 +81,7 @@ final class RemoveCommand {
             data.forEach(RemoveCommand::delete);
         }
         if (!data.isEmpty()) {
-            System.out.println(purges ? "deleted its data:" : "its data stays:");
+            System.out.println(purges ? "deleted its data:" : "kept its data:");
             data.forEach(file -> System.out.println("  " + file));
         }
         farewell.forEach(System.out::println);
@@ -97,7 +97,7 @@ final class RemoveCommand {
             try {
                 process.onExit().get(STOP_LIMIT_SECONDS, TimeUnit.SECONDS);
             } catch (TimeoutException | ExecutionException e) {
-                throw new FatalException(name + " does not end: process " + process.pid());
+                throw new FatalException(name + " did not stop within " + STOP_LIMIT_SECONDS + " s; retry when process " + process.pid() + " has exited");
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new FatalException("interrupted");
@@ -143,7 +143,7 @@ final class RemoveCommand {
             MemberSummary summary = Instance.summary(database);
             if (summary != null && !summary.hasLeft()) {
                 ClusterHeader member = summary.identity().header();
-                lines.add("It is still counted in its cluster. On another member: understudy appctl -t " + instance.name() + " cluster/kick " + member.name()
+                lines.add("Its cluster still counts it. On another member, run: understudy appctl -t " + instance.name() + " cluster/kick " + member.name()
                         + " " + member.localAddress());
             }
         }

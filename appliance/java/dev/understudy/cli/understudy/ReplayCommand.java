@@ -82,7 +82,7 @@ final class ReplayCommand {
         } catch (IOException e) {
             throw new FatalException(server + ": " + SystemError.text(e) + after(done));
         }
-        out.println(done + " transactions done again" + (missing == 0 ? "" : "; " + missing + " operations found their row no more"));
+        out.println(done + " transactions replayed" + (missing == 0 ? "" : "; " + missing + " operations had no effect because their rows no longer exist"));
     }
 
     private static String after(int done) {

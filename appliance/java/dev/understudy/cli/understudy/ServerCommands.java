@@ -185,7 +185,7 @@ final class ServerCommands {
             servers.addFirst(DEFAULT_TARGET);
         }
         if (servers.isEmpty()) {
-            throw new FatalException("no server runs here; name one with -t, or make one: understudy setup");
+            throw new FatalException("no server found on this host; name one with -t, or create one with: understudy setup");
         }
         return servers;
     }
@@ -202,7 +202,7 @@ final class ServerCommands {
     private String server() {
         List<String> servers = servers();
         if (servers.size() > 1 && !servers.getFirst().equals(DEFAULT_TARGET)) {
-            throw new FatalException("which server is meant? Name one with -t: " + String.join(", ", servers));
+            throw new FatalException("this host has several instances; name one with -t: " + String.join(", ", servers));
         }
         return servers.getFirst();
     }
@@ -258,7 +258,7 @@ final class ServerCommands {
 
     private static int status(String server, String word) {
         return switch (Stream.of(Health.values()).filter(health -> health.word().equals(word)).findFirst()
-                .orElseThrow(() -> new FatalException(server + ": does not say how it fares, but " + word))) {
+                .orElseThrow(() -> new FatalException(server + ": reported an unknown health status: " + word))) {
             case GOOD -> 0;
             case DEGRADED -> DEGRADED;
             case BROKEN -> FAILED;
@@ -290,7 +290,7 @@ final class ServerCommands {
         try (RpcConnection connection = Dialer.connect(ControlSocket.of(server, directories))) {
             return connection.call(method, parameters.endArray());
         } catch (IOException e) {
-            throw new FatalException(server + ": cannot be asked (" + SystemError.text(e) + ")");
+            throw new FatalException(server + ": cannot reach the control socket (" + SystemError.text(e) + ")");
         }
     }
 }

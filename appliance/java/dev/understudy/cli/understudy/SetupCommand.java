@@ -74,7 +74,7 @@ final class SetupCommand {
 
     private int run(List<String> arguments) {
         account = new ServiceAccount(programs);
-        name = dialog.ask("What is the instance called", arguments.isEmpty() ? null : arguments.getFirst(), offeredName(), this::readName);
+        name = dialog.ask("Instance name", arguments.isEmpty() ? null : arguments.getFirst(), offeredName(), this::readName);
         ports = new FreePorts(instances.others(name));
         if (Files.exists(instances.description(name))) {
             renew();
@@ -82,7 +82,7 @@ final class SetupCommand {
         }
         for (Path directory : List.of(directories.instances(), directories.instancesData())) {
             if (!Files.isWritable(directory)) {
-                throw new FatalException("no right to write to " + directory + ": this takes root");
+                throw new FatalException("cannot write to " + directory + "; run this command as root");
             }
         }
         make();
@@ -97,10 +97,10 @@ final class SetupCommand {
 
     private String readName(String text) {
         if (!text.matches("[a-zA-Z0-9_-][a-zA-Z0-9_.-]*")) {
-            throw new FatalException("'" + text + "' is no name for an instance: letters, digits, '-', '_' and '.'");
+            throw new FatalException("'" + text + "' is not a valid instance name; use letters, digits, '-', '_' and '.'");
         }
         if (Files.exists(instances.description(text)) && instances.read(text).missing().isEmpty()) {
-            throw new FatalException(instances.description(text) + " is there already: edit it, or choose another name");
+            throw new FatalException(instances.description(text) + " already exists; edit it, or choose another name");
         }
         return text;
     }
@@ -111,12 +111,12 @@ final class SetupCommand {
         List<Path> missing = instance.missing();
         if (missing.size() > 1) {
             throw new FatalException("several databases are missing (" + String.join(" ", missing.stream().map(Path::toString).toList())
-                    + "): as the user understudy, make each by 'understudy tool create FILE SCHEMA'");
+                    + "): as the user understudy, create each with 'understudy tool create FILE SCHEMA'");
         }
         boolean isMember = instance.kind().equals(Instance.MEMBER);
         if (!tlsFiles().isEmpty() || !(isMember ? List.of("schema", "cluster", "address", "join") : List.of("schema")).containsAll(given.keySet())) {
-            throw new FatalException(instances.description(name) + " is there already and stays as it is: for its missing database give "
-                    + (isMember ? "--schema, --address and --join" : "--schema") + " alone");
+            throw new FatalException(instances.description(name) + " already exists; to recreate its missing database, give only "
+                    + (isMember ? "--schema, --address and --join" : "--schema"));
         }
         InitialDatabase plan = plan(missing.getFirst());
         if (isMember) {
@@ -156,7 +156,7 @@ final class SetupCommand {
         if (model != DeploymentModel.CLUSTER) {
             plan.single(name);
         }
-        Integer port = dialog.ask("The TCP port for clients" + (model == DeploymentModel.PAIR ? " and for the other server" : "")
+        Integer port = dialog.ask("TCP port for clients" + (model == DeploymentModel.PAIR ? " and for the other server" : "")
                 + "; 'none' for this machine only",
                 given.get("listen"), Integer.toString(ports.free(FIRST_PORT)), text -> text.isEmpty() || text.equals("none") ? null : ports.read(text),
                 value -> value == null ? "" : ports.use(value));
@@ -164,7 +164,7 @@ final class SetupCommand {
             lines.add("--remote=p" + scheme + ":" + port);
             ports.reserve(port, name);
         } else if (model == DeploymentModel.PAIR || model == DeploymentModel.GROUP) {
-            throw new FatalException("a pair needs --listen: the port on which each finds the other");
+            throw new FatalException("a pair needs --listen: the TCP port on which its servers connect to each other");
         }
         switch (model) {
             case ALONE -> {
@@ -209,7 +209,7 @@ final class SetupCommand {
         }
         isGuided = true;
         dialog.tell(DeploymentModel.descriptions());
-        return dialog.ask("How is it to run", null, DeploymentModel.ALONE.word(), DeploymentModel::read);
+        return dialog.ask("Deployment model", null, DeploymentModel.ALONE.word(), DeploymentModel::read);
     }
 
     /** The files for TLS that the command line names, by their options. */
@@ -229,7 +229,7 @@ final class SetupCommand {
         if (files.isEmpty()) {
             return "tcp";
         } else if (!files.keySet().containsAll(List.of("private-key", "certificate", "ca-cert"))) {
-            throw new FatalException("TLS takes all three of --private-key, --certificate and --ca-cert");
+            throw new FatalException("TLS requires all three of --private-key, --certificate and --ca-cert");
         }
         files.forEach((option, file) -> lines.add("--" + option + "=" + readable(file)));
         return "ssl";
@@ -238,18 +238,18 @@ final class SetupCommand {
     private Path readable(String file) {
         Path path = Path.of(file).toAbsolutePath().normalize();
         if (!account.mayRead(path)) {
-            throw new FatalException(path + " is not there, or the user understudy may not read it");
+            throw new FatalException(path + " does not exist, or the user understudy cannot read it");
         }
         return path;
     }
 
     private List<String> pair(String scheme, int port, NextSteps steps) {
-        ListenAddress partner = dialog.ask("The host of the other server", given.get("partner"), "", text -> readPartner(text, port),
-                place -> ThisHost.isKnown(place) ? "" : "no address is known for " + place.host());
+        ListenAddress partner = dialog.ask("Host of the other server", given.get("partner"), "", text -> readPartner(text, port),
+                place -> ThisHost.isKnown(place) ? "" : "cannot resolve the host name " + place.host());
         String trouble = ThisHost.unreachable(partner);
-        System.out.println(trouble.isEmpty() ? partner + " can be reached" : "not reached yet: " + trouble);
+        System.out.println(trouble.isEmpty() ? partner + " can be reached" : "the other server is not reachable yet: " + trouble);
         boolean isActive = given.containsKey("active") || isGuided && dialog.ask(
-                "Shall this one be written to at first, and the other follow it (yes or no)", null, trouble.isEmpty() ? "no" : "", SetupCommand::readYes);
+                "Start this server as the active one, with the other as its backup (yes or no)", null, trouble.isEmpty() ? "no" : "", SetupCommand::readYes);
         steps.pair(partner, isActive);
         List<String> lines = new ArrayList<>(List.of("--server-name=" + given.getOrDefault("server-name", ThisHost.name()),
                 "--sync-from=" + scheme + ":" + partner));
@@ -265,34 +265,34 @@ final class SetupCommand {
         }
         ListenAddress partner = ListenAddress.read(text, port);
         if (partner.port() == port && (partner.host().equals(ThisHost.name()) || ThisHost.addresses().contains(partner.host()))) {
-            throw new FatalException(partner + " is this server itself");
+            throw new FatalException(partner + " is this server itself; give the other server's host");
         }
         return partner;
     }
 
     private static boolean readYes(String text) {
         if (!List.of("yes", "no").contains(text)) {
-            throw new FatalException("yes or no?");
+            throw new FatalException("answer yes or no");
         }
         return text.equals("yes");
     }
 
     /** @param votesPrefix what precedes the directory of the votes in the instance file */
     private List<String> group(NextSteps steps, String votesPrefix) {
-        List<MemberAddress> members = dialog.ask("All members, this one too, such as a=HOST-A:7800,b=HOST-B:7800,w=HOST-W:7800", given.get("group"), "",
+        List<MemberAddress> members = dialog.ask("All members, including this one, such as a=HOST-A:7800,b=HOST-B:7800,w=HOST-W:7800", given.get("group"), "",
                 SetupCommand::readGroup);
         List<String> names = members.stream().map(MemberAddress::name).toList();
         String offered = members.stream().filter(member -> member.host().equals(ThisHost.name()) || ThisHost.addresses().contains(member.host()))
                 .map(MemberAddress::name).findFirst().orElse("");
-        String own = dialog.ask("Which of them is this one", given.getOrDefault("server-name", isGuided || offered.isEmpty() ? null : offered),
+        String own = dialog.ask("Name of this member", given.getOrDefault("server-name", isGuided || offered.isEmpty() ? null : offered),
                 offered, text -> {
             if (!names.contains(text)) {
-                throw new FatalException("--server-name='" + text + "' is none of " + String.join(", ", names));
+                throw new FatalException("--server-name='" + text + "' is not one of " + String.join(", ", names));
             }
             return text;
         });
         String usual = directories.instances().resolve("group.secret").toString();
-        Path secret = dialog.ask("The file with the secret that all members have", given.getOrDefault("group-secret", isGuided ? null : usual), usual,
+        Path secret = dialog.ask("File that contains the group's shared secret", given.getOrDefault("group-secret", isGuided ? null : usual), usual,
                 this::readSecret);
         String group = String.join(",", members.stream().map(MemberAddress::toString).toList());
         steps.group(group, secret);
@@ -311,7 +311,7 @@ final class SetupCommand {
         try {
             List<MemberAddress> members = MemberAddress.parse(text);
             if (members.size() < VOTERS_MIN) {
-                throw new FatalException("--group: a majority takes " + VOTERS_MIN + " members at least");
+                throw new FatalException("--group: automatic failover requires at least " + VOTERS_MIN + " members; add a server or a witness");
             }
             return members;
         } catch (GroupException e) {
@@ -323,8 +323,8 @@ final class SetupCommand {
         try {
             return readable(text);
         } catch (FatalException e) {
-            throw new FatalException(e.getMessage() + ". Make it once, and copy it to the others: openssl rand -hex 32 > " + text + "; chown understudy " + text
-                    + "; chmod 600 " + text);
+            throw new FatalException(e.getMessage() + ". All members need a copy of the same file. If none has it yet, run: openssl rand -hex 32 > " + text
+                    + "; chown understudy " + text + "; chmod 600 " + text);
         }
     }
 

@@ -70,13 +70,13 @@ final class ThisHost {
     static String unreachable(ListenAddress server) {
         InetSocketAddress address = new InetSocketAddress(server.host(), server.port());
         if (address.isUnresolved()) {
-            return "no address is known for " + server.host();
+            return "cannot resolve the host name " + server.host();
         }
         try (Socket socket = new Socket()) {
             socket.connect(address, REACH_LIMIT_MS);
             return "";
         } catch (SocketTimeoutException e) {
-            return server + " does not answer within " + REACH_LIMIT_MS / 1_000 + " seconds; is there a firewall?";
+            return server + " did not answer within " + REACH_LIMIT_MS / 1_000 + " seconds; check the address and any firewall";
         } catch (IOException e) {
             return server + ": " + SystemError.text(e);
         }

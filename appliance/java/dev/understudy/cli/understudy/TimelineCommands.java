@@ -102,7 +102,7 @@ final class TimelineCommands {
         List<String> arguments = new ArrayList<>(servers.flags());
         boolean isDryRun = arguments.remove("--dry-run");
         if (isDryRun && (isConfirmed || output != null)) {
-            throw new FatalException("--dry-run does not go with " + (isConfirmed ? "--yes" : "--output"));
+            throw new FatalException("--dry-run cannot be used with " + (isConfirmed ? "--yes" : "--output"));
         }
         arguments.addAll(passed);
         // The confirmed command must mean the same transactions as the one that was shown.
@@ -114,7 +114,7 @@ final class TimelineCommands {
             ProgressBar.enable();
             Source source = source();
             if (source.lag != null && request.option("to").equals("now")) {
-                throw new ArchiveException("nothing was written; to restore as far as the archive goes, add --archive=" + source.directory);
+                throw new ArchiveException("the archive lags, so nothing was written; to restore its latest state, add --archive=" + source.directory);
             }
             Timeline timeline = archive != null ? Timeline.of(source.directory) : Timeline.of(source.directory, source.lag);
             String answer = output == null ? timeline.answer(request) : timeline.restore(request, Path.of(output));
@@ -170,7 +170,7 @@ final class TimelineCommands {
 
     private int backUp(String directory) {
         if (directory.isEmpty()) {
-            throw new FatalException("backup: the directory is missing");
+            throw new FatalException("backup: the directory name is empty");
         }
         Source source = source();
         ArchiveBackup.Result result = ArchiveBackup.run(source.directory, Path.of(directory), prunes);
@@ -201,7 +201,7 @@ final class TimelineCommands {
         } finally {
             ProgressBar.end();
         }
-        return faults.stream().map(fault -> new Check("archive", Check.Outcome.DIFFERENT, "is not whole: " + fault)).toList();
+        return faults.stream().map(fault -> new Check("archive", Check.Outcome.DIFFERENT, "cannot be fully restored: " + fault)).toList();
     }
 
     private boolean confirms() {

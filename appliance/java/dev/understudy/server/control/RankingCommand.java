@@ -24,7 +24,7 @@ final class RankingCommand {
 
     private static String text(List<PromotionRanking> rankings) {
         if (rankings.isEmpty()) {
-            throw new CommandException("no other server has a copy of it");
+            throw new CommandException("cannot rank the servers: no matching database is replicated in a pair or group");
         }
         PromotionRanking first = rankings.getFirst();
         TreeSet<String> roles = new TreeSet<>();

@@ -21,9 +21,9 @@ public final class ReadinessCommands {
         commands.add(new Command("understudy/reset-votes", "", 0, 0, (options, arguments) -> {
             try {
                 resetVotes.run();
-                return CommandReply.text("the votes are reset, and this voter joins the others again");
+                return CommandReply.text("the votes are reset; this voter is rejoining the group");
             } catch (IOException e) {
-                throw new CommandException("the votes are not reset: " + e.getMessage());
+                throw new CommandException("cannot reset the votes: " + e.getMessage());
             }
         }));
     }

@@ -131,7 +131,7 @@ public final class Remotes implements AutoCloseable {
                     Writer.guarded(this::look);
                 });
             } catch (RejectedExecutionException closing) {
-                LOG.debug("not looking for remotes any more");
+                LOG.debug("skipping the update of remotes: the server is shutting down");
             }
         }
     }
@@ -280,7 +280,7 @@ public final class Remotes implements AutoCloseable {
                         case Remote.InheritedPlace inherited -> DeafRemote.Cause.NAME;
                     };
                     deaf.add(new DeafRemote(text, cause,
-                            listener.lastError() == null ? "it does not listen yet" : listener.lastError()));
+                            listener.lastError() == null ? "the server is not listening there yet" : listener.lastError()));
                 } else if (removed.contains(text)) {
                     deaf.add(new DeafRemote(text, DeafRemote.Cause.REMOVED, "its socket was removed"));
                 } else if (transport == Remote.Transport.TLS && tls.obstacle() != null) {
@@ -290,7 +290,7 @@ public final class Remotes implements AutoCloseable {
                 } else if (listener.failsToAccept()) {
                     deaf.add(new DeafRemote(text, DeafRemote.Cause.FULL, "accept failed: " + listener.acceptError()));
                 } else if (listener.isFull()) {
-                    deaf.add(new DeafRemote(text, DeafRemote.Cause.FULL, "as many connections are open as there may be"));
+                    deaf.add(new DeafRemote(text, DeafRemote.Cause.FULL, "the server has reached its limit on connections or on client memory"));
                 }
             }
         });
@@ -337,7 +337,7 @@ public final class Remotes implements AutoCloseable {
                 new RemoteRows(source, runDirectory).writeStatus(this::status);
             }
         } catch (RuntimeException e) {
-            LOG.error("cannot write the state of remotes", e);
+            LOG.error("cannot write the connection status of remotes to the database; will retry", e);
         }
     }
 

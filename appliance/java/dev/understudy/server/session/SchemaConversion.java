@@ -42,7 +42,8 @@ final class SchemaConversion {
         DatabaseSchema schema = newSchema(params, request, database);
         long neededBytes = database.dataBytes() * (database.model().lagEntries() < 0 ? 1 : CLUSTER_COPIES);
         if (!connection.account().budget().makeRoom(neededBytes)) {
-            throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the conversion needs " + neededBytes + " bytes of memory; give the server a larger heap");
+            throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED,
+                    "the conversion needs " + neededBytes + " bytes of memory; give the server a larger heap (-Xmx)");
         }
         session.pause();
         all.means().converter().convert(database, schema).whenComplete((nothing, failure) -> connection.execute(() -> {
@@ -53,7 +54,7 @@ final class SchemaConversion {
             } else if (cause(failure) instanceof OvsdbException error) {
                 session.refuse(request, error);
             } else {
-                LOG.error("{}: conversion failed", database.name(), failure);
+                LOG.error("{}: schema conversion failed with an internal error", database.name(), failure);
                 session.refuse(request, new OvsdbException(ErrorTag.INTERNAL_ERROR, failure.toString()));
             }
             all.means().converter().converted(database, unaware);

@@ -151,7 +151,7 @@ final class Session implements ConnectionHandler, Watcher {
     void dismiss(Collection<ServedDatabase> databases) {
         connection.execute(() -> {
             databases.forEach(monitors::cancel);
-            connection.closeWhenSent(CloseReason.local("server exits"));
+            connection.closeWhenSent(CloseReason.local("the server is shutting down"));
         });
     }
 
@@ -232,7 +232,7 @@ final class Session implements ConnectionHandler, Watcher {
     private void answer(JsonRpcMessage message) {
         try {
             if (message.workBytes() > 0 && !connection.account().budget().makeRoom(message.workBytes())) {
-                throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the server has too little memory for a request of this length");
+                throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the server has too little memory for this request; split it, or raise the heap limit");
             }
             request(message);
         } catch (OvsdbException e) {
@@ -264,7 +264,7 @@ final class Session implements ConnectionHandler, Watcher {
             case PeerMethod.HELLO -> meet(request);
             case RemoteProbe.METHOD -> {
                 if (isRestricted() || connection.serverProof().isStranger()) {
-                    refuse(request, "the remote is read-only, has a role, or does not know this certificate as a server's");
+                    refuse(request, "the remote is read-only, has an RBAC role, or does not accept this certificate as a server's");
                 } else {
                     reply(request, writer -> writer.value(all.means().profile().get().withoutSecrets().encode()));
                 }

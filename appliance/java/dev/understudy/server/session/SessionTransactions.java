@@ -33,9 +33,9 @@ final class SessionTransactions implements PendingTransaction.Client {
     private static final int END_PATIENCE_MS = 5_000;
 
     private static final int CLAIM_LIMIT_CHARACTERS = 1_024;
-    private static final CloseReason ELSEWHERE = CloseReason.local("its writes are for another server now");
+    private static final CloseReason ELSEWHERE = CloseReason.local("this server no longer accepts writes; the client must use another");
     private static final CloseReason MOVED = CloseReason.local("moved by drain or rebalance");
-    private static final CloseReason UNKNOWN = CloseReason.local("not active any more, and whether a write was made is unknown");
+    private static final CloseReason UNKNOWN = CloseReason.local("the outcome of a write is unknown: the active server or leader was lost");
 
     private final Session session;
     private final Connection connection;

@@ -106,7 +106,7 @@ public final class TlsConfiguration {
                     Writer.guarded(this::look);
                 });
             } catch (RejectedExecutionException closing) {
-                LOG.debug("not looking for TLS settings any more");
+                LOG.debug("skipping the update of TLS settings: the server is shutting down");
             }
         }
     }

@@ -310,7 +310,7 @@ class RecordAndReplayTest {
         assertRefused("--record: " + directory + "/none: No such file or directory", database, "--record=none");
         assertRefused("--replay: " + directory + "/none: No such file or directory", database, "--replay=none");
         assertRefused("--replay: " + database + ": Not a directory", database, "--replay=" + database);
-        assertRefused("--record and --replay exclude each other", database, "--record", "--replay");
+        assertRefused("--record and --replay are mutually exclusive", database, "--record", "--replay");
         assertRefused("--record: D: only standalone databases can be recorded and replayed", database, "--record",
                 "relay:D:tcp:127.0.0.1:1");
     }

@@ -145,13 +145,13 @@ class ServerCommandLineTest {
         assertNull(read().http());
         assertEquals(new HttpSettings(new InetSocketAddress("127.0.0.1", 9641), null, Set.of()), read("--http=9641").http());
         assertTrue(read("--http=[::1]:9641").http().isLocal());
-        assertError("--http=0.0.0.0:1: other hosts are answered over TLS only, which needs --private-key, --certificate and --ca-cert", "--http=0.0.0.0:1");
+        assertError("--http=0.0.0.0:1: a non-loopback address uses TLS, which needs --private-key, --certificate and --ca-cert", "--http=0.0.0.0:1");
         assertFalse(read("--http=[::]:1", "-pk", "-cc", "-Ca").http().isLocal());
         assertError("--http=here:1: \"here\" is no IP address", "--http=here:1");
         assertError("--http=::1: an IPv6 address must stand in brackets", "--http=::1");
         assertError("--http=65536: \"65536\" is no port", "--http=65536");
-        assertError("--http-token=t: there is no --http", "--http-token=t");
-        assertError("--http-token=/nonexistent: is no file that can be read", "--http=1", "--http-token=/nonexistent");
+        assertError("--http-token=t: requires --http", "--http-token=t");
+        assertError("--http-token=/nonexistent: not a readable file", "--http=1", "--http-token=/nonexistent");
     }
 
     @Test
@@ -220,38 +220,38 @@ class ServerCommandLineTest {
         assertWrong("--commit-policy=often: must be \"async\"", "--commit-policy=often");
         assertWrong("--commit-policy=sync:0: must be", "--commit-policy=sync:0");
         assertWrong("--commit-policy=async:1: must be", "--commit-policy=async:1");
-        assertWrong("--maximum-lag=5: there is no --commit-policy=async", "--maximum-lag=5");
+        assertWrong("--maximum-lag=5: requires --commit-policy=async", "--maximum-lag=5");
         assertWrong("--maximum-lag=none: must be a number of records", "--maximum-lag=none", "--commit-policy=async");
         assertWrong("--failover=luck: must be \"manual\", \"external\" or \"vote\"", "--failover=luck");
-        assertWrong("--failover=vote: there is no --group", "--failover=vote");
+        assertWrong("--failover=vote: requires --group", "--failover=vote");
         assertWrong("--active is mutually exclusive with --failover=external", "--active", "--failover=external");
-        assertWrong("--replica: there is no --sync-from", "--replica");
+        assertWrong("--replica: requires --sync-from", "--replica");
         assertWrong("--replica is mutually exclusive with --active", "--replica", "--active", "--sync-from=tcp:h:1");
-        assertWrong("--sync-from=group: there is no --group", "--sync-from=group");
-        assertWrong("--sync-from=unix:x: Self replicating is not allowed: this server itself listens there, by --remote=punix:x",
+        assertWrong("--sync-from=group: requires --group", "--sync-from=group");
+        assertWrong("--sync-from=unix:x: Self replicating is not allowed: that is this server's own --remote=punix:x",
                 "--sync-from=unix:x", "--remote=punix:x");
-        assertWrong("--sync-from=tcp:127.0.0.1:6641: Self replicating is not allowed: this server itself listens there",
+        assertWrong("--sync-from=tcp:127.0.0.1:6641: Self replicating is not allowed: that is this server's own --remote",
                 "--sync-from=tcp:127.0.0.1:6641", "--remote=ptcp:6641");
         assertWrong("--server-name=a b: ", "--server-name=a b");
-        assertWrong("--group=a=h:1: there is no --server-name", "--group=a=h:1");
-        assertWrong("--group=a=h:1: there is no --group-secret", "--group=a=h:1", "--server-name=a");
-        assertWrong("--group-secret=/no/where: is no file that can be read", "--group=a=h:1", "--server-name=a", "--group-secret=/no/where");
+        assertWrong("--group=a=h:1: requires --server-name", "--group=a=h:1");
+        assertWrong("--group=a=h:1: requires --group-secret", "--group=a=h:1", "--server-name=a");
+        assertWrong("--group-secret=/no/where: not a readable file", "--group=a=h:1", "--server-name=a", "--group-secret=/no/where");
         assertWrong("--group=a=h:1: this server, b, is not among the members", "--group=a=h:1", "--server-name=b", secret);
         assertWrong("--group=a=h:1,a=h:2: member a is listed twice", "--group=a=h:1,a=h:2", "--server-name=a", secret);
         assertWrong("--group=a: \"a\" is not NAME=HOST:PORT", "--group=a", "--server-name=a", secret);
-        assertWrong("--group-remote=tcp:h:1: there is no --group", "--group-remote=tcp:h:1");
+        assertWrong("--group-remote=tcp:h:1: requires --group", "--group-remote=tcp:h:1");
         assertWrong("--group-remote=ptcp:1: must be a remote to connect to", "--group-remote=ptcp:1", three, "--server-name=a", secret);
-        assertWrong("--ssl-server-certificates=a: has no effect: there is no --private-key", "--ssl-server-certificates=a");
-        assertWrong("--ssl-server-certificates=a: has no effect: with --ca-cert=none", "--ssl-server-certificates=a", "-pk", "-cc", "-Cnone");
+        assertWrong("--ssl-server-certificates=a: has no effect: TLS is off without --private-key", "--ssl-server-certificates=a");
+        assertWrong("--ssl-server-certificates=a: has no effect: --ca-cert=none", "--ssl-server-certificates=a", "-pk", "-cc", "-Cnone");
         assertWrong("--ssl-server-certificates=a,a: \"a\" is named twice", "--ssl-server-certificates=a,a", "-pk", "-cc", "-Ca");
-        assertWrong("--vote-directory=d: there is no --failover=vote", "--vote-directory=d");
-        assertWrong("--voters=a,b,c: there is no --failover=vote", "--voters=a,b,c", three, "--server-name=a", secret);
+        assertWrong("--vote-directory=d: requires --failover=vote", "--vote-directory=d");
+        assertWrong("--voters=a,b,c: requires --failover=vote", "--voters=a,b,c", three, "--server-name=a", secret);
         assertWrong("--voters=a,b: --failover=vote needs 3 voters or more", "--voters=a,b", three, "--server-name=a", secret, "--failover=vote");
         assertWrong("--voters=a,b,x: \"x\" is not a member", "--voters=a,b,x", three, "--server-name=a", secret, "--failover=vote");
         assertWrong("--voters=a,b,b: \"b\" is named twice", "--voters=a,b,b", three, "--server-name=a", secret, "--failover=vote");
         assertWrong("--group=a=h:1,b=h:3: --failover=vote needs 3 voters or more", "--group=a=h:1,b=h:3", "--server-name=a", secret, "--failover=vote");
-        assertWrong("--group=a=h:1,b=h:2,c=h:9: the voter a needs the port of b too", "--group=a=h:1,b=h:2,c=h:9", "--server-name=a", secret,
-                "--failover=vote");
+        assertWrong("--group=a=h:1,b=h:2,c=h:9: voter a also uses the port after its own; give b another port", "--group=a=h:1,b=h:2,c=h:9",
+                "--server-name=a", secret, "--failover=vote");
         assertWrong("--config-file is mutually exclusive with --sync-from", "--config-file=x", "--replica", "--sync-from=tcp:h:1");
     }
 

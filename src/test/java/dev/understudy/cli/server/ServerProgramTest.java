@@ -301,6 +301,6 @@ class ServerProgramTest {
                 daemon_unix|INFO|pid 123 died, killed (Killed), exiting
                 """, output(process));
         assertEquals(0, process.waitFor());
-        assertEnds(1, "ovsdb-server: --monitor needs the launcher: start the server by its script\n", "--no-dbs", "--monitor");
+        assertEnds(1, "ovsdb-server: --monitor needs the launcher: start the server with the ovsdb-server script, not with java\n", "--no-dbs", "--monitor");
     }
 }

@@ -26,7 +26,7 @@ class DialogTest {
     @Test
     void aWrongAnswerIsAskedForAgain() {
         assertEquals(7, port(dialog(true, "x\n70000\n 7 \n"), null));
-        assertEquals("Port [6641]: 'x' is no port: they go from 1 to 65535\nPort [6641]: '70000' is no port: they go from 1 to 65535\nPort [6641]: ",
+        assertEquals("Port [6641]: 'x' is not a port number from 1 to 65535\nPort [6641]: '70000' is not a port number from 1 to 65535\nPort [6641]: ",
                 said.toString(StandardCharsets.UTF_8));
         assertEquals(6641, port(dialog(true, "\n"), "zero"));
     }
@@ -41,7 +41,8 @@ class DialogTest {
 
     @Test
     void nobodyIsAskedWhereNobodyIs() {
-        assertEquals("'' is no port: they go from 1 to 65535", assertThrows(FatalException.class, () -> port(dialog(false, "7\n"), null)).getMessage());
-        assertEquals("no answer, so nothing was made", assertThrows(FatalException.class, () -> port(dialog(true, "x\n"), null)).getMessage());
+        assertEquals("'' is not a port number from 1 to 65535", assertThrows(FatalException.class, () -> port(dialog(false, "7\n"), null)).getMessage());
+        assertEquals("the input ended without an answer; nothing was created",
+                assertThrows(FatalException.class, () -> port(dialog(true, "x\n"), null)).getMessage());
     }
 }

@@ -80,7 +80,7 @@ class ReplayCommandTest {
             Path file = DatabaseFile.create(ServerKind.PEER, home, "list", SCHEMA);
             Path aside = discarded(file);
             try (ServerProcess server = ServerProcess.plan(kind, home).database(file).start()) {
-                assertEquals("2 transactions done again\n", run(aside.toString(), server.socket().toString()));
+                assertEquals("2 transactions replayed\n", run(aside.toString(), server.socket().toString()));
                 String items = items(server);
                 assertTrue(items.contains("lost") && items.contains("[\"b\",\"c\"]"), items);
                 FatalException twice = assertThrows(FatalException.class, () -> run(aside.toString(), server.socket().toString()));
@@ -111,7 +111,8 @@ class ReplayCommandTest {
         Path aside = discarded(file);
         transact(file, "{'op':'delete','table':'Item','where':[]}");
         try (ServerProcess server = ServerProcess.plan(ServerKind.PEER, directory).database(file).start()) {
-            assertEquals("2 transactions done again; 1 operations found their row no more\n", run(aside.toString(), server.socket().toString()));
+            assertEquals("2 transactions replayed; 1 operations had no effect because their rows no longer exist\n",
+                    run(aside.toString(), server.socket().toString()));
         }
     }
 

@@ -3,12 +3,20 @@ package dev.understudy.server.control;
 import dev.understudy.base.vlog.Coverage;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonFramer;
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonText;
+import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.net.wire.BadMessageException;
+import dev.understudy.net.wire.JsonRpcMessage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +58,7 @@ final class ControlConnection {
     private void answerAll() throws IOException {
         try {
             readMessages();
-        } catch (JsonException e) {
+        } catch (JsonException | BadMessageException e) {
             JSONRPC.warn("{}: received bad JSON-RPC message: {}", name, e.getMessage());
         }
     }
@@ -91,35 +99,48 @@ final class ControlConnection {
 
     /** Answers one message; false when it ends the connection. */
     private boolean answer(byte[] bytes, int from, int to) throws IOException {
-        return switch (ControlMessage.parse(bytes, from, to)) {
-            case ControlMessage.Unexpected unexpected -> {
-                LOG.warn("{}: received unexpected {} message", name, unexpected.kind());
-                yield false;
-            }
-            case ControlMessage.Request request -> {
-                answer(request);
-                yield true;
-            }
-        };
+        JsonRpcMessage message = JsonRpcMessage.parse(Arrays.copyOfRange(bytes, from, to));
+        if (message.kind() != JsonRpcMessage.Kind.REQUEST) {
+            LOG.warn("{}: received unexpected {} message", name, message.kind().word());
+            return false;
+        }
+        answer(message);
+        return true;
     }
 
-    private void answer(ControlMessage.Request request) throws IOException {
+    /** A null stands for a parameter that is not a string. */
+    private static List<String> arguments(JsonReader params) {
+        List<String> arguments = new ArrayList<>();
+        params.beginArray();
+        while (params.nextElement()) {
+            if (params.peek() == JsonToken.STRING) {
+                arguments.add(params.readString());
+            } else {
+                params.skipValue();
+                arguments.add(null);
+            }
+        }
+        return arguments;
+    }
+
+    private void answer(JsonRpcMessage request) throws IOException {
+        byte[] id = JsonText.canonical(request.id());
         RECEIVED.increment();
         if (LOG.isDebugEnabled()) {
-            LOG.debug("received request {}{}, id={}", request.method(), text(request.parameters()), text(request.id()));
+            LOG.debug("received request {}{}, id={}", request.method(), text(JsonText.canonical(request.params())), text(id));
         }
         JsonWriter out = new JsonWriter();
         Runnable afterwards = () -> { };
-        out.beginObject().name("id").raw(request.id());
+        out.beginObject().name("id").raw(id);
         try {
-            CommandReply reply = commands.run(options, request.method(), request.arguments());
+            CommandReply reply = commands.run(options, request.method(), arguments(request.params()));
             afterwards = reply.afterwards();
             writeResult(out.name("result"), reply);
             out.name("error").nullValue();
-            LOG.debug("replying with success, id={}: \"{}\"", text(request.id()), reply.text());
+            LOG.debug("replying with success, id={}: \"{}\"", text(id), reply.text());
         } catch (CommandException e) {
             out.name("error").value(withNewline(e.getMessage()));
-            LOG.debug("replying with error, id={}: \"{}\"", text(request.id()), e.getMessage());
+            LOG.debug("replying with error, id={}: \"{}\"", text(id), e.getMessage());
         }
         out.endObject();
         try {

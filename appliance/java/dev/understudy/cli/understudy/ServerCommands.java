@@ -86,6 +86,10 @@ final class ServerCommands {
                 flag("check"), flag("json"), flag("force"), flag("dry-run"), flag("replace"), flag("cancel").yielding());
     }
 
+    boolean hasTarget() {
+        return target != null;
+    }
+
     /** The options that were given for the server. */
     List<String> flags() {
         return flags;

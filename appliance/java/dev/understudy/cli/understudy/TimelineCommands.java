@@ -84,6 +84,9 @@ final class TimelineCommands {
     }
 
     private int refusable(IntSupplier command) {
+        if (given.containsKey("archive") && servers.hasTarget()) {
+            warn("warning: -t has no effect with --archive, which reads the archive without contacting a server");
+        }
         try {
             return command.getAsInt();
         } catch (ArchiveException e) {

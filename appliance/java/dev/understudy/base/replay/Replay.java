@@ -209,9 +209,9 @@ public final class Replay extends Tape {
             for (Event event = events.next(); event != null; event = events.next()) {
                 happen(event);
             }
-            LOG.info("{}: replayed to its end", directory);
+            LOG.info("{}: replay finished", directory);
         } catch (IOException e) {
-            LOG.error("{}; nothing more is replayed", e.getMessage());
+            LOG.error("{}; replay has stopped", e.getMessage());
         }
     }
 
@@ -236,7 +236,7 @@ public final class Replay extends Tape {
 
     private void begin(int number, Acceptor acceptor, String name, String commonName) {
         if (acceptor == null) {
-            LOG.error("{}: nobody is there to take this connection, as there was when it was recorded", name);
+            LOG.error("{}: cannot replay this connection because its listener is not open; use the same --remote options as for the recording", name);
         } else {
             streams.put(number, acceptor.accept(name, commonName));
         }

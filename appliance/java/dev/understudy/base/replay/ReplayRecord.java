@@ -41,7 +41,7 @@ record ReplayRecord(int sequence, int length, byte[] data) {
         if (sequence < 0 || length <= 0) {
             return new ReplayRecord(sequence, length, NO_DATA);
         } else if (length > LENGTH_LIMIT_BYTES) {
-            throw new IOException("an entry of " + length + " bytes, which is more than " + LENGTH_LIMIT_BYTES);
+            throw new IOException("an entry of " + length + " bytes exceeds the limit of " + LENGTH_LIMIT_BYTES);
         }
         byte[] data = in.readNBytes(length);
         return data.length < length ? null : new ReplayRecord(sequence, length, data);

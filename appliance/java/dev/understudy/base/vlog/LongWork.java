@@ -44,7 +44,7 @@ public final class LongWork implements AutoCloseable {
             if (remainingMs() < 0 || elapsedMs == 0) {
                 return what + ": " + percent() + "%";
             }
-            return String.format(Locale.ROOT, "%s: %d%%, %.0f%% a second, %d s left", what, percent(), 1000.0 * percent() / elapsedMs,
+            return String.format(Locale.ROOT, "%s: %d%%, %.0f%% per second, %d s left", what, percent(), 1000.0 * percent() / elapsedMs,
                     TimeUnit.MILLISECONDS.toSeconds(remainingMs() + 999));
         }
     }

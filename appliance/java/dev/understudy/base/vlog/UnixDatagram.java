@@ -46,10 +46,10 @@ final class UnixDatagram {
         try {
             descriptor = (int) socket.invokeExact(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
         } catch (Throwable e) {
-            throw new IOException("socket call failed", e);
+            throw new IOException("cannot create a socket for syslog", e);
         }
         if (descriptor < 0) {
-            throw new IOException("no socket for the system log");
+            throw new IOException("cannot create a socket for syslog");
         }
     }
 
@@ -64,7 +64,7 @@ final class UnixDatagram {
                 return;
             }
         } catch (Throwable e) {
-            throw new IllegalStateException("sendto call failed", e);
+            throw new IllegalStateException("cannot send a message to syslog", e);
         }
     }
 }

@@ -5,6 +5,6 @@ final class EffortExceeded extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     EffortExceeded() {
-        super("too much effort", null, false, false);
+        super("the transaction exceeded its work limit", null, false, false);
     }
 }

@@ -9,7 +9,7 @@ import dev.understudy.data.value.UuidAtom;
 public record RowChange(Row before, Row after) {
     public RowChange {
         if (before == null && after == null) {
-            throw new IllegalArgumentException("a change has a row before or after it");
+            throw new IllegalArgumentException("a row change needs an old or a new row");
         }
     }
 

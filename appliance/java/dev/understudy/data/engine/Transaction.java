@@ -178,7 +178,7 @@ public final class Transaction {
         }
         int slot = table.slotOf(now.uuid());
         if (slot < 0 || table.row(slot) != now) {
-            throw new IllegalStateException("row " + now.uuid() + " of table " + table.schema().name() + " is not as it was left");
+            throw new IllegalStateException("row " + now.uuid() + " of table " + table.schema().name() + " has changed unexpectedly");
         }
         RowEdit edit = edit(table, slot);
         table.put(slot, then);

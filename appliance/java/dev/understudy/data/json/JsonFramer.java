@@ -110,7 +110,7 @@ public final class JsonFramer {
         }
         depth--;
         if ((objectLevels[depth >>> 6] >>> (depth & 63) & 1) == (object ? 0 : 1)) {
-            throw new JsonException("syntax error: bracket closed by another kind");
+            throw new JsonException("syntax error: mismatched closing bracket");
         }
     }
 }

@@ -168,7 +168,7 @@ public final class JsonStream {
         if (limit == buffer.length) {
             int kept = limit - position;
             if (kept == LONGEST_VALUE_BYTES) {
-                throw new JsonException("a value is too long");
+                throw new JsonException("a JSON value is longer than " + LONGEST_VALUE_BYTES + " bytes");
             }
             // More than half is free: it is moved; else it gets more room.
             byte[] roomy = kept < buffer.length / 2 ? buffer : new byte[(int) Math.min(Math.max(2L * kept, FIRST_BUFFER_BYTES), LONGEST_VALUE_BYTES)];

@@ -335,7 +335,7 @@ public final class Monitor {
      */
     public ConditionSwitch prepare(ConditionChange change) {
         if (phase != Phase.FOLLOWING) {
-            throw new IllegalStateException("one change at a time, after the beginning");
+            throw new IllegalStateException("cannot change a monitor during its initial download or another change");
         }
         ConditionSwitch result = new ConditionSwitch(monitors, this, change, change.filters(view.key()));
         fallBehind();

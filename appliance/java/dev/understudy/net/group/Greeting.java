@@ -64,11 +64,11 @@ record Greeting(Purpose purpose, String name, Incarnation incarnation, String me
     static Greeting decode(byte[] bytes) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         if (in.readInt() != MAGIC) {
-            throw new IOException("speaks another version");
+            throw new IOException("uses an incompatible version of the group protocol");
         }
         int purpose = in.readUnsignedByte();
         if (purpose >= Purpose.values().length) {
-            throw new IOException("wants something unknown: " + purpose);
+            throw new IOException("sent an unknown request type " + purpose);
         }
         return new Greeting(Purpose.values()[purpose], in.readUTF(), new Incarnation(in.readLong(), in.readLong()), in.readUTF(),
                 in.readUTF());

@@ -31,8 +31,8 @@ final class GreetingResponder {
     GreetingAnswer answer(Greeting greeting, InetSocketAddress from, Supplier<String> profile) {
         String refusal = refusal(greeting);
         if (!refusal.isEmpty()) {
-            complaints.about("refused " + greeting.name(), "the server " + greeting.name() + " at " + from.getAddress().getHostAddress()
-                    + " is refused: " + refusal);
+            complaints.about("refused " + greeting.name(), "refused group member " + greeting.name() + " at " + from.getAddress().getHostAddress()
+                    + ": " + refusal);
             return new GreetingAnswer(settings.name(), self, false, refusal, "");
         }
         complaints.settle("refused " + greeting.name());
@@ -44,10 +44,10 @@ final class GreetingResponder {
     private String refusal(Greeting greeting) {
         String name = greeting.name();
         if (settings.members().stream().noneMatch(member -> member.name().equals(name))) {
-            return name + " is not in the --group of " + settings.name();
+            return name + " is not in the --group of " + settings.name() + "; give all members the same --group";
         }
         if (!greeting.incarnation().isOf(name)) {
-            return "its run does not belong to the name " + name;
+            return "its incarnation ID does not match the member name " + name;
         }
         if (greeting.purpose() != Greeting.Purpose.CHANNEL) {
             return "";
@@ -55,7 +55,7 @@ final class GreetingResponder {
         boolean isOwnName = name.equals(settings.name());
         Incarnation present = isOwnName ? self : links.linked(name);
         boolean isTaken = !present.equals(Incarnation.NONE) && !present.equals(greeting.incarnation());
-        return isTaken ? "another process is member " + name + " already" : "";
+        return isTaken ? "another process is already running as member " + name + "; give each member its own --server-name" : "";
     }
 
     private void compareLists(Greeting greeting) {
@@ -69,12 +69,12 @@ final class GreetingResponder {
         lacking.removeAll(others);
         others.removeAll(own);
         if (lacking.isEmpty() && others.isEmpty()) {
-            LOG.debug("member {} has the same list in another order", greeting.name());
+            LOG.debug("member {} has the same --group in a different order", greeting.name());
             return;
         }
-        complaints.about("list of " + greeting.name(), "member " + greeting.name() + " has another --group:"
+        complaints.about("list of " + greeting.name(), "member " + greeting.name() + " has a different --group:"
                 + (lacking.isEmpty() ? "" : " it lacks " + String.join(",", lacking))
                 + (lacking.isEmpty() || others.isEmpty() ? "" : " and")
-                + (others.isEmpty() ? "" : " it has " + String.join(",", others)));
+                + (others.isEmpty() ? "" : " it has " + String.join(",", others)) + "; give all members the same --group");
     }
 }

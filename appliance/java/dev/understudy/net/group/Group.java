@@ -157,7 +157,7 @@ public final class Group implements GroupView, AutoCloseable {
             try {
                 listen();
             } catch (IOException e) {
-                complaints.about("address", obstacle + "; trying until it works");
+                complaints.about("address", obstacle + "; retrying automatically");
                 Thread.sleep(RESOLVE_EVERY_MS);
             }
         }
@@ -206,7 +206,7 @@ public final class Group implements GroupView, AutoCloseable {
             if (!isClosed.get()) {
                 obstacle = "this server cannot join its group: " + problem.getMessage();
                 LOG.error("{}", obstacle);
-                LOG.debug("it failed here", problem);
+                LOG.debug("stack trace of the failure to join the group", problem);
             }
         }
     }
@@ -259,7 +259,7 @@ public final class Group implements GroupView, AutoCloseable {
         try {
             roster.told(from, PublicationCodec.decode(bytes, 0, bytes.length));
         } catch (IOException malformed) {
-            LOG.warn("a member's message cannot be read: {}", malformed.getMessage());
+            LOG.warn("ignoring a malformed message from a group member: {}", malformed.getMessage());
         }
     }
 
@@ -267,7 +267,7 @@ public final class Group implements GroupView, AutoCloseable {
         try {
             worker.execute(task);
         } catch (RejectedExecutionException closed) {
-            LOG.debug("the group is closed");
+            LOG.debug("skipping a task because this server has left its group");
         }
     }
 
@@ -276,7 +276,7 @@ public final class Group implements GroupView, AutoCloseable {
             publishNow(evenIfKnown);
             askUnwatched();
         } catch (RuntimeException mistake) {
-            LOG.error("the group's turn failed", mistake);
+            LOG.error("internal error while exchanging status with the group; retrying automatically", mistake);
         }
     }
 
@@ -308,7 +308,7 @@ public final class Group implements GroupView, AutoCloseable {
                     publishNow(false);
                 }, PUBLISH_PAUSE_MS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException closed) {
-                LOG.debug("the group is closed");
+                LOG.debug("skipping a task because this server has left its group");
             }
         }
     }
@@ -482,7 +482,7 @@ public final class Group implements GroupView, AutoCloseable {
         try {
             joined.tell(PublicationCodec.goodbye());
         } catch (Exception alone) {
-            LOG.debug("nobody to take leave of: {}", alone.toString());
+            LOG.debug("cannot notify the group that this server is leaving: {}", alone.toString());
         }
         // JGroups may drop that message, which earlier releases need: its view can lack a member, and closing discards what is not sent yet.
         members().stream().filter(member -> !member.isSelf() && member.presence() == Presence.PRESENT)

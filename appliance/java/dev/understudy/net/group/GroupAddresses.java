@@ -32,7 +32,7 @@ final class GroupAddresses {
             try {
                 others.add(new InetSocketAddress(HostNames.resolveOrLastKnown(member.host()), member.port()));
             } catch (UnknownHostException e) {
-                warnings.about(member.toString(), "the host of member " + member + " is unknown; trying again");
+                warnings.about(member.toString(), "the host name of member " + member + " is unknown; retrying (if this persists, check DNS and --group)");
             }
         }
         areOthersLocal = others.stream().filter(other -> other.getAddress().isLoopbackAddress()).count() == settings.others().size();

@@ -87,7 +87,7 @@ final class GroupPort extends ServerSocket {
                 });
             } catch (IOException problem) {
                 if (!isClosed()) {
-                    complaints.about("door", "cannot accept connections of members: " + problem.getMessage());
+                    complaints.about("door", "cannot accept connections from group members: " + problem.getMessage());
                     pause();
                 }
             }
@@ -151,7 +151,7 @@ final class GroupPort extends ServerSocket {
         } catch (Handshake.StrangerException stranger) {
             complaints.aboutStranger("connection from " + Links.text(from) + " refused: it " + stranger.getMessage());
         } catch (IOException | RuntimeException problem) {
-            LOG.debug("connection from {} came to nothing: {}", from, problem.toString());
+            LOG.debug("group handshake with {} failed: {}", from, problem.toString());
         } finally {
             deadline.cancel(false);
             if (!kept) {

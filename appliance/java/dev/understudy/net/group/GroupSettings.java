@@ -25,10 +25,10 @@ public record GroupSettings(String name, List<MemberAddress> members, Path secre
     public static GroupSettings of(String name, String list, Path secret) throws GroupException {
         List<MemberAddress> members = MemberAddress.parse(list);
         if (members.stream().noneMatch(member -> member.name().equals(name))) {
-            throw new GroupException("this server, " + name + ", is not among the members " + list);
+            throw new GroupException("this server, " + name + ", is not among the members " + list + "; check --server-name");
         }
         if (secret == null) {
-            throw new GroupException("a group needs a secret file");
+            throw new GroupException("a group needs a secret file; specify --group-secret=FILE");
         }
         return new GroupSettings(name, members, secret);
     }

@@ -79,7 +79,7 @@ final class Handshake {
     }
 
     private TlsEngines engines() throws IOException {
-        return Optional.ofNullable(tls.get()).orElseThrow(() -> new IOException("the TLS files cannot be used"));
+        return Optional.ofNullable(tls.get()).orElseThrow(() -> new IOException("cannot be authenticated: this server's TLS files are unusable"));
     }
 
     private static byte[] binding(SSLSocket socket) throws IOException {
@@ -100,13 +100,14 @@ final class Handshake {
     private byte[] read(DataInputStream in, int limit, String label, byte[] binding) throws IOException {
         int length = in.readUnsignedShort();
         if (length > limit) {
-            throw new StrangerException("speaks no language of ours");
+            throw new StrangerException("does not use Understudy's group protocol; check the addresses and ports");
         }
         byte[] text = in.readNBytes(length);
         byte[] proof = new byte[Secret.PROOF_BYTES];
         in.readFully(proof);
         if (!secret.accepts(proof, label, binding, text)) {
-            throw new StrangerException(length == 0 ? "does not accept this server's secret" : "does not know the secret");
+            throw new StrangerException((length == 0 ? "does not accept this server's secret" : "does not know the secret")
+                    + "; give all members the same --group-secret");
         }
         return text;
     }

@@ -31,7 +31,7 @@ record Incarnation(long high, long low) {
         try {
             return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8))).getLong();
         } catch (NoSuchAlgorithmException impossible) {
-            throw new AssertionError("every JVM has SHA-256", impossible);
+            throw new AssertionError("this JVM does not support SHA-256", impossible);
         }
     }
 }

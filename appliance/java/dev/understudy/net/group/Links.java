@@ -75,7 +75,7 @@ final class Links {
             } else if (problem instanceof SSLHandshakeException
                     && !(problem.getCause() instanceof EOFException || problem.getCause() instanceof SocketException)) {
                 complaints.about(to.toString(), "the server at " + text(to) + " fails the TLS handshake (" + problem.getMessage()
-                        + "); all members, witnesses too, need certificates of one CA, or none");
+                        + "); either all members and witnesses need certificates from the same CA, or none may have a certificate");
             } else if (!wasClosed) {
                 complaints.about(to.toString(), "the server at " + text(to) + (problem instanceof SocketException ? " ended the connection: " : " ")
                         + problem.getMessage());

@@ -68,7 +68,7 @@ final class LivenessProbe {
             plain.bind(new InetSocketAddress(local.get(), 0));
             GreetingAnswer answer = links.dial(plain, member.lastKnown(), said, limitMs, limitMs).answer();
             if (answer.isRefusal() || !answer.name().equals(member.name())) {
-                throw new IOException(answer.isRefusal() ? answer.refusal() : "member " + answer.name() + " answers at that address");
+                throw new IOException(answer.isRefusal() ? answer.refusal() : "member " + answer.name() + " answers at that address; check --group");
             }
             return answer;
         }

@@ -43,7 +43,7 @@ public record MemberAddress(String name, String host, int port) {
             }
         }
         if (members.size() > MEMBERS_LIMIT) {
-            throw new GroupException(members.size() + " members, at most " + MEMBERS_LIMIT + " are possible");
+            throw new GroupException("the group has " + members.size() + " members, but the limit is " + MEMBERS_LIMIT);
         }
         return new ArrayList<>(members.values());
     }
@@ -59,10 +59,10 @@ public record MemberAddress(String name, String host, int port) {
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
         } else if (host.indexOf(':') >= 0) {
-            throw new GroupException("\"" + part + "\": an IPv6 address stands in brackets");
+            throw new GroupException("\"" + part + "\": an IPv6 address must be in brackets, as in NAME=[ADDRESS]:PORT");
         }
         if (name.equals(RESERVED)) {
-            throw new GroupException("\"" + name + "\" cannot be a member's name: --sync-from gives that word a meaning");
+            throw new GroupException("\"" + name + "\" cannot be a member's name: it is a reserved word in --sync-from");
         }
         checkName(name);
         return new MemberAddress(name, host, port(part, part.substring(colon + 1)));
@@ -83,7 +83,7 @@ public record MemberAddress(String name, String host, int port) {
     /** Names go into logs, tables and file names. */
     private static void checkName(String name) throws GroupException {
         if (name.length() > NAME_LIMIT_BYTES || !name.chars().allMatch(MemberAddress::isNameCharacter)) {
-            throw new GroupException("\"" + name + "\" cannot be a member's name: at most " + NAME_LIMIT_BYTES
+            throw new GroupException("\"" + name + "\" cannot be a member's name: use at most " + NAME_LIMIT_BYTES
                     + " letters, digits, dots, hyphens and underscores");
         }
     }

@@ -101,7 +101,7 @@ final class MemberSockets implements SocketFactory {
     }
 
     private static SocketException refused(String service) {
-        return new SocketException(service + " may not have a socket of this kind");
+        return new SocketException(service + " requested an unsupported socket type");
     }
 
     @Override

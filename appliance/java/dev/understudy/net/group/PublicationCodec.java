@@ -97,7 +97,7 @@ final class PublicationCodec {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, offset, length));
         int version = in.readUnsignedByte();
         if (version != VERSION) {
-            throw new IOException("version " + version + " of the group's messages, this server knows " + VERSION);
+            throw new IOException("the message has version " + version + ", but this server supports only version " + VERSION);
         }
         Kind kind = constant(Kind.values(), in);
         return new Told(kind, switch (kind) {
@@ -135,7 +135,7 @@ final class PublicationCodec {
     private static int count(DataInputStream in, int limit) throws IOException {
         int count = in.readUnsignedByte();
         if (count > limit) {
-            throw new IOException(count + " entries, at most " + limit + " are possible");
+            throw new IOException("the message has " + count + " entries, but the limit is " + limit);
         }
         return count;
     }
@@ -143,7 +143,7 @@ final class PublicationCodec {
     private static <T> T constant(T[] constants, DataInputStream in) throws IOException {
         int ordinal = in.readUnsignedByte();
         if (ordinal >= constants.length) {
-            throw new IOException("unknown kind " + ordinal);
+            throw new IOException("the message contains the unknown type code " + ordinal);
         }
         return constants[ordinal];
     }
@@ -151,11 +151,11 @@ final class PublicationCodec {
     private static String text(DataInputStream in) throws IOException {
         int length = in.readUnsignedShort();
         if (length > DatabaseReport.TEXT_LIMIT_BYTES) {
-            throw new IOException("a text of " + length + " bytes");
+            throw new IOException("a string of " + length + " bytes in the message is too long");
         }
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {
-            throw new IOException("ends within a text");
+            throw new IOException("the message is truncated");
         }
         return new String(bytes, StandardCharsets.UTF_8);
     }

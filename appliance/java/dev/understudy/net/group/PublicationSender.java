@@ -25,7 +25,7 @@ final class PublicationSender {
                     try {
                         channel.tell(next);
                     } catch (Exception notNow) {
-                        LOG.debug("not published: {}", notNow.toString());
+                        LOG.debug("cannot send this server's status to the group: {}", notNow.toString());
                     }
                 }
                 isSending.set(false);

@@ -89,7 +89,7 @@ final class Roster {
             Entry entry = entryOf(run);
             if (entry == null) {
                 if (foreigners.size() < MemberAddress.MEMBERS_LIMIT && foreigners.add(run)) {
-                    LOG.warn("a server that is not in this server's --group is a member of the group: the lists of members differ");
+                    LOG.warn("a server that is not in this server's --group has joined the group; give all members the same --group");
                 }
             } else if (entry.isNews(run)) {
                 begin(entry, run);
@@ -116,7 +116,7 @@ final class Roster {
         Member old = entry.member;
         entry.member = new Member(old.address(), old.isSelf(), old.presence(), old.sinceMs(), old.publication().withoutDatabases(), old.publishedMs());
         change(entry, Presence.PRESENT);
-        LOG.info("member {} is there ({})", entry.member.name(), entry.member.address().place());
+        LOG.info("member {} has joined the group ({})", entry.member.name(), entry.member.address().place());
     }
 
     /** A run of a member sent a message. */
@@ -167,7 +167,7 @@ final class Roster {
     void heard(Incarnation run) {
         Entry entry = entryOf(run);
         if (entry != null && run.equals(entry.run) && entry.member.presence() == Presence.SUSPECTED) {
-            LOG.info("member {} is heard again", entry.member.name());
+            LOG.info("member {} is responding again", entry.member.name());
             change(entry, Presence.PRESENT);
         }
     }
@@ -278,7 +278,7 @@ final class Roster {
         try {
             message.accept(listener);
         } catch (RuntimeException mistake) {
-            LOG.error("a listener of the group failed", mistake);
+            LOG.error("internal error while handling a change in the group", mistake);
         }
     }
 }

@@ -35,7 +35,7 @@ record Secret(Supplier<List<byte[]>> secrets) {
             mac.update(binding);
             return mac.doFinal(text);
         } catch (GeneralSecurityException impossible) {
-            throw new AssertionError("every JVM has " + ALGORITHM, impossible);
+            throw new AssertionError("this JVM does not support " + ALGORITHM, impossible);
         }
     }
 }

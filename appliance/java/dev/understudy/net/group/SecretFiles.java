@@ -108,10 +108,10 @@ public final class SecretFiles implements AutoCloseable {
             byte[] text = Files.readAllBytes(path);
             if (trim(text).length < LENGTH_MIN_BYTES) {
                 throw new GroupException("secret file " + path + " holds " + trim(text).length + " bytes, at least " + LENGTH_MIN_BYTES
-                        + " are needed (openssl rand -hex 32 makes a good one)");
+                        + " are needed (generate a secret with: openssl rand -hex 32)");
             }
             if (!Collections.disjoint(Files.getPosixFilePermissions(path), Set.of(PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE))) {
-                LOG.warn("secret file {} is open to every user of this host", path);
+                LOG.warn("secret file {} is accessible to all users of this host; run: chmod o-rw {}", path, path);
             }
             contents.put(path, text);
             stamps.put(path, stamp);

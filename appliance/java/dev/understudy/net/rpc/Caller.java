@@ -133,7 +133,8 @@ public final class Caller implements Network.Peer {
             }
         } catch (SSLHandshakeException e) {
             if (REFUSING.add(address)) {
-                LOG.warn("{} and this server do not accept each other as members: {}", address.text(), TlsErrors.text(e));
+                LOG.warn("{} and this server do not accept each other as members: {}; check that their secrets or certificates match",
+                        address.text(), TlsErrors.text(e));
             }
             throw giveUp(link, e);
         } catch (IOException e) {

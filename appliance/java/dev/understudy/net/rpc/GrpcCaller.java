@@ -87,7 +87,7 @@ final class GrpcCaller {
             channel.shutdownNow();
             loop.shutdownGracefully();
         } catch (IOException e) {
-            LOG.debug("while closing a connection to a member: {}", e.getMessage());
+            LOG.debug("cannot close a connection to a member: {}", e.getMessage());
         }
     }
 }

@@ -113,7 +113,7 @@ final class Link implements Closeable {
         byte[] rest = new byte[GREETING_BYTES - 1];
         in.readFully(rest);
         if ((rest[1] == 0) != (credentials == null)) {
-            throw new SSLHandshakeException(credentials == null ? "it demands a secret or a certificate" : "it has neither a secret nor a certificate");
+            throw new SSLHandshakeException(credentials == null ? "the peer requires a secret or a certificate" : "the peer has no secret or certificate");
         }
         InputStream source = in;
         if (credentials != null) {
@@ -199,7 +199,7 @@ final class Link implements Closeable {
         try (TlsChannel _ = tls) {
             channel.close();
         } catch (IOException e) {
-            LOG.debug("while closing a connection to a member: {}", e.getMessage());
+            LOG.debug("cannot close a connection to a member: {}", e.getMessage());
         }
     }
 }

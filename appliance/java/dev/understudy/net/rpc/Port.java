@@ -75,7 +75,7 @@ public final class Port implements Network.Listener {
         Address next = new Address(address);
         Address last = new Address(present);
         if (next.isUnix() && (Files.exists(next.file(runDirectory)) || !Files.isWritable(next.file(runDirectory).toAbsolutePath().getParent()))) {
-            throw new IOException("the file exists already, or its directory is missing or not writable");
+            throw new IOException("the socket file already exists, or its directory is missing or not writable");
         }
         boolean keepsPort = !next.isUnix() && !last.isUnix() && next.port() == last.port();
         probe(keepsPort ? new Address(address.substring(0, address.lastIndexOf(':')) + ":0") : next);
@@ -108,7 +108,7 @@ public final class Port implements Network.Listener {
     private static void persist(String address, Attempt attempt) throws InterruptedException {
         IOException failure = failure(attempt);
         if (failure != null && !Thread.currentThread().isInterrupted()) {
-            LOG.warn("{}: listen failed ({}); trying until it works", address, failure.getMessage());
+            LOG.warn("{}: listen failed ({}); retrying automatically", address, failure.getMessage());
         }
         while (failure != null) {
             Thread.sleep(RETRY_MS);
@@ -131,7 +131,7 @@ public final class Port implements Network.Listener {
                     }
                 }
             } catch (InterruptedException | IOException closing) {
-                LOG.debug("{}: not listening any more", address.text());
+                LOG.debug("{}: stopped listening", address.text());
             }
         });
     }

@@ -28,7 +28,7 @@ public final class QuietGrpc {
     /** To be called before anything of Ratis is used. */
     public static void settle() {
         if (LOGGERS.isEmpty()) {
-            throw new AssertionError("there is one");
+            throw new AssertionError("gRPC's loggers are not configured");
         }
     }
 }

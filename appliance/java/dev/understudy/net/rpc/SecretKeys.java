@@ -72,7 +72,7 @@ public final class SecretKeys {
             KeyPair pair = pair(seed(alias.toCharArray()));
             return new Identity(pair.getPrivate(), SelfSigned.certificate(pair));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK cannot make a key of a secret: " + e.getMessage(), e);
+            throw new IllegalStateException("this JDK cannot derive a key from the shared secret: " + e.getMessage(), e);
         }
     }
 
@@ -106,7 +106,7 @@ public final class SecretKeys {
         @Override
         public void nextBytes(byte[] bytes) {
             if (bytes.length != seed.length) {
-                throw new IllegalStateException("the generator asks for " + bytes.length + " bytes");
+                throw new IllegalStateException("the key generator requested a seed of " + bytes.length + " bytes instead of " + seed.length);
             }
             System.arraycopy(seed, 0, bytes, 0, bytes.length);
         }
@@ -159,7 +159,7 @@ public final class SecretKeys {
     private void check(X509Certificate[] chain) throws CertificateException {
         if (chain == null || chain.length != 1 || secrets.get().stream().map(HexFormat.of()::formatHex).noneMatch(
                 alias -> MessageDigest.isEqual(chain[0].getPublicKey().getEncoded(), identity(alias).certificate.getPublicKey().getEncoded()))) {
-            throw new CertificateException("it has no secret, or another one");
+            throw new CertificateException("the peer has a different secret, or none");
         }
     }
 }

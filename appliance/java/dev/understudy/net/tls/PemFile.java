@@ -51,7 +51,7 @@ final class PemFile {
             }
         }
         if (certificates.isEmpty()) {
-            throw new InvalidKeySpecException("no certificate in it");
+            throw new InvalidKeySpecException("the file contains no PEM certificate");
         }
         return certificates;
     }
@@ -80,11 +80,11 @@ final class PemFile {
                     byte[] algorithm = der(0x30, EC_IDENTIFIER, curveOf(block.content()));
                     return fromPkcs8(pkcs8(algorithm, block.content()));
                 }
-                case "ENCRYPTED PRIVATE KEY" -> throw new InvalidKeySpecException("the private key is encrypted");
+                case "ENCRYPTED PRIVATE KEY" -> throw new InvalidKeySpecException("the private key is encrypted; decrypt it with openssl pkey");
                 default -> { }
             }
         }
-        throw new InvalidKeySpecException("no private key in it");
+        throw new InvalidKeySpecException("the file contains no PEM private key");
     }
 
     /** A certificate as PEM text. */
@@ -103,16 +103,16 @@ final class PemFile {
         Matcher matcher = BLOCK.matcher(text);
         while (matcher.find()) {
             if (matcher.group(2).startsWith("Proc-Type:")) {
-                throw new InvalidKeySpecException("the private key is encrypted");
+                throw new InvalidKeySpecException("the private key is encrypted; decrypt it with openssl pkey");
             }
             try {
                 blocks.add(new Block(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2))));
             } catch (IllegalArgumentException bad) {
-                throw new InvalidKeySpecException("bad base64 in it");
+                throw new InvalidKeySpecException("the file contains invalid base64");
             }
         }
         if (text.lastIndexOf("-----BEGIN X509 CRL") > text.lastIndexOf("-----END X509 CRL-----")) {
-            throw new InvalidKeySpecException("its last list is cut off");
+            throw new InvalidKeySpecException("the last revocation list in the file is truncated");
         }
         return blocks;
     }
@@ -125,7 +125,7 @@ final class PemFile {
                 continue;
             }
         }
-        throw new InvalidKeySpecException("the private key is of no kind that is supported");
+        throw new InvalidKeySpecException("the private key is malformed or has an unsupported type");
     }
 
     /** PrivateKeyInfo (RFC 5208) around a key in the older form of its algorithm. */

@@ -64,7 +64,7 @@ final class RevocationWatch {
         try {
             connection.close();
         } catch (IOException e) {
-            LOG.debug("while closing a connection: {}", e.getMessage());
+            LOG.debug("cannot close a connection with a revoked certificate: {}", e.getMessage());
         }
     }
 }

@@ -31,9 +31,9 @@ public final class ServerCertificates {
         SortedSet<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         for (String name : text.split(",", -1)) {
             if (name.isEmpty() || !name.strip().equals(name)) {
-                throw new IllegalArgumentException("\"" + name + "\" is no name");
+                throw new IllegalArgumentException("\"" + name + "\" is not a valid certificate name");
             } else if (name.indexOf('/') >= 0) {
-                throw new IllegalArgumentException("\"" + name + "\" is a file, and not a name that certificates carry");
+                throw new IllegalArgumentException("\"" + name + "\" looks like a file name; specify the name in the certificate instead");
             } else if (!names.add(name)) {
                 throw new IllegalArgumentException("\"" + name + "\" is named twice");
             }

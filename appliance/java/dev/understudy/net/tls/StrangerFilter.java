@@ -36,7 +36,7 @@ final class StrangerFilter implements ChainTrust.Check {
             told.clear();
         }
         if (told.add(connects + why)) {
-            LOG.warn("{} {}", connects ? "refused a server that connected to the cluster with" : "connects to no server of the cluster with", why);
+            LOG.warn("{} {}", connects ? "refused a server that connected to the cluster with" : "refused to connect to a cluster member with", why);
         }
         throw Refusal.REJECTED.of(chain[0], "is refused as " + why);
     }

@@ -138,12 +138,12 @@ public final class Tls {
                 LOG.info("using the JDK's TLS, which takes more CPU time: {}", loaded.nativeObstacle());
             }
             if (loaded.isStranger()) {
-                LOG.warn("certificate {} carries no name of --ssl-server-certificates={}: other servers that are told the same refuse this one",
+                LOG.warn("certificate {} matches no name in --ssl-server-certificates={}, so servers with this list refuse it; add its name on all servers",
                         wanted.certificate(), wanted.serverCertificates());
             }
         } catch (TlsContext.UnusableException problem) {
             if (!problem.getMessage().equals(trouble)) {
-                LOG.error("{}{}", problem.getMessage(), context == null ? "" : "; what was read before stays in use");
+                LOG.error("{}{}", problem.getMessage(), context == null ? "" : "; still using the previously loaded TLS files");
             }
             trouble = problem.getMessage();
         }

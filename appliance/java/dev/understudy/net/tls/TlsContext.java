@@ -104,7 +104,7 @@ public final class TlsContext {
     private static Authorities readAuthorities(TlsSettings settings, Path file, List<X509Certificate> own) throws UnusableException {
         List<X509Certificate> trusted = file == null ? List.of() : read("CA certificate", file, PemFile::certificates);
         if (file != null && trusted.stream().noneMatch(Authorities::isSelfIssued)) {
-            throw new UnusableException("CA certificate " + file + " verifies no peer, because it lacks the root CA; add the certificate of "
+            throw new UnusableException("CA certificate " + file + " cannot verify peers, because it lacks the root CA; add the certificate of "
                     + trusted.getLast().getIssuerX500Principal().getName());
         } else if (settings.crl() != null && settings.trust() instanceof TrustAnyone) {
             throw new UnusableException("--crl needs a CA certificate, because --ca-cert=none accepts every peer");
@@ -178,7 +178,7 @@ public final class TlsContext {
             return trustingAnyone(new TlsIdentity(pair.getPrivate(), new X509Certificate[] {SelfSigned.certificate(pair)}), TlsProtocols.parse(null),
                     TlsEngines.jdkSuites());
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("this JVM cannot do TLS: " + impossible.getMessage(), impossible);
+            throw new IllegalStateException("this JVM does not support TLS: " + impossible.getMessage(), impossible);
         }
     }
 

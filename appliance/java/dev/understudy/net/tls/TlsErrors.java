@@ -54,7 +54,7 @@ public final class TlsErrors {
 
     /** The text for a fatal alert from the peer. */
     public static String alert(int code) {
-        return Stream.of(TlsAlert.values()).filter(alert -> alert.code() == code).map(TlsAlert::text).findFirst().orElse("received the alert " + code);
+        return Stream.of(TlsAlert.values()).filter(alert -> alert.code() == code).map(TlsAlert::text).findFirst().orElse("received TLS alert " + code);
     }
 
     static String openssl(int reason, String text) {

@@ -84,7 +84,7 @@ public final class Connector implements AutoCloseable {
     private Connector(IoLoops loops, List<Remote> remotes, RemoteOptions options, Tls tls, ConnectionAcceptor acceptor) {
         for (Remote each : remotes) {
             if (each.direction() != Direction.ACTIVE) {
-                throw new IllegalArgumentException(each.text() + " is not active");
+                throw new IllegalArgumentException(each.text() + " is a listening remote; to connect, use tcp:, ssl: or unix:");
             }
         }
         this.loops = loops;

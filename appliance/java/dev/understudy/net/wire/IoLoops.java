@@ -111,7 +111,7 @@ public final class IoLoops implements AutoCloseable {
                 return loop;
             }
         }
-        throw new IllegalArgumentException("not a loop of this group");
+        throw new IllegalArgumentException("the event loop does not belong to this group of I/O loops");
     }
 
     /** Whether the calling thread is one of the loops, which must not wait for anything. */

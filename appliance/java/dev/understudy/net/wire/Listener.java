@@ -76,7 +76,7 @@ public final class Listener implements AutoCloseable {
 
     private Listener(IoLoops loops, Remote remote, RemoteOptions options, Tls tls, ConnectionAcceptor acceptor, boolean isForOne) {
         if (remote.direction() != Direction.PASSIVE) {
-            throw new IllegalArgumentException(remote.text() + " is not passive");
+            throw new IllegalArgumentException(remote.text() + " is not a listening remote; use ptcp:, pssl: or punix:");
         }
         this.loops = loops;
         this.remote = remote;
@@ -348,7 +348,8 @@ public final class Listener implements AutoCloseable {
             Channel child = (Channel) accepted;
             if (!loops.admit()) {
                 if (REFUSED_LIMIT.allows(SERVER_LOG, Level.WARN)) {
-                    SERVER_LOG.warn("{}: connection refused: {} are open, which is the limit", remote.text(), loops.acceptedConnections());
+                    SERVER_LOG.warn("{}: connection refused: the limit of {} connections is reached; to list them, run: understudy clients",
+                            remote.text(), loops.acceptedConnections());
                 }
                 child.unsafe().closeForcibly();
                 return;

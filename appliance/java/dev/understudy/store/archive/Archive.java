@@ -126,7 +126,7 @@ public final class Archive {
         long next = snapshots.isEmpty() ? all.first() : Math.min(all.first(), snapshots.first());
         for (long number : all) {
             if (number > next) {
-                String more = number > next + 1 ? ", with the " + (number - next - 1) + " after it" : "";
+                String more = number > next + 1 ? ", along with the next " + (number - next - 1) + " segment(s)" : "";
                 addFault(next, files.path(next, ArchiveFiles.Kind.CLOSED) + " is missing" + more);
             }
             add(number, closed.contains(number));
@@ -143,7 +143,7 @@ public final class Archive {
             OpenSegment.Stored stored = isClosed ? null : OpenSegment.read(file);
             Segment segment = isClosed ? ClosedSegment.summary(file) : stored.segment();
             if (segment.number() != number) {
-                throw new IOException("it holds segment " + segment.number());
+                throw new IOException("it holds segment " + segment.number() + " instead of segment " + number);
             } else if (!segments.isEmpty() && !follows(segment, segments.getLast())) {
                 addFault(number, file + " does not follow the segment before it: one of the two was altered, or belongs to another archive");
             }
@@ -224,7 +224,7 @@ public final class Archive {
         }));
         if (found.size() != 1) {
             throw new ArchiveException(found.isEmpty() ? String.join("; ", reasons)
-                    : id + " is ambiguous: " + found.stream().map(ArchivedTransaction::id).collect(Collectors.joining(", ")));
+                    : id + " is ambiguous; use one of: " + found.stream().map(ArchivedTransaction::id).collect(Collectors.joining(", ")));
         }
         return found.getFirst();
     }

@@ -47,7 +47,7 @@ public final class ArchiveBackup {
         try {
             Files.createDirectories(to, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             if (Files.isSameFile(from, to)) {
-                throw new IOException("it is the archive itself");
+                throw new IOException("it is the archive itself; choose another directory");
             }
             try (FileChannel _ = backup.target.lock()) {
                 backup.target.deleteUnfinished();

@@ -92,7 +92,7 @@ final class ArchiveFiles {
         FileChannel lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (lock.tryLock() == null) {
-                throw new IOException("another server or backup writes to this directory");
+                throw new IOException("another server or backup writes to this directory; give each its own directory");
             }
             return lock;
         } catch (IOException | RuntimeException e) {

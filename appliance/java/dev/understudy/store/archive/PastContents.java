@@ -130,7 +130,7 @@ public final class PastContents implements Contents {
         final void run() {
             archive.readSnapshot(base, this);
             if (appliedCount != changes.rows().stream().filter(delta -> wanted.test(delta.table())).count()) {
-                throw misfit("it lacks rows that they change");
+                throw misfit("the snapshot lacks rows that the transactions change");
             }
         }
 
@@ -171,7 +171,7 @@ public final class PastContents implements Contents {
         }
 
         private ArchiveException misfit(String how) {
-            return new ArchiveException(archive.snapshot(base) + " does not fit the transactions in the archive: " + how);
+            return new ArchiveException(archive.snapshot(base) + " is inconsistent with the transactions in the archive: " + how);
         }
     }
 }

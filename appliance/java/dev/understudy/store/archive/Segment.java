@@ -62,7 +62,7 @@ public record Segment(long number, Start start, UuidAtom before, UuidAtom after,
 
     static Segment of(SummaryLine line) throws IOException {
         if (line.number("format") > FORMAT_VERSION) {
-            throw new IOException("it has format version " + line.number("format") + ", which needs a later Understudy");
+            throw new IOException("it has format version " + line.number("format") + ", which needs a newer release of Understudy");
         }
         boolean hasTally = line.number("format") > 1;
         return new Segment(line.number("number"), Start.valueOf(line.text("start").toUpperCase(Locale.ROOT)), UuidAtom.parse(line.text("before")),

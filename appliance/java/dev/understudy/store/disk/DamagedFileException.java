@@ -14,6 +14,6 @@ public final class DamagedFileException extends IOException {
     /** The message, and how a person replaces the member of a cluster. */
     public String withAdvice() {
         return getMessage() + " (to replace this server, move the database file away, and use \"ovsdb-tool join-cluster\" with the same "
-                + "address; if there is no other, \"ovsdb-tool recover-cluster\" begins another cluster with what can be read)";
+                + "address; if no other member is left, \"ovsdb-tool recover-cluster\" starts a new cluster from the readable data)";
     }
 }

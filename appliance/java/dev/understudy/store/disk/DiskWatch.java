@@ -108,7 +108,7 @@ public final class DiskWatch {
             operation.waitedMs = waitedMs;
             hasChanged |= waitedMs == STALL_MS || waitedMs == SLOW_MS && SLOW.add(operation);
             if (waitedMs == STALL_MS) {
-                log(() -> LOG.warn("the disk is stalled: {}", operation.describe()));
+                log(() -> LOG.warn("the disk is stalled: {}; check dmesg and iostat -x 1", operation.describe()));
             }
         }
         for (Operation operation : SLOW) {
@@ -193,7 +193,7 @@ public final class DiskWatch {
             channel.force(false);
             return null;
         } catch (IOException e) {
-            return "its disk fails: " + IoErrors.reason(e);
+            return "a test write to its disk failed: " + IoErrors.reason(e);
         }
     }
 }

@@ -116,7 +116,7 @@ public final class FileLocks {
                 }
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{}: cannot tell who has locked it", lockFile, e);
+            LOG.debug("{}: cannot identify the process that holds the lock", lockFile, e);
         }
         return "another process";
     }

@@ -118,7 +118,7 @@ public final class LogFile implements AutoCloseable {
             return;
         }
         Path copy = copyTail();
-        LOG.info("{}: cut off {} bytes at offset {} and kept them in {}", path, tail.lengthBytes(), tail.offset(), copy);
+        LOG.info("{}: truncating {} unusable bytes at offset {}; they are saved in {}", path, tail.lengthBytes(), tail.offset(), copy);
         tail = null;
         dirty = true;
     }

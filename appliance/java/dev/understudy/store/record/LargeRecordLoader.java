@@ -86,7 +86,7 @@ final class LargeRecordLoader extends RecordWalk {
     @Override
     void take(JsonReader reader) {
         if (isOdd || uuid != null && !load.add(table, uuid, columns)) {
-            throw new OvsdbException(ErrorTag.CONSTRAINT_VIOLATION, "more than a set of rows");
+            throw new OvsdbException(ErrorTag.CONSTRAINT_VIOLATION, "the record cannot be bulk-loaded because it does more than insert distinct rows");
         }
         uuid = null;
     }

@@ -79,7 +79,7 @@ public final class LogView {
 
     private void check(long wanted) {
         if (wanted < first.index() || wanted > last.index()) {
-            throw new IndexOutOfBoundsException(wanted + " is not between " + first.index() + " and " + last.index());
+            throw new IndexOutOfBoundsException("record index " + wanted + " is not between " + first.index() + " and " + last.index());
         }
     }
 

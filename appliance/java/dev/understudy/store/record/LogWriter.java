@@ -82,8 +82,8 @@ public final class LogWriter {
         if (!position.equals(record.position())) {
             chain.reset(before);
             buffer.truncate(start);
-            throw new OvsdbException(ErrorTag.OVSDB_ERROR, file.path() + ": a record leads from " + before.text() + " to " + position.text()
-                    + " and not to " + record.position().text());
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, file.path() + ": cannot append a record after " + before.text() + ": it yields position "
+                    + position.text() + " instead of " + record.position().text());
         }
         added(position);
     }

@@ -188,7 +188,7 @@ final class RecordReader {
     /** The current record, its hash checked, as one text. Valid until {@link #next}. */
     JsonReader whole() {
         if (header.length() > WHOLE_LIMIT_BYTES) {
-            throw error(header.length() + " bytes starting at offset " + bodyOffset + " are more than this program can hold");
+            throw error(header.length() + " bytes starting at offset " + bodyOffset + " exceed the record size limit of " + WHOLE_LIMIT_BYTES + " bytes");
         }
         window.seek(bodyOffset);
         int length = (int) header.length();

@@ -31,7 +31,7 @@ public abstract class RowVisitor implements TransactionVisitor {
     public final void row(byte[] text, int from, int to, JsonReader value) {
         UuidAtom uuid = UuidAtom.parse(text, from, to);
         if (uuid == null) {
-            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, "a row of table " + table.name() + " is not named by a UUID");
+            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, "a row of table " + table.name() + " has an invalid UUID");
         }
         row(table, uuid, value);
     }

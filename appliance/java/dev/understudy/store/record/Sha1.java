@@ -13,7 +13,7 @@ public final class Sha1 {
         try {
             return MessageDigest.getInstance("SHA-1");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-1", e);
+            throw new IllegalStateException("this JVM does not support SHA-1", e);
         }
     }
 }

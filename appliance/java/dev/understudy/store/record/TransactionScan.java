@@ -35,7 +35,7 @@ final class TransactionScan extends RecordWalk {
         try {
             new TransactionScan(text, visitor).walk();
         } catch (IOException e) {
-            throw new IllegalStateException("a text in memory cannot fail", e);
+            throw new IllegalStateException("unexpected I/O error while reading a record from memory", e);
         }
     }
 

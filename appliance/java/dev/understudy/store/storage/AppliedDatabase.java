@@ -72,7 +72,7 @@ final class AppliedDatabase {
     /** Refuses what is only possible when all records are applied. */
     void requireApplied(Position end) {
         if (applied.index() != end.index()) {
-            throw new IllegalStateException("the log has come to " + end.text() + ", the database to " + applied.text());
+            throw new IllegalStateException("the log is at position " + end.text() + ", but the database is at " + applied.text());
         }
     }
 

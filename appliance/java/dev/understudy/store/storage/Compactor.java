@@ -54,7 +54,7 @@ public final class Compactor implements AutoCloseable {
      */
     public CompletableFuture<Void> start(DatabaseSnapshot snapshot, DatabaseFile.History history, long dateMs) {
         if (running) {
-            return CompletableFuture.failedFuture(new IllegalStateException(file.name() + ": is being compacted already"));
+            return CompletableFuture.failedFuture(new IllegalStateException(file.name() + ": compaction is already in progress"));
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         try {

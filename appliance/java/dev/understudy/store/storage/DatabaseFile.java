@@ -263,7 +263,7 @@ public final class DatabaseFile implements AutoCloseable {
     public Database stateAt(Position position) {
         LogView view = log.index().view();
         if (!view.holds(position)) {
-            throw new OvsdbException(ErrorTag.OVSDB_ERROR, name() + ": has no position " + position.text());
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, name() + ": the file has no record at position " + position.text());
         }
         return open.stateAt(position, view.end(position.index()), log.file().channel(), memory.database().schema());
     }
@@ -419,7 +419,7 @@ public final class DatabaseFile implements AutoCloseable {
         try {
             return KeptFiles.copy(log.file(), open.disk(), dateMs);
         } catch (IOException e) {
-            throw IoErrors.of(open.name() + ": keeping a copy failed", e);
+            throw IoErrors.of(open.name() + ": cannot save a copy of the file before replacing its contents", e);
         }
     }
 

@@ -37,7 +37,7 @@ public final class DiscardedFile implements AutoCloseable {
         if (start == null) {
             throw none();
         } else if (!comment.contains(Truncation.DISCARDED)) {
-            throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": is a whole database, of which nobody knows what others have; ovsdb-tool reads it");
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": is a whole database, not a file of discarded writes; read it with ovsdb-tool show-log");
         }
     }
 
@@ -57,7 +57,7 @@ public final class DiscardedFile implements AutoCloseable {
     }
 
     private OvsdbException none() {
-        return new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": holds no discarded records that can be repeated");
+        return new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": holds no discarded records that can be replayed");
     }
 
     /** How many records were put aside, from where, and why, for people. */
@@ -113,7 +113,7 @@ public final class DiscardedFile implements AutoCloseable {
             remark.changes = rows.follow(text, null);
             return remark;
         } catch (JsonException e) {
-            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, path + ": a record is not what it should be (" + e.getMessage() + ")");
+            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, path + ": a record is malformed (" + e.getMessage() + ")");
         } catch (OvsdbException e) {
             throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": " + e.getMessage());
         }

@@ -81,7 +81,7 @@ final class FileHealth {
     void look(long room) {
         FailedWrite failed = failedWrite.get();
         if (failed != null && failed.lackedBytes() > 0 && room >= failed.lackedBytes() && failedWrite.compareAndSet(failed, null)) {
-            LOG.info("{}: there is room on the disk again", name);
+            LOG.info("{}: the disk has free space again", name);
         }
     }
 

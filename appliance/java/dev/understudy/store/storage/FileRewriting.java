@@ -86,7 +86,7 @@ final class FileRewriting {
         if (!view.holds(end)) {
             throw Truncation.unknown(name(), end, view);
         } else if (memory.applied().index() > end.index()) {
-            throw new IllegalStateException(name() + ": the database has come to " + memory.applied().text() + ", beyond " + end.text());
+            throw new IllegalStateException(name() + ": cannot truncate: the database is at position " + memory.applied().text() + ", beyond " + end.text());
         }
         beginRewriting();
         return new Truncation(this, memory.database().snapshot(), memory.applied(), end, reason, dateMs);
@@ -124,7 +124,7 @@ final class FileRewriting {
     /** Sees to it that only one thing at a time is done to the file as a whole. */
     private void beginRewriting() {
         if (!busy.compareAndSet(false, true)) {
-            throw new IllegalStateException(name() + ": is being compacted, cut or replaced already");
+            throw new IllegalStateException(name() + ": the file is already being compacted, truncated or replaced");
         }
     }
 
@@ -134,7 +134,7 @@ final class FileRewriting {
 
     private void requireFlushed() {
         if (log.waitingBytes() > 0) {
-            throw new IllegalStateException(name() + ": records wait to be written");
+            throw new IllegalStateException(name() + ": cannot rewrite the file while records are waiting to be written");
         }
     }
 

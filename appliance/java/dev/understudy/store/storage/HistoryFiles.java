@@ -124,7 +124,7 @@ public final class HistoryFiles implements HistoryStore {
 
     private void report(Exception e) {
         if (FAILURES.allows(LOG, Level.WARN)) {
-            LOG.warn("{}: cannot be used, so a client that was away for long downloads everything: {}", location, e.toString());
+            LOG.warn("cannot use the transaction history in {}: {}; clients that reconnect after a long time need a full download", location, e.toString());
         }
     }
 

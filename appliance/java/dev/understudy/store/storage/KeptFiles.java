@@ -94,11 +94,11 @@ final class KeptFiles {
                 boolean isOld = dateMs - kept.keptMs() > TimeUnit.DAYS.toMillis(LEAST_AGE_DAYS);
                 if (isOld && (files > FILES_LIMIT || bytes > SIZE_LIMIT_BYTES)) {
                     disk.delete(kept.path());
-                    LOG.info("{}: removed, kept for more than {} days, and there are {} newer ones", kept.path(), LEAST_AGE_DAYS, files - 1);
+                    LOG.info("removed the discarded data in {}: it is over {} days old, and {} newer files exist", kept.path(), LEAST_AGE_DAYS, files - 1);
                 }
             }
         } catch (IOException e) {
-            LOG.warn("{}: old files beside it cannot be removed: {}", database, IoErrors.reason(e));
+            LOG.warn("{}: cannot remove the expired files of discarded data in its directory: {}", database, IoErrors.reason(e));
         }
     }
 

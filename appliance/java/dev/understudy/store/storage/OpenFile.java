@@ -73,7 +73,7 @@ record OpenFile(String name, Path path, Disk disk, UuidSource uuids, FileLocks.H
         if (replay.failure() != null) {
             throw replay.failure();
         } else if (!replay.applied().equals(position)) {
-            throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": leads to " + replay.applied().text() + " and not to " + position.text());
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": replay ends at position " + replay.applied().text() + " instead of " + position.text());
         }
         return replay.database();
     }
@@ -98,7 +98,7 @@ record OpenFile(String name, Path path, Disk disk, UuidSource uuids, FileLocks.H
     void report(CutTail tail) {
         if (tail != null && lock != null) {
             LOG.error("{}", tail.reason().getMessage());
-            LOG.info("{}: using the {} records before offset {}, none of the {} bytes after it; the first write will move those to {}",
+            LOG.info("{}: using the {} records before offset {} and ignoring the {} bytes after it; the first write will move those bytes to {}",
                     path, tail.records(), tail.offset(), tail.lengthBytes(), tail.copyOf(path));
         }
     }

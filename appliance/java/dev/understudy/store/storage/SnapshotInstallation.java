@@ -69,7 +69,7 @@ public final class SnapshotInstallation implements AutoCloseable {
             length = new SnapshotWriter(out).write(staged.snapshot(), List.of(), at, comment, dateMs, 1);
             out.force(true);
         } catch (IOException e) {
-            throw IoErrors.of(file.name() + ": writing a copy failed", e);
+            throw IoErrors.of(file.name() + ": cannot write the snapshot", e);
         }
         verify();
         verified = true;
@@ -82,7 +82,7 @@ public final class SnapshotInstallation implements AutoCloseable {
         }
         for (TableSchema table : staged.schema().tables()) {
             if (!replay.applied().equals(at) || !isEqual(table, replay.database())) {
-                throw new OvsdbException(ErrorTag.OVSDB_ERROR, temporary + ": does not hold what was written to it");
+                throw new OvsdbException(ErrorTag.OVSDB_ERROR, temporary + ": the snapshot read back differs from the one written; check the disk");
             }
         }
     }
@@ -114,7 +114,7 @@ public final class SnapshotInstallation implements AutoCloseable {
      */
     public Path swap() {
         if (!verified) {
-            throw new IllegalStateException(file.name() + ": there is no copy to put in its place");
+            throw new IllegalStateException(file.name() + ": there is no verified snapshot to install");
         }
         Path directory = FilePaths.directory(file.path());
         try {
@@ -123,11 +123,11 @@ public final class SnapshotInstallation implements AutoCloseable {
             file.disk().rename(temporary, file.path());
             swapped = true;
             file.switchTo(new LogFile(file.disk(), file.path(), out, length, null), staged, at);
-            LOG.info("{}: put a copy at {} in its place and kept the old file as {}", file.name(), at.text(), kept);
+            LOG.info("{}: installed a snapshot at position {} and kept the old file as {}", file.name(), at.text(), kept);
             file.disk().syncDirectory(directory);
             return kept;
         } catch (IOException e) {
-            OvsdbException failure = IoErrors.of(file.name() + ": putting a copy in its place failed", e);
+            OvsdbException failure = IoErrors.of(file.name() + ": cannot install the downloaded snapshot", e);
             if (swapped) {
                 file.failSync(e);
             }
@@ -162,7 +162,7 @@ public final class SnapshotInstallation implements AutoCloseable {
                 file.disk().delete(kept);
             }
         } catch (IOException e) {
-            LOG.debug("{}: cleaning up after a copy failed: {}", file.name(), IoErrors.reason(e));
+            LOG.debug("{}: cannot clean up after a snapshot download: {}", file.name(), IoErrors.reason(e));
         } finally {
             file.endRewriting();
         }

@@ -67,7 +67,7 @@ public final class Syncer implements AutoCloseable {
                 return;
             }
         }
-        synced.done(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, file.name() + ": too many transactions wait for the disk"));
+        synced.done(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, file.name() + ": too many transactions are waiting for the disk; retry later"));
     }
 
     private void run() {

@@ -85,10 +85,10 @@ public final class Truncation implements AutoCloseable {
             Path target = take(temporary);
             file.disk().syncDirectory(directory);
             saved = true;
-            LOG.info("{}: put {} records after {} aside in {}", file.name(), count(), end.text(), target);
+            LOG.info("{}: saved {} discarded records after {} in {}; review them with understudy replay FILE", file.name(), count(), end.text(), target);
             return new Discarded(target, count());
         } catch (IOException e) {
-            throw IoErrors.of(file.name() + ": putting records aside failed", e);
+            throw IoErrors.of(file.name() + ": cannot save the discarded records to a file", e);
         }
     }
 
@@ -117,7 +117,7 @@ public final class Truncation implements AutoCloseable {
         try {
             return followToEnd();
         } catch (OvsdbException | JsonException e) {
-            LOG.warn("{}: the records after {} will be put aside as they are, but cannot be understood: {}", file.name(), end.text(), e.getMessage());
+            LOG.warn("{}: cannot decode the discarded records after {}: {}; saving them, but they cannot be replayed", file.name(), end.text(), e.getMessage());
             return null;
         }
     }
@@ -135,7 +135,7 @@ public final class Truncation implements AutoCloseable {
         for (long at = after; at < upTo; ) {
             List<LogRecord> records = log.read(at, upTo, READ_BYTES);
             if (records.isEmpty()) {
-                throw new IllegalStateException(file.name() + ": records went while they were put aside");
+                throw new IllegalStateException(file.name() + ": discarded records disappeared before they could be saved");
             }
             records.forEach(consumer);
             at += records.size();
@@ -179,7 +179,7 @@ public final class Truncation implements AutoCloseable {
                 return target;
             }
         }
-        throw new IOException("too many files are named like " + name(1));
+        throw new IOException("no unused file name is left; move older files named like " + name(1) + " to another directory");
     }
 
     private boolean endsAlike(Path one, Path other) throws IOException {
@@ -196,7 +196,7 @@ public final class Truncation implements AutoCloseable {
      */
     public void finish() {
         if (!saved || !file.position().equals(log.last())) {
-            throw new IllegalStateException(file.name() + ": records after " + end.text() + " are not put aside");
+            throw new IllegalStateException(file.name() + ": cannot truncate: the records after " + end.text() + " have not been saved");
         }
         file.cut(end);
     }
@@ -217,7 +217,7 @@ public final class Truncation implements AutoCloseable {
     }
 
     static OvsdbException unknown(String name, Position end, LogView log) {
-        return new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": cannot be cut at " + end.text() + ": it has records from " + log.first().text() + " to "
+        return new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": cannot truncate at " + end.text() + ": it has records from " + log.first().text() + " to "
                 + log.last().text());
     }
 }

@@ -12,7 +12,7 @@ class LongWorkTest {
     @Test
     void theRestTakesAsLongAsTheBeginningDid() {
         LongWork.Progress quarter = new LongWork.Progress("reading x", 25, 100, 5_000);
-        assertEquals("reading x: 25%, 5% a second, 15 s left", quarter.toString());
+        assertEquals("reading x: 25%, 5% per second, 15 s left", quarter.toString());
         assertEquals("reading x: 0%", new LongWork.Progress("reading x", 0, 100, 5_000).toString());
         assertEquals(100, new LongWork.Progress("longer than expected", 101, 100, 1).percent());
     }

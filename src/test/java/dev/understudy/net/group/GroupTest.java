@@ -233,6 +233,6 @@ class GroupTest {
         assertNull(a.member("d"));
         assertEquals(Presence.UNSEEN, b.member("d").presence());
         GroupException missing = assertThrows(GroupException.class, () -> GroupSettings.of("d", three, lab.secret));
-        assertEquals("this server, d, is not among the members " + three, missing.getMessage());
+        assertEquals("this server, d, is not among the members " + three + "; check --server-name", missing.getMessage());
     }
 }

@@ -84,11 +84,11 @@ class PublicationCodecTest {
 
     @Test
     void aFieldOutOfRangeIsRefusedWithItsValue() {
-        assertEquals("version 2 of the group's messages, this server knows 1", refusal(new byte[] {2, 0}));
-        assertEquals("unknown kind 2", refusal(new byte[] {1, 2}));
-        assertEquals("255 entries, at most " + Publication.REMOTES_LIMIT + " are possible", refusal(new byte[] {1, 0, -1}));
-        assertEquals("a text of 65535 bytes", refusal(new byte[] {1, 0, 1, -1, -1}));
-        assertEquals("255 entries, at most " + Publication.DATABASES_LIMIT + " are possible", refusal(new byte[] {1, 0, 0, 0, 0, -1}));
+        assertEquals("the message has version 2, but this server supports only version 1", refusal(new byte[] {2, 0}));
+        assertEquals("the message contains the unknown type code 2", refusal(new byte[] {1, 2}));
+        assertEquals("the message has 255 entries, but the limit is " + Publication.REMOTES_LIMIT, refusal(new byte[] {1, 0, -1}));
+        assertEquals("a string of 65535 bytes in the message is too long", refusal(new byte[] {1, 0, 1, -1, -1}));
+        assertEquals("the message has 255 entries, but the limit is " + Publication.DATABASES_LIMIT, refusal(new byte[] {1, 0, 0, 0, 0, -1}));
     }
 
     private static String refusal(byte[] message) {
@@ -112,9 +112,9 @@ class PublicationCodecTest {
         refused("a=h", "\"a=h\" is not NAME=HOST:PORT");
         refused("", "\"\" is not NAME=HOST:PORT");
         refused("a=h:0", "\"a=h:0\": \"0\" is not a port");
-        refused("a=::1:2", "\"a=::1:2\": an IPv6 address stands in brackets");
-        refused("a b=h:1", "\"a b\" cannot be a member's name: at most 64 letters, digits, dots, hyphens and underscores");
-        refused("group=h:1", "\"group\" cannot be a member's name: --sync-from gives that word a meaning");
+        refused("a=::1:2", "\"a=::1:2\": an IPv6 address must be in brackets, as in NAME=[ADDRESS]:PORT");
+        refused("a b=h:1", "\"a b\" cannot be a member's name: use at most 64 letters, digits, dots, hyphens and underscores");
+        refused("group=h:1", "\"group\" cannot be a member's name: it is a reserved word in --sync-from");
     }
 
     private static void refused(String list, String message) {

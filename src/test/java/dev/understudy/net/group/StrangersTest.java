@@ -263,7 +263,7 @@ class StrangersTest {
         String elsewhere = lab.list.replace("b=127.0.0.1", "b=127.0.0.2");
         Group second = Group.open(GroupSettings.of("b", elsewhere, lab.secret), null, () -> Lab.publication("b", 9, "b", 9));
         open.add(second);
-        lab.awaitRefusal("a", "refuses this server: another process is member b already");
+        lab.awaitRefusal("a", "refuses this server: another process is already running as member b");
         assertUndisturbed();
         assertEquals(Lab.publication("b", 1, "", 0), a.member("b").publication());
         assertEquals(0, second.member("a").publishedMs());

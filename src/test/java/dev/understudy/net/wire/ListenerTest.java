@@ -208,7 +208,7 @@ class ListenerTest {
             try (RawClient fourth = RawClient.unix(directory.resolve("s"))) {
                 assertNull(fourth.receive());
             }
-            wire.awaitLog("ovsdb_jsonrpc_server\\|WARN\\|punix:s: connection refused: 3 are open, which is the limit");
+            wire.awaitLog("ovsdb_jsonrpc_server\\|WARN\\|punix:s: connection refused: the limit of 3 connections is reached");
             clients.forEach(ListenerTest::expectEcho);
             clients.removeFirst().close();
             Waiting.until("room", () -> listener.connectionCount() == 2);

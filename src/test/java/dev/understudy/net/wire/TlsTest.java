@@ -252,7 +252,7 @@ class TlsTest {
             files.signed("renewed", "ca");
             Files.copy(files.path("renewed.key"), key, StandardCopyOption.REPLACE_EXISTING);
             expectServed(files.client(listener.boundPort(), "client", caOption("ca")));
-            wire.awaitLog("stream_ssl\\|ERR\\|private key .*/k does not match certificate .*/c; what was read before stays in use$");
+            wire.awaitLog("stream_ssl\\|ERR\\|private key .*/k does not match certificate .*/c; still using the previously loaded TLS files$");
             Files.copy(files.path("renewed.pem"), certificate, StandardCopyOption.REPLACE_EXISTING);
             String shown = Processes.run(directory, "openssl", "s_client", "-connect", "127.0.0.1:" + listener.boundPort()).output();
             assertTrue(shown.contains("CN = renewed"), shown);
@@ -269,9 +269,9 @@ class TlsTest {
         try (Listener listener = listen(TlsSettings.of(directory.resolve("none"), files.path("server.pem"), trust))) {
             wire.awaitLog("stream_ssl\\|ERR\\|cannot read private key .*/none: No such file or directory$");
             wire.tls.configure(TlsSettings.of(files.path("server.key"), garbage, trust));
-            wire.awaitLog("stream_ssl\\|ERR\\|cannot read certificate .*/garbage: no certificate in it$");
+            wire.awaitLog("stream_ssl\\|ERR\\|cannot read certificate .*/garbage: the file contains no PEM certificate$");
             wire.tls.configure(files.settings("server", new TrustFile(garbage)));
-            wire.awaitLog("stream_ssl\\|ERR\\|cannot read CA certificate .*/garbage: no certificate in it$");
+            wire.awaitLog("stream_ssl\\|ERR\\|cannot read CA certificate .*/garbage: the file contains no PEM certificate$");
             try (RawClient client = RawClient.tcp(listener.boundPort())) {
                 assertNull(client.receive());
             }

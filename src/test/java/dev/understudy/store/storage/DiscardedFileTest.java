@@ -174,7 +174,7 @@ class DiscardedFileTest {
             List<Exception> refusals = new ArrayList<>();
             for (Path file : List.of(aside, path)) {
                 refusals.add(assertThrows(OvsdbException.class, () -> DiscardedFile.open(file)));
-                assertTrue(refusals.getLast().getMessage().contains(file + ": holds no discarded records that can be repeated"),
+                assertTrue(refusals.getLast().getMessage().contains(file + ": holds no discarded records that can be replayed"),
                         refusals.getLast().getMessage());
             }
         }

@@ -65,7 +65,7 @@ public final class ClusterData {
 
     private void enter() {
         if (!isPair()) {
-            throw new IllegalStateException("not a pair");
+            throw new IllegalStateException("the data of a log entry is not a [schema, transaction] array");
         }
         reader.seek(start);
         reader.beginArray();

@@ -192,7 +192,7 @@ public final class ClusterFile implements AutoCloseable {
         log = MemberLogFile.resume(disk, path, scan);
         vote = scan.vote;
         if (droppedBytes > 0) {
-            LOG.warn("{}: torn at offset {}, as by a power cut: dropped {} bytes, which this server had not acknowledged", path, scan.end, droppedBytes);
+            LOG.warn("{}: write torn at offset {} (crash or power failure); dropped {} bytes that were never acknowledged", path, scan.end, droppedBytes);
         }
         saveHint();
         return true;
@@ -209,7 +209,7 @@ public final class ClusterFile implements AutoCloseable {
         }
         String loss = (lastIndex == NO_INDEX ? "is an older copy, or Open vSwitch has rewritten it without a majority"
                 : "ends with entry " + lastIndex + " in term " + lastVote.term())
-                + ", but there was more, up to entry " + hint.index(header()) + " in term " + hint.term(header()) + " at least";
+                + ", but this server had already synced entry " + hint.index(header()) + " in term " + hint.term(header());
         if (isTorn || !hint.identity().isAlone()) {
             throw new DamagedFileException(path, loss + " (if the files of all servers were replaced by older copies on purpose, remove " + hint.path() + ")");
         }
@@ -229,7 +229,7 @@ public final class ClusterFile implements AutoCloseable {
     /** Changes the log, durably. */
     public synchronized void change(Change change) throws IOException {
         if (log == null) {
-            throw new IOException(path + ": has no snapshot, or is closed");
+            throw new IOException(path + ": cannot write to the Raft log: the file is closed or has no snapshot yet");
         }
         change.apply(log);
         log.sync();
@@ -249,7 +249,7 @@ public final class ClusterFile implements AutoCloseable {
                 log.appendCommitted(index);
             }
         } catch (IOException e) {
-            LOG.debug("{}: the commit index is not saved: {}", path, IoErrors.reason(e));
+            LOG.debug("{}: cannot save the commit index: {}", path, IoErrors.reason(e));
             log.cleanQuietly();
         }
     }
@@ -463,7 +463,7 @@ public final class ClusterFile implements AutoCloseable {
         try (lock; hint) {
             closeLog();
         } catch (IOException e) {
-            LOG.debug("{}: cannot be closed: {}", path, IoErrors.reason(e));
+            LOG.debug("{}: cannot close the file: {}", path, IoErrors.reason(e));
         }
     }
 }

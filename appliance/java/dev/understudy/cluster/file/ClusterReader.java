@@ -60,7 +60,7 @@ public final class ClusterReader {
     }
 
     private ClusterHeader.Beside readBeside() {
-        JsonMembers extension = new JsonMembers(reader, "header of a server of Understudy");
+        JsonMembers extension = new JsonMembers(reader, "Understudy extension of the raft header");
         extension.require("election_timer", JsonToken.NUMBER);
         long timer = readNumber("election_timer");
         extension.require("left", JsonToken.BOOLEAN);

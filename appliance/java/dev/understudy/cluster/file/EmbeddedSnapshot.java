@@ -53,10 +53,10 @@ public record EmbeddedSnapshot(long term, long index, byte[] members, CompactFil
 
     /** @throws IOException when a later version has written it */
     static EmbeddedSnapshot parse(JsonReader reader, Path file) throws IOException {
-        JsonMembers note = new JsonMembers(reader, "note on a snapshot");
+        JsonMembers note = new JsonMembers(reader, "snapshot metadata");
         long format = number(note, reader, "format");
         if (format != FORMAT_VERSION) {
-            throw new IOException(file + ": has format version " + format + ", which needs a later Understudy");
+            throw new IOException(file + ": has format version " + format + ", which this release cannot read; upgrade Understudy on this host");
         }
         note.require("position", JsonToken.OBJECT);
         Position position = PositionText.read(reader);

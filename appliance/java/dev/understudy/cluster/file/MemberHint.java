@@ -51,7 +51,7 @@ public final class MemberHint implements AutoCloseable {
                 identity = MemberIdentity.parse(new JsonReader(bytes, MARK_BYTES, bytes.length));
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{}: cannot be used: {}", path, e.toString());
+            LOG.debug("{}: ignoring this optional file, which cannot be read: {}", path, e.toString());
         }
     }
 
@@ -145,7 +145,7 @@ public final class MemberHint implements AutoCloseable {
     }
 
     private void giveUp(IOException cause) {
-        LOG.debug("{}: cannot be written: {}", path, IoErrors.reason(cause));
+        LOG.debug("{}: cannot write this optional file: {}", path, IoErrors.reason(cause));
         delete();
     }
 
@@ -155,7 +155,7 @@ public final class MemberHint implements AutoCloseable {
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {
-            LOG.debug("{}: cannot be removed: {}", path, IoErrors.reason(e));
+            LOG.debug("{}: cannot remove the file: {}", path, IoErrors.reason(e));
         }
     }
 
@@ -164,7 +164,7 @@ public final class MemberHint implements AutoCloseable {
         try (FileChannel _ = channel) {
             channel = null;
         } catch (IOException e) {
-            LOG.debug("{}: cannot be closed: {}", path, IoErrors.reason(e));
+            LOG.debug("{}: cannot close the file: {}", path, IoErrors.reason(e));
         }
     }
 }

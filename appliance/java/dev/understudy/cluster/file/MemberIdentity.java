@@ -31,7 +31,7 @@ public record MemberIdentity(ClusterHeader header, long electionTimerMs) {
     }
 
     static MemberIdentity parse(JsonReader reader) {
-        JsonMembers members = new JsonMembers(reader, "identity of a member");
+        JsonMembers members = new JsonMembers(reader, "cluster member identity");
         members.require("election_timer", JsonToken.NUMBER);
         long timerMs = reader.readLong();
         members.require("member", JsonToken.OBJECT);

@@ -105,7 +105,7 @@ public final class MemberLogFile implements Closeable {
         try {
             CompactFile layout = CompactFile.of(channel, path.toString());
             if (layout == null) {
-                throw new IOException(path + ": is not a snapshot of two records");
+                throw new IOException(path + ": invalid snapshot: expected one schema record and one data record");
             }
             EmbeddedSnapshot snapshot = new EmbeddedSnapshot(term, index, members, layout).embed(channel, identity, servers, pace);
             MemberLogFile log = new MemberLogFile(new LogFile(disk, path, channel, channel.size(), null), snapshot, new ArrayList<>());

@@ -46,7 +46,7 @@ final class MemberScan {
             file.verify();
             JsonReader note = file.next() ? MemberNotes.contents(ClusterReader.record(file.text()), MemberNotes.SNAPSHOT) : null;
             if (note == null) {
-                throw new DamagedFileException(path, "ends after its snapshot");
+                throw new DamagedFileException(path, "is damaged: the metadata record after its snapshot is missing");
             }
             snapshot = EmbeddedSnapshot.parse(note, path);
             vote = new Vote(snapshot.term(), null);
@@ -112,7 +112,7 @@ final class MemberScan {
             hasReplacedData |= entries.removeLast().hasData();
         }
         if (nextRecordIndex() != entry.index()) {
-            throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": the record at offset " + file.offset() + " does not continue the log");
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": the record at offset " + file.offset() + " has an out-of-sequence log index");
         }
         Position after = entry.data() == null ? position() : new Position(position().lineage(), position().index(), entry.data().id());
         int length = (int) (file.end() - file.offset());

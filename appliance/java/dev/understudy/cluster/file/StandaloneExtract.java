@@ -54,7 +54,7 @@ public final class StandaloneExtract {
      */
     public void write(Path clustered, RecordFile file, ClusterLog log, long upToIndex, Path standalone, long dateMs) {
         if (!(log.header().origin() instanceof ClusterHeader.Member)) {
-            throw new OvsdbException(ErrorTag.OVSDB_ERROR, clustered + ": the server has not joined its cluster yet, so there are no data");
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, clustered + ": the server has not joined its cluster yet; use another member's file");
         }
         List<Long> numbers = log.lines().stream().filter(line -> line.index() <= upToIndex && line.id() != null).map(ClusterLog.Line::number).toList();
         creator.create(standalone, channel -> new Writing(clustered.toString(), channel, dateMs).write(file, numbers));
@@ -83,7 +83,7 @@ public final class StandaloneExtract {
                 }
             }
             if (log == null) {
-                throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": the log holds no schema, so there are no data");
+                throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": the log holds no schema, so it has no data; use another member's file");
             }
         }
 

@@ -185,7 +185,7 @@ final class ClusterAvailability implements AutoCloseable {
         try {
             timer.schedule(action, delayMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
-            LOG.debug("{}: not looking any more", self.database());
+            LOG.debug("{}: stopped checking cluster availability because the database is closing", self.database());
         }
     }
 

@@ -247,7 +247,7 @@ final class ClusterCompaction {
         try {
             Member member = supervisor.member();
             if (member == null) {
-                throw new IOException("not a member");
+                throw new IOException("this server is not running as a cluster member; see \"understudy status\"");
             }
             Pace pace = new Pace(() -> isUrgent || isLogNeeded());
             long startMs = writer.nowMs();
@@ -259,7 +259,7 @@ final class ClusterCompaction {
                     .log("{}: Database compaction took {}ms", writer.served().name(), tookMs);
             onCompacted.run();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{}: the log was not replaced by a snapshot: {}", writer.served().name(), e.getMessage());
+            LOG.warn("{}: cannot compact the Raft log: {}", writer.served().name(), e.getMessage());
             failure = e;
         }
         Throwable reason = failure;

@@ -83,7 +83,7 @@ final class ClusterContacts implements AutoCloseable {
             others.forEach(other -> greet(member, other, text, contacts.computeIfAbsent(other.id(), id -> new Contact())));
             membership.announceAddress(member);
         } catch (IOException | IllegalStateException e) {
-            LOG.debug("{}: no member to greet: {}", self.database(), e.getMessage());
+            LOG.debug("{}: cannot contact the other cluster members: {}", self.database(), e.getMessage());
         }
     }
 

@@ -105,9 +105,9 @@ final class ClusterConversion {
             } else if (isClosed || isOvertaken) {
                 throw overtaken(wish);
             } else if (wish.isPassedOn && progress.leading() == 0) {
-                throw new OvsdbException(ErrorTag.NOT_ALLOWED, "only the leader of the cluster converts database " + wish.before.name());
+                throw new OvsdbException(ErrorTag.NOT_ALLOWED, "cannot convert database " + wish.before.name() + ": this server is not the leader; try again");
             } else if (asked != null || !copy.isSettled()) {
-                retry(wish, "transactions that came before are not committed yet");
+                retry(wish, "cannot convert the database: earlier transactions are not committed yet; check \"understudy status\" and try again");
             } else {
                 requireLasting(wish.schema);
                 tried = Conversion.convert(copy.database().snapshot(), wish.schema, uuids);
@@ -118,7 +118,7 @@ final class ClusterConversion {
                     passOn(wish);
                 } else if (!propose(new Entry.Conversion(progress.leading(), triedAt, wish.schema.text()))) {
                     asked = null;
-                    retry(wish, "the cluster has no stable leader");
+                    retry(wish, "cannot convert the database: the cluster has no stable leader; check \"understudy status\" and try again");
                 }
             }
         } catch (RuntimeException | Error e) {
@@ -138,7 +138,7 @@ final class ClusterConversion {
     }
 
     private static OvsdbException overtaken(Wish wish) {
-        return new OvsdbException(ErrorTag.ABORTED, "database " + wish.before.name() + " was removed or converted meanwhile");
+        return new OvsdbException(ErrorTag.ABORTED, "database " + wish.before.name() + " was removed or converted by another request during this conversion");
     }
 
     private boolean propose(Entry entry) {
@@ -163,7 +163,7 @@ final class ClusterConversion {
                 : member.ask(leader, request);
         answer.whenComplete((said, failure) -> writer.run(() -> {
             if (failure == null && Arrays.equals(said, ClusterMessage.NO) && asked == wish && writer.nowMs() >= wish.deadlineMs) {
-                fail(new OvsdbException(ErrorTag.TIMED_OUT, "the leader of the cluster does not convert the database"));
+                fail(new OvsdbException(ErrorTag.TIMED_OUT, "no cluster leader confirmed the conversion; check \"understudy status\" and try again"));
             } else if (failure != null || !Arrays.equals(said, ClusterMessage.YES)) {
                 writer.later(() -> passOn(wish));
             }

@@ -39,7 +39,7 @@ record ClusterForwarding(ClusterIdentity self, ClusterWriter writer, CommitProgr
     @Override
     public CompletableFuture<byte[]> ask(String server, byte[] message) {
         Member member = supervisor.member();
-        return member == null ? CompletableFuture.failedFuture(new IOException("this server is not a member")) : member.ask(server, message);
+        return member == null ? CompletableFuture.failedFuture(new IOException("this server is not running as a cluster member")) : member.ask(server, message);
     }
 
     @Override

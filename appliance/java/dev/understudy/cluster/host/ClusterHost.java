@@ -234,7 +234,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
             try {
                 member.transfer(next.id(), limitMs);
             } catch (IOException e) {
-                LOG.debug("{}: no member took over: {}", self.database(), e.getMessage());
+                LOG.debug("{}: cannot transfer leadership: {}", self.database(), e.getMessage());
             }
         }
     }
@@ -334,7 +334,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         try {
             action.run();
         } catch (RuntimeException | Error e) {
-            LOG.error("{}: what the cluster has decided does not fit this server's copy, which is given up", self.database(), e);
+            LOG.error("{}: cannot apply a committed log entry, so this server stops serving the database; see \"understudy status\"", self.database(), e);
             violated(String.valueOf(e.getMessage()));
         }
     }
@@ -439,7 +439,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
 
     @Override
     public void violated(String invariant) {
-        supervisor.failed("an invariant is violated, so the database is not served any more: " + invariant, false);
+        supervisor.failed("stopped serving the database until the server is restarted, because an invariant is violated: " + invariant, false);
         availability.abandon();
     }
 
@@ -477,9 +477,9 @@ final class ClusterHost implements LogListener, AutoCloseable {
         @Override
         public void report(String failure) {
             if (failure == null) {
-                LOG.info("{}: this server is a member of its cluster again", self.database());
+                LOG.info("{}: this server has recovered and is a member of its cluster again", self.database());
             } else {
-                LOG.error("{}: this server cannot go on as a member of its cluster: {}", self.database(), failure);
+                LOG.error("{}: this server has stopped participating in its cluster: {}; see \"understudy status\"", self.database(), failure);
             }
         }
     }

@@ -47,11 +47,11 @@ final class ClusterJoin {
                     }
                     reasons.add(address + " is in another cluster");
                 } catch (IOException e) {
-                    LOG.debug("{} does not say which cluster is there: {}", address, e.getMessage());
+                    LOG.debug("cannot get the cluster id from {}: {}", address, e.getMessage());
                     reasons.add(address + ": " + e.getMessage());
                 }
             }
-            obstacles.failed(SUBJECT, self.database() + ": cannot find the cluster to join: " + String.join(", ", reasons));
+            obstacles.failed(SUBJECT, self.database() + ": cannot find the cluster to join: " + String.join(", ", reasons) + "; retrying");
             Thread.sleep(RETRY_MS);
         }
     }
@@ -63,9 +63,9 @@ final class ClusterJoin {
                 if (repair.ensureUnusedId()) {
                     return;
                 }
-                obstacles.failed(SUBJECT, self.database() + ": cannot join the cluster: it has no leader with a majority");
+                obstacles.failed(SUBJECT, self.database() + ": cannot join the cluster: it has no leader with a majority; start its stopped members");
             } catch (IOException e) {
-                obstacles.failed(SUBJECT, self.database() + ": cannot take a new server id: " + e.getMessage());
+                obstacles.failed(SUBJECT, self.database() + ": cannot save a new server id for joining the cluster: " + e.getMessage() + "; retrying");
             }
             Thread.sleep(RETRY_MS);
         }
@@ -95,13 +95,13 @@ final class ClusterJoin {
                 if (Arrays.equals(answer, ClusterMessage.YES)) {
                     return null;
                 } else if (refusal != null) {
-                    return address + " does not take this server into the cluster: " + refusal;
+                    return address + " refused to add this server to the cluster: " + refusal;
                 }
                 reasons.add(address + " knows of no leader");
             } catch (IOException e) {
                 reasons.add(address + ": " + e.getMessage());
             }
         }
-        return "cannot join the cluster: " + String.join(", ", reasons);
+        return "cannot join the cluster: " + String.join(", ", reasons) + "; retrying";
     }
 }

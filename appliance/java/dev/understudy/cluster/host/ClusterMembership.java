@@ -133,7 +133,7 @@ final class ClusterMembership implements AutoCloseable {
      */
     void start() {
         if (means.secret() != null && self.address().startsWith("unix:")) {
-            LOG.warn("{}: --cluster-secret does not apply to {}: the socket's permissions say who is a member", self.database(), self.address());
+            LOG.warn("{}: --cluster-secret does not apply to {}: only the socket's file permissions restrict membership", self.database(), self.address());
         }
         if (!hasJoined) {
             inBackground(this::join);
@@ -162,7 +162,7 @@ final class ClusterMembership implements AutoCloseable {
 
     private OvsdbException failure(IOException cause) {
         String where = cause instanceof AccessDeniedException denied ? ": " + denied.getFile() : "";
-        return IoErrors.of(self.database() + ": this server cannot be a member of its cluster at " + self.address() + where, cause);
+        return IoErrors.of(self.database() + ": cannot run as a cluster member at " + self.address() + where, cause);
     }
 
     private boolean isAlone() {
@@ -180,9 +180,9 @@ final class ClusterMembership implements AutoCloseable {
             try {
                 next.run();
             } catch (InterruptedException ended) {
-                LOG.debug("{}: not trying to join or leave any more", self.database());
+                LOG.debug("{}: stopped trying to join or leave the cluster", self.database());
             } catch (RuntimeException e) {
-                supervisor.failed("cannot join or leave: " + e, false);
+                supervisor.failed("cannot join or leave the cluster: " + e + "; restart the server to try again", false);
             }
         });
     }
@@ -286,7 +286,7 @@ final class ClusterMembership implements AutoCloseable {
             file.saveJoined(servers);
             hasJoined = true;
         } catch (OvsdbException e) {
-            LOG.warn("{}: cannot save who the members are: {}", self.database(), e.getMessage());
+            LOG.warn("{}: cannot save the list of cluster members: {}; retrying", self.database(), e.getMessage());
             timer.schedule(() -> means.background().execute(this::saveJoined), ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS);
         }
     }
@@ -300,7 +300,7 @@ final class ClusterMembership implements AutoCloseable {
                 try {
                     file.saveLeft();
                 } catch (OvsdbException e) {
-                    LOG.warn("{}: cannot save that this server has left: {}", self.database(), e.getMessage());
+                    LOG.warn("{}: this server has left the cluster, but cannot record that in its database file: {}", self.database(), e.getMessage());
                 }
                 LOG.warn("removing database {} because storage disconnected permanently", self.database());
                 means.onLeft().accept(self.database());
@@ -326,7 +326,7 @@ final class ClusterMembership implements AutoCloseable {
                 owner.handOver();
                 String refusal = ClusterMessage.refusal(ask(new MemberChange(ClusterMessage.REMOVE, self.id(), self.address())));
                 if (refusal != null && !refusal.equals(told)) {
-                    LOG.warn("{}: this server does not leave yet: {}", self.database(), refusal);
+                    LOG.warn("{}: cannot leave the cluster yet, and will retry: {}", self.database(), refusal);
                     told = refusal;
                 }
                 Thread.sleep(RETRY_MS);
@@ -353,7 +353,7 @@ final class ClusterMembership implements AutoCloseable {
         try {
             return pass(change, change.message().with(change.server(), change.address())).get(ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("{}: the leader does not answer", self.database(), e);
+            LOG.debug("{}: the leader did not answer a request to change the cluster membership", self.database(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -364,7 +364,7 @@ final class ClusterMembership implements AutoCloseable {
     CompletableFuture<byte[]> asked(ClusterMessage message, JsonReader reader, byte[] text) {
         List<String> words = ClusterMessage.words(reader);
         if (message == ClusterMessage.JOIN && !words.get(2).equals(self.database())) {
-            String refusal = "it has a database \"" + self.database() + "\" and not \"" + words.get(2) + "\"";
+            String refusal = "the cluster serves database \"" + self.database() + "\", not \"" + words.get(2) + "\"; check the address and port to join";
             return CompletableFuture.completedFuture(refusal.getBytes(StandardCharsets.UTF_8));
         } else if (message == ClusterMessage.MOVE) {
             Optional.ofNullable(supervisor.member()).ifPresent(member -> member.tryAddress(words.getFirst(), words.get(1)));
@@ -428,7 +428,7 @@ final class ClusterMembership implements AutoCloseable {
         private Member member() throws IOException {
             Member member = supervisor.member();
             if (member == null || !member.leads()) {
-                throw new IOException("this server does not lead");
+                throw new IOException("this server is not the cluster leader");
             }
             return member;
         }

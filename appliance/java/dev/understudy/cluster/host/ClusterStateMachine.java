@@ -189,7 +189,7 @@ final class ClusterStateMachine {
             takeBack();
             List<HistoryEntry> applied = log.apply(entry.text(), entry.from(), entry.to());
             if (!log.position().id().equals(entry.after())) {
-                throw new IllegalStateException("the log leads to " + log.position().text() + " and not to " + entry.after());
+                throw new IllegalStateException("applying a log entry gave position " + log.position().text() + " instead of the expected " + entry.after());
             }
             progress.setCommitted(log.position());
             writer.transactor().gate().release(progress.committed().index());

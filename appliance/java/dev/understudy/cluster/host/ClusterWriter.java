@@ -53,7 +53,7 @@ final class ClusterWriter {
         try {
             means.timer().schedule(() -> run(action), Endpoint.RETRY_MS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
-            LOG.debug("{}: not trying again any more", served.name());
+            LOG.debug("{}: retry canceled because the database is closing", served.name());
         }
     }
 

@@ -235,11 +235,11 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         if (peer == null) {
             throw new AdministrationException("unknown server");
         } else if (!peer.votes()) {
-            LOG.debug("{}: {} is a listener already", database, server);
+            LOG.debug("{}: {} is already a non-voting member", database, server);
         } else if (peer.id().equals(host.supervisor().leader())) {
-            throw new AdministrationException("server is the leader: have another one lead first (cluster/transfer-leadership)");
+            throw new AdministrationException("server is the leader; on that server, first run: ovs-appctl cluster/transfer-leadership " + database);
         } else if (!host.membership().change(new MemberChange(ClusterMessage.LISTEN, peer.id(), peer.address()))) {
-            throw new AdministrationException("the leader does not answer");
+            throw new AdministrationException("no cluster leader confirmed the change; check: ovs-appctl cluster/status " + database);
         }
     }
 
@@ -332,12 +332,12 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
             while (!member.leads()) {
                 member.elect();
                 if (host.nowMs() > deadlineMs) {
-                    throw new IOException("it is behind the leader, or has no voice");
+                    throw new IOException("timed out; this server may be behind the leader, or a non-voting member");
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ELECTION_RETRY_MS));
             }
         } catch (IOException e) {
-            LOG.warn("{}: this server did not ask to be elected: {}", host.self().database(), e.getMessage());
+            LOG.warn("{}: the election forced by cluster/failure-test failed: {}", host.self().database(), e.getMessage());
         }
     }
 

@@ -77,7 +77,7 @@ final class ElectionTimer {
             try {
                 file.saveElectionTimer(timerMs);
             } catch (OvsdbException e) {
-                LOG.warn("the election timer stays as it is: {}", e.getMessage());
+                LOG.warn("cannot save the new election timer, so this server keeps the old value: {}", e.getMessage());
             }
             apply();
             endChange();

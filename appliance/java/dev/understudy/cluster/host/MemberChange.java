@@ -52,11 +52,11 @@ record MemberChange(ClusterMessage message, String server, String address) {
         }
         MemberSet next = applyTo(present);
         if (next.voters().isEmpty()) {
-            return address + " is the only server of the cluster that votes";
+            return address + " is the only server in the cluster that votes; add another member first";
         }
         String missing = (present.isMajority(confirmed) ? next : present).voters().entrySet().stream().filter(voter -> !confirmed.contains(voter.getKey()))
                 .map(Map.Entry::getValue).filter(other -> message != ClusterMessage.JOIN || !other.equals(address)).collect(Collectors.joining(", "));
         return (message == ClusterMessage.JOIN ? "with " : "without ") + address + " the cluster would have no majority"
-                + (missing.isEmpty() ? "" : ": first start or kick " + missing);
+                + (missing.isEmpty() ? "" : ": first start or kick " + missing + " (see ovs-appctl cluster/kick)");
     }
 }

@@ -69,7 +69,7 @@ final class MemberChanges {
             } catch (IOException | IllegalStateException e) {
                 // Once the request has been accepted, only the log can report that it came to nothing.
                 LOG.atLevel(answer.complete(ClusterMessage.NO) ? Level.DEBUG : Level.INFO)
-                        .log("{}: the request to {} {} was not carried out: {}", database, change.message().word(), change.address(), e.getMessage());
+                        .log("{}: cluster membership change ({} {}) failed: {}", database, change.message().word(), change.address(), e.getMessage());
             }
         });
         return answer;
@@ -87,7 +87,7 @@ final class MemberChanges {
             String refusal = refusal(change);
             MemberSet next = change.applyTo(leader.members());
             if (refusal != null) {
-                LOG.warn("{}: the members stay as they are: {}", database, refusal);
+                LOG.warn("{}: refused to change the cluster membership: {}", database, refusal);
             } else if (!next.voters().containsKey(leader.self())) {
                 leader.leave();
             } else {
@@ -108,7 +108,7 @@ final class MemberChanges {
         if (next.equals(present)) {
             return null;
         } else if (change.message() != ClusterMessage.REMOVE && !next.voters().containsKey(leader.self())) {
-            return change.address() + " is the leader: have another one lead first (cluster/transfer-leadership)";
+            return change.address() + " is the leader; on that server, first run: ovs-appctl cluster/transfer-leadership " + database;
         }
         String refusal = change.refusal(present, leader.confirm(confirmed -> next.voters().isEmpty() || change.canCommit(present, confirmed)));
         // An earlier change may have ended meanwhile. A member that it removed confirms nothing, and no longer counts.

@@ -128,8 +128,8 @@ final class MemberRepair {
     }
 
     private String doubt(Standing standing) {
-        return "the leader at " + standing.addresses().getFirst() + " does not list this server, but may be running on an old file. If it is, stop it; "
-                + "if this server was removed, run: cluster/leave --force " + self.database();
+        return "the leader at " + standing.addresses().getFirst() + " does not list this server as a member, but may be running on an old file. "
+                + "If it is, stop that leader. If this server was removed on purpose, run: ovs-appctl cluster/leave --force " + self.database();
     }
 
     private boolean hasJoined() {
@@ -150,8 +150,8 @@ final class MemberRepair {
     }
 
     String awaiting(DamagedFileException damage) {
-        return damage.getMessage() + "; this server repairs itself as soon as the other members have a leader (it asks "
-                + String.join(", ", file.identity().otherAddresses()) + "; if no member is there any more, use \"ovsdb-tool join-cluster\")";
+        return damage.getMessage() + "; this server repairs itself as soon as the other members have a leader (it contacts "
+                + String.join(", ", file.identity().otherAddresses()) + "; if none of them is still a member, use \"ovsdb-tool join-cluster\")";
     }
 
     /** Replaces a stopped member, or throws why it cannot yet. Blocks. */
@@ -188,7 +188,7 @@ final class MemberRepair {
         if (standing.listing() == Standing.Listing.UNCONFIRMED) {
             return false;
         } else if (standing.listing() == Standing.Listing.LISTED || file.wasUsed()) {
-            renew(standing, file.path() + ": names a member, but has none of its data");
+            renew(standing, file.path() + ": has no data, but its server id has already been used in the cluster");
         }
         return true;
     }

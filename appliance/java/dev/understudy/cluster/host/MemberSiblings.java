@@ -27,7 +27,7 @@ record MemberSiblings(Clusters clusters, ClusterHost host) implements Siblings {
     @Override
     public Optional<String> shortage(Set<String> remaining) {
         List<String> voters = host.state().member().members().stream().filter(MemberStatus.Peer::votes).map(MemberStatus.Peer::address).toList();
-        return voters.stream().filter(remaining::contains).count() > voters.size() / 2 ? Optional.empty() : Optional.of("the ready members are no majority");
+        return voters.stream().filter(remaining::contains).count() > voters.size() / 2 ? Optional.empty() : Optional.of("the ready members form no majority");
     }
 
     @Override

@@ -69,7 +69,7 @@ final class StandingInquiry {
             byte[] answer = members.ask(address, Standing.question(self.id(), committed));
             return Arrays.equals(answer, ClusterMessage.NO) ? askEarlierRelease(members, address) : Standing.decode(answer);
         } catch (IOException e) {
-            LOG.debug("{}: {} does not answer: {}", self.database(), address, e.getMessage());
+            LOG.debug("{}: {} did not answer a membership query: {}", self.database(), address, e.getMessage());
             return Standing.NONE;
         }
     }

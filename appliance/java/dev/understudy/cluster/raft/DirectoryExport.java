@@ -47,7 +47,7 @@ public final class DirectoryExport {
                 header.origin() instanceof ClusterHeader.Member member && member.servers().size() == 1, identity.electionTimerMs(), null);
         this.directory = settings.groupDirectory();
         if (Files.notExists(directory)) {
-            throw new DamagedFileException(Files.notExists(place) ? place : directory, "is missing, and with it what this server has told its cluster");
+            throw new DamagedFileException(Files.notExists(place) ? place : directory, "is missing; it held this server's Raft log and votes");
         } else if (!Files.isDirectory(directory)) {
             throw new AccessDeniedException(directory.toString());
         }

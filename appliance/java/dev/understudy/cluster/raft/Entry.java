@@ -140,7 +140,7 @@ public sealed interface Entry {
                 case "imported" -> imported = readRaw(reader);
                 case "election_timer" -> timerMs = reader.readLong();
                 // Written by a later version: this member must not pretend to know what it means.
-                default -> throw new IllegalStateException("an entry of the log says \"" + reader.name() + "\", which this version does not know");
+                default -> throw new IllegalStateException("unknown field \"" + reader.name() + "\" in a Raft log entry; upgrade Understudy on this host");
             }
         }
         if (imported != null) {

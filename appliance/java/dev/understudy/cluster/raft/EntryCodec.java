@@ -35,7 +35,7 @@ final class EntryCodec {
     /** Appends the next entry. */
     void append(MemberLogFile log, LogEntryProto entry) throws IOException {
         if (entry.getIndex() != log.lastIndex() + 1) {
-            throw new IOException("entry " + entry.getIndex() + " does not follow entry " + log.lastIndex() + " of the file");
+            throw new IOException("cannot append Raft log entry " + entry.getIndex() + ": the file ends with entry " + log.lastIndex());
         }
         log.append(entry.getTerm(), records -> {
             if (entry.hasConfigurationEntry()) {

@@ -117,7 +117,7 @@ public enum FailureTest {
             Thread.currentThread().interrupt();
         }
         if (engaged == test) {
-            throw new IOException(test + ": the call is lost");
+            throw new IOException(test + ": message dropped on purpose; to end the test, run: ovs-appctl cluster/failure-test clear");
         }
     }
 }

@@ -70,7 +70,7 @@ public final class FileConversion {
         Path directory = MemberDirectory.of(file.path(), file.header().serverId());
         try {
             if (form == MemberSummary.Form.OWN && file.reopen()) {
-                LOG.debug("{}: needs no conversion", file.path());
+                LOG.debug("{}: the file is already in the current format", file.path());
             } else if (form == MemberSummary.Form.DIRECTORY || form != MemberSummary.Form.OWN && DirectoryExport.hasSnapshot(file.path(), file.header())) {
                 convertDirectory();
             } else if (form != MemberSummary.Form.JOINING) {
@@ -95,7 +95,7 @@ public final class FileConversion {
             try {
                 Files.deleteIfExists(path);
             } catch (IOException e) {
-                LOG.warn("{}: cannot be removed: {}", path, IoErrors.reason(e));
+                LOG.warn("{}: cannot remove this temporary file: {}", path, IoErrors.reason(e));
             }
         }
     }
@@ -114,7 +114,7 @@ public final class FileConversion {
                 Files.delete(directory.getParent());
             }
         } catch (IOException e) {
-            LOG.warn("{}: is not needed any more, but cannot be removed: {}", directory, IoErrors.reason(e));
+            LOG.warn("{}: cannot remove this obsolete Raft log directory: {}; you can delete it", directory, IoErrors.reason(e));
         }
     }
 
@@ -122,7 +122,7 @@ public final class FileConversion {
         DirectoryExport export = new DirectoryExport(file.path(), file.identity(), file.form() == MemberSummary.Form.DIRECTORY);
         export.mend();
         file.convert(export.write(file.prepare(ENDING)), file.identity(), export.vote(), false);
-        LOG.info("{}: converted to format version 2: it holds all of this server's state now", file.path());
+        LOG.info("{}: converted to format version 2, which keeps all of this member's state in the database file", file.path());
     }
 
     /**
@@ -161,12 +161,12 @@ public final class FileConversion {
         } else if (log.hasLeft()) {
             throw ClusterFile.left(file.path().toString());
         } else if (lines.isEmpty() || lines.getFirst().number() != 0 || lines.getLast().index() - lines.getFirst().index() != lines.size() - 1) {
-            throw new DamagedFileException(file.path(), "lacks its snapshot or entries of its log");
+            throw new DamagedFileException(file.path(), "is incomplete: its snapshot or some Raft log entries are missing");
         }
         ClusterLog.Line base = lines.get((int) Math.min(log.commitIndex() - lines.getFirst().index(), lines.size() - 1));
         // A member on which Open vSwitch never ran counts Understudy's entries in another way than this one will. They must not be compared.
         if (base.term() <= log.ownTerm() && !identity.isAlone()) {
-            throw new DamagedFileException(file.path(), "was continued by Open vSwitch's server, which stopped before any of its entries was committed");
+            throw new DamagedFileException(file.path(), "was last written by Open vSwitch's server, which stopped before any of its entries was committed");
         }
         return base;
     }

@@ -100,7 +100,7 @@ final class FileSnapshots implements Snapshots {
         FileChannel channel = FileChannel.open(file.path());
         if (log == null || !log.isInPlace()) {
             channel.close();
-            throw new IOException(file.path() + ": has been replaced");
+            throw new IOException(file.path() + ": cannot read the snapshot because the file has been replaced");
         }
         return new Embedded(last(log), members, log.snapshot().layout(), channel);
     }
@@ -219,7 +219,7 @@ final class FileSnapshots implements Snapshots {
             file.prepare(RECEIVED);
             transfer = chunk.getRequestId();
         } else if (!chunk.getRequestId().equals(transfer)) {
-            throw new IOException("the transfer of this snapshot has been given up");
+            throw new IOException("received part of a snapshot whose transfer was canceled");
         }
         Path path = file.unfinished(RECEIVED);
         try (FileChannel channel = LocalDisk.channel(path, StandardOpenOption.WRITE)) {
@@ -240,7 +240,7 @@ final class FileSnapshots implements Snapshots {
                 records.verify();
             }
         } catch (OvsdbException e) {
-            throw new IOException("it is damaged: " + e.getMessage());
+            throw new IOException("the received snapshot is damaged: " + e.getMessage());
         }
     }
 

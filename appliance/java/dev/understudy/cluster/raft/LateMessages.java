@@ -35,7 +35,7 @@ final class LateMessages {
      */
     Optional<InstallSnapshotReplyProto> answerUnlessNeeded(InstallSnapshotRequestProto part) throws IOException {
         if (!part.hasSnapshotChunk()) {
-            throw new IOException("the message holds no part of a snapshot");
+            throw new IOException("invalid request to install a snapshot: it contains no snapshot data");
         }
         // Without "initializing", Ratis would end the join of a new member.
         AppendEntriesReplyProto beat = beat(AppendEntriesRequestProto.newBuilder().setServerRequest(part.getServerRequest())

@@ -157,7 +157,7 @@ final class LeaderAppender extends LogAppenderBase {
                 step();
             } catch (IOException e) {
                 if (answers) {
-                    RAFT_LOG.debug("{} does not take the log: {}", getFollowerId(), e.toString());
+                    RAFT_LOG.debug("cannot replicate the log to server {}: {}; retrying", getFollowerId(), e.toString());
                 }
                 noteFailure(e);
                 answers = false;
@@ -182,7 +182,7 @@ final class LeaderAppender extends LogAppenderBase {
     }
 
     private String describe(String what, String reason) {
-        return "server " + Member.shortName(id) + " at " + getFollower().getPeer().getAddress() + " does not take " + what + ": " + reason;
+        return "cannot replicate " + what + " to server " + Member.shortName(id) + " at " + getFollower().getPeer().getAddress() + ": " + reason + "; retrying";
     }
 
     /** Ratis gives a join up when the server has not responded for a while, so one that is stuck must not count as responding. */
@@ -235,7 +235,7 @@ final class LeaderAppender extends LogAppenderBase {
         for (long index = getFollower().getNextIndex(); index < end; index++) {
             LogEntryProto entry = log.entry(index);
             if (entry == null) {
-                throw new IOException("entry " + index + " has just been removed");
+                throw new IOException("entry " + index + " was removed from the Raft log before it could be sent");
             }
             bytes += entry.getSerializedSize();
             if (bytes > RatisSettings.APPEND_SIZE.getSize() && !entries.isEmpty()) {
@@ -251,7 +251,7 @@ final class LeaderAppender extends LogAppenderBase {
         long next = getFollower().getNextIndex();
         TermIndex previous = getPrevious(next);
         if (previous == null && !entries.isEmpty() && next > RaftLog.LEAST_VALID_LOG_INDEX) {
-            throw new IOException("entry " + (next - 1) + " has just been removed");
+            throw new IOException("entry " + (next - 1) + " was removed from the Raft log before it could be sent");
         }
         told = log.getLastCommittedIndex();
         AppendEntriesReplyProto reply = call(() -> send(entries, previous));
@@ -268,7 +268,7 @@ final class LeaderAppender extends LogAppenderBase {
             getFollower().setNextIndex(Math.max(firstNeeded,
                     getNextIndexForInconsistency(entries.isEmpty() ? RaftLog.INVALID_LOG_INDEX : next, reply.getNextIndex())));
             if (wasMismatched && !entries.isEmpty() && getFollower().getNextIndex() >= next) {
-                obstacles.failed(id, describe("the log", "its log does not continue at entry " + next));
+                obstacles.failed(id, describe("the log", "its log does not match the leader's before entry " + next));
             }
             Thread.sleep(wasMismatched ? MISMATCH_PAUSE_MS : 0);
         } else if (entries.isEmpty()) {
@@ -283,7 +283,7 @@ final class LeaderAppender extends LogAppenderBase {
     private void forgetLostEntries(AppendEntriesReplyProto mismatch) {
         long confirmed = getFollower().getMatchIndex();
         if (mismatch.getNextIndex() <= confirmed && mismatch.getFollowerCommit() < confirmed) {
-            RAFT_LOG.warn("server {} has lost entries that it had confirmed, up to {}; sending them again", Member.shortName(id), confirmed);
+            RAFT_LOG.warn("server {} has lost log entries that it had acknowledged, up to index {}; sending them again", Member.shortName(id), confirmed);
             // The only way to lower the match index.
             getFollower().setSnapshotIndex(RaftLog.INVALID_LOG_INDEX);
         }
@@ -383,7 +383,7 @@ final class LeaderAppender extends LogAppenderBase {
     private InstallSnapshotRequestProto leaderRequest(TermIndex last) throws IOException {
         synchronized (getServer()) {
             if (!isRunning()) {
-                throw new IOException("this server does not lead any more");
+                throw new IOException("this server is no longer the leader");
             }
             return newInstallSnapshotNotificationRequest(last);
         }
@@ -392,12 +392,12 @@ final class LeaderAppender extends LogAppenderBase {
     /** This server steps down if the member's term is a later one. */
     private IOException refusal(Object result, long term) {
         onFollowerTerm(term);
-        return new IOException("it answers " + result + " in term " + term);
+        return new IOException("the follower rejected the request with " + result + " in term " + term);
     }
 
     private <T> T call(CheckedSupplier<T, IOException> call) throws IOException {
         if (isStopped) {
-            throw new IOException("it gets nothing from this server any more");
+            throw new IOException("this server has stopped replicating to that follower");
         }
         getFollower().updateLastRpcSendTime(false);
         needsBeats = true;
@@ -421,7 +421,7 @@ final class LeaderAppender extends LogAppenderBase {
                     send(List.of(), null);
                     noteResponse();
                 } catch (IOException | IllegalStateException e) {
-                    RAFT_LOG.debug("{} does not answer a heartbeat: {}", getFollowerId(), e.toString());
+                    RAFT_LOG.debug("server {} did not answer a heartbeat: {}", getFollowerId(), e.toString());
                 }
             }
         }

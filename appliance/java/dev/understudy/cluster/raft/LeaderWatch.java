@@ -49,7 +49,7 @@ final class LeaderWatch {
                 retrySplitVote(division, term);
             }
         } catch (IOException closing) {
-            LOG.debug("not looking for the leader: {}", closing.getMessage());
+            LOG.debug("stopped checking whether the leader is alive: {}", closing.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

@@ -49,14 +49,14 @@ final class LogCheck {
         for (LogSegment segment : segments) {
             read(segment);
             if (next == 0 ? segment.first() > snapshot.getIndex() + 1 : segment.first() != next) {
-                throw new DamagedFileException(segment.file(), "the entries before it are missing, from " + Math.max(next, snapshot.getIndex() + 1) + " on");
+                throw new DamagedFileException(segment.file(), "earlier log entries are missing, starting at index " + Math.max(next, snapshot.getIndex() + 1));
             }
             next = segment.next();
         }
         long last = Math.max(next - 1, snapshot.getIndex());
         if (last < synced) {
             throw new DamagedFileException(segments.isEmpty() ? directory : segments.getLast().file(),
-                    "ends with entry " + last + ", but there was more, up to " + synced + " at least");
+                    "ends with entry " + last + ", but this server had already synced entry " + synced);
         }
         return segments;
     }
@@ -74,13 +74,13 @@ final class LogCheck {
         boolean isTorn = written > end;
         // When a segment is closed, all of it was synced; before it has entries, its header was.
         if (segment.isOpen() ? isTorn && (end == 0 || segment.next() <= synced || isFollowedLate(text, end, written, segment.next())) : !segment.isClosed()) {
-            throw new DamagedFileException(segment.file(), "damaged at offset " + end + ", which no power cut does");
+            throw new DamagedFileException(segment.file(), "damaged at offset " + end + ", in data that had already been synced to disk");
         } else if (mends && isTorn) {
             try (FileChannel channel = LocalDisk.channel(segment.file(), StandardOpenOption.WRITE)) {
                 channel.truncate(end);
                 channel.force(true);
             }
-            LOG.warn("{}: torn at offset {}, as by a power cut: dropped {} bytes, which this server had not acknowledged", segment.file(), end, written - end);
+            LOG.warn("{}: write torn at offset {} (crash or power failure); dropped {} bytes that were never acknowledged", segment.file(), end, written - end);
         }
     }
 

@@ -159,7 +159,7 @@ public final class Member implements AutoCloseable {
             asLeader.proposed(entry);
         } else {
             disconnect();
-            listener.failed("it acts as the leader of term " + entry.getTerm() + " without having won its election");
+            listener.failed("internal error: this server acted as the leader of term " + entry.getTerm() + " without having won its election");
         }
     }
 
@@ -271,7 +271,7 @@ public final class Member implements AutoCloseable {
             asLeader.wakeAppenders();
             return index;
         } catch (RuntimeException closing) {
-            LOG.debug("an entry was not taken: {}", closing.getMessage());
+            LOG.debug("cannot append an entry to the Raft log: {}", closing.getMessage());
             return NOT_TAKEN;
         }
     }
@@ -285,7 +285,7 @@ public final class Member implements AutoCloseable {
         hurryAll();
         long index = propose(term(), entry);
         if (index == NOT_TAKEN) {
-            throw new IOException("this server does not lead");
+            throw new IOException("this server is not the leader");
         }
         return poll(() -> {
             Set<String> holders = new HashSet<>(asLeader.holders(index));
@@ -467,7 +467,7 @@ public final class Member implements AutoCloseable {
     /** Another member could not take the latest snapshot; has that replaced if it is damaged. */
     void checkSnapshot() {
         if (catchUps.compaction().isDone() && !snapshots.isWhole()) {
-            LOG.warn("{}: is damaged; writing another snapshot", snapshots.latest().getFile().getPath());
+            LOG.warn("{}: is damaged; writing a new snapshot to replace it", snapshots.latest().getFile().getPath());
             listener.needsCompaction();
         }
     }
@@ -486,7 +486,7 @@ public final class Member implements AutoCloseable {
     public void change(MemberSet next) throws IOException {
         if (!next.voters().containsKey(settings.self())) {
             // Ratis would close the member with the division's lock held, and before the others know that the change is committed.
-            throw new IOException("a leader does not remove itself");
+            throw new IOException("the leader cannot remove itself before it transfers leadership");
         }
         long listed = newestMembers();
         if (next.differsOnlyInAddresses(members())) {
@@ -595,7 +595,7 @@ public final class Member implements AutoCloseable {
             try (log) {
                 server.close();
             } catch (IOException | RuntimeException e) {
-                LOG.debug("while closing the log: {}", e.getMessage());
+                LOG.debug("cannot close the Raft log: {}", e.getMessage());
             }
         }, task -> Thread.ofPlatform().daemon().name("raft-close").start(task)).join();
         delivery.close();

@@ -56,7 +56,7 @@ final class MemberCalls implements AutoCloseable {
                 }
                 tickets.put(target, ticket.getAsLong());
             }
-            throw new RefusedCallException("another process uses the id of server " + Member.shortName(sender));
+            throw new RefusedCallException("another process uses the id of server " + Member.shortName(sender) + "; look for a cloned database file or host");
         } catch (RefusedCallException e) {
             // The address may have led to another server when the connections were made.
             long nowNs = System.nanoTime();

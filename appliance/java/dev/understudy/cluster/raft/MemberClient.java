@@ -88,7 +88,7 @@ public final class MemberClient implements AutoCloseable {
         try {
             return settings.cluster().equals(cluster(id, address, header(address).setTimeoutMs(DiskWatch.SLOW_MS)));
         } catch (IOException e) {
-            LOG.debug("{} cannot take over: {}", address, e.getMessage());
+            LOG.debug("the server at {} cannot take over as leader: {}", address, e.getMessage());
             return false;
         }
     }

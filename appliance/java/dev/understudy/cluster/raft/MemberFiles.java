@@ -127,10 +127,10 @@ final class MemberFiles {
         try {
             segments = new LogCheck(outline, synced, mends).read(directory.resolve("current"), snapshot);
         } catch (DamagedFileException e) {
-            throw unusable.isEmpty() ? e : new DamagedFileException(unusable.getFirst(), "is damaged, and the log has not all that is in it");
+            throw unusable.isEmpty() ? e : new DamagedFileException(unusable.getFirst(), "is damaged, and its contents cannot be recovered from the Raft log");
         }
         for (Path file : unusable) {
-            drop(file, "is damaged, or was not finished");
+            drop(file, "is damaged or incomplete");
         }
         TermIndex last = outline.termIndex(outline.next() - 1);
         checkVote(new VoteFile(directory, settings.kind()), Math.max(snapshot.getTerm(), last == null ? 0 : last.getTerm()));
@@ -160,7 +160,7 @@ final class MemberFiles {
         if (mends) {
             Files.deleteIfExists(file);
             Files.deleteIfExists(MD5FileUtil.getDigestFileForFile(file.toFile()).toPath());
-            LOG.warn("{}: {}; the log has what is in it", file, reason);
+            LOG.warn("{}: {}; recovering its contents from the Raft log", file, reason);
         }
     }
 
@@ -255,7 +255,7 @@ final class MemberFiles {
         if (mends && (vote == null || vote.getTerm() < lastTerm)) {
             long term = lastTerm + TERMS_LEAP;
             replace(file.path(), VoteFile.text(RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(settings.self()))));
-            LOG.warn("{}: is damaged, or older than the log: this server goes on with term {}, as it cannot have voted in that", file.path(), term);
+            LOG.warn("{}: is damaged, or older than the log; skipping to election term {} so that this server cannot vote twice in a term", file.path(), term);
         } else if (mends) {
             // The last sync of the vote may have failed.
             file.save(vote);

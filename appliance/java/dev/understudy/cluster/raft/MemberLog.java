@@ -154,7 +154,7 @@ final class MemberLog extends RaftLogBase {
      */
     synchronized Optional<LogEntryProto> membersAfter(long snapshot) throws IOException {
         if (outline.start() > snapshot + 1) {
-            throw new IOException("entry " + (snapshot + 1) + " has just been removed");
+            throw new IOException("entry " + (snapshot + 1) + " is no longer in the Raft log, which has just been compacted");
         }
         return outline.configurations().stream().filter(entry -> entry.getIndex() > snapshot).findFirst();
     }
@@ -179,7 +179,7 @@ final class MemberLog extends RaftLogBase {
 
     @Override
     public EntryWithData getEntryWithData(long index) {
-        throw new UnsupportedOperationException("only Ratis' own appender asks for that");
+        throw new UnsupportedOperationException("internal error: this Raft log does not support getEntryWithData");
     }
 
     /** An entry if it is in memory; else null. */
@@ -212,7 +212,7 @@ final class MemberLog extends RaftLogBase {
         if (entry.getIndex() != outline.next()) {
             throw violation("entry " + entry.getIndex() + " does not follow entry " + (outline.next() - 1));
         } else if (last != null && entry.getTerm() < last.getTerm()) {
-            throw violation("the term goes back from " + last.getTerm() + " to " + entry.getTerm() + " at entry " + entry.getIndex());
+            throw violation("the election term decreased from " + last.getTerm() + " to " + entry.getTerm() + " at entry " + entry.getIndex());
         }
         outline.add(entry);
         recent.add(entry);
@@ -302,7 +302,7 @@ final class MemberLog extends RaftLogBase {
     protected CompletableFuture<Long> truncateImpl(long index) {
         if (index < getNextIndex()) {
             if (index <= getLastCommittedIndex()) {
-                throw violation("entry " + index + " is committed, and another one comes in its place");
+                throw violation("entry " + index + " is committed, but was about to be overwritten");
             }
             remove(() -> {
                 boolean isWritten = index <= flushed;
@@ -388,11 +388,11 @@ final class MemberLog extends RaftLogBase {
         long now = getLastCommittedIndex();
         committed.accumulateAndGet(now, Math::max);
         if (now < before) {
-            throw violation("the commit index falls from " + before + " to " + now);
+            throw violation("the commit index decreased from " + before + " to " + now);
         } else if (entry.getIndex() > now || entry.getIndex() > flushed) {
-            throw violation("entry " + entry.getIndex() + " is released, but the log is committed up to " + now + " and durable up to " + flushed);
+            throw violation("entry " + entry.getIndex() + " is being applied, but the log is committed up to " + now + " and durable up to " + flushed);
         } else if (entry.getTerm() < appliedTerm) {
-            throw violation("the term goes back from " + appliedTerm + " to " + entry.getTerm() + " at entry " + entry.getIndex());
+            throw violation("the election term decreased from " + appliedTerm + " to " + entry.getTerm() + " at entry " + entry.getIndex());
         }
     }
 
@@ -455,7 +455,7 @@ final class MemberLog extends RaftLogBase {
     /** Refuses all further changes. Does not block. */
     void end() {
         if (end == null) {
-            end = new IOException("the log is closed");
+            end = new IOException("the Raft log is closed");
         }
     }
 

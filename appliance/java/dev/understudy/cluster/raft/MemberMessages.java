@@ -55,7 +55,7 @@ final class MemberMessages {
     CompletableFuture<byte[]> ask(String target, long term, byte[] message) {
         Question question = new Question(term, message, new CompletableFuture<>());
         List<Question> dropped = backlogs.computeIfAbsent(target, Backlog::new).add(question);
-        dropped.forEach(one -> one.answer.completeExceptionally(new IOException("too much waits for " + target)));
+        dropped.forEach(one -> one.answer.completeExceptionally(new IOException("send backlog limit exceeded for " + target)));
         return question.answer;
     }
 
@@ -99,7 +99,7 @@ final class MemberMessages {
             if (!threshold.isExceeded(senders + waiting.size(), bytes)) {
                 return List.of();
             }
-            LOG.warn("{}: {} messages and {} bytes wait for it, which is too much: giving them up", target, waiting.size(), bytes);
+            LOG.warn("{}: send backlog limit exceeded, dropping {} messages ({} bytes); check that member and the network", target, waiting.size(), bytes);
             return takeAll();
         }
 

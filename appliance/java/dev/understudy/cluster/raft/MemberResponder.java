@@ -99,7 +99,7 @@ final class MemberResponder implements Responder {
         synchronized (division) {
             if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
                     && (division.getInfo().getCurrentTerm() != request.getLeaderTerm() || division.getRaftLog().getFlushIndex() < reply.getMatchIndex())) {
-                throw new IllegalStateException("entry " + reply.getMatchIndex() + " did not reach the disk in term " + request.getLeaderTerm());
+                throw new IllegalStateException("cannot acknowledge log entry " + reply.getMatchIndex() + ": not synced in term " + request.getLeaderTerm());
             }
         }
         return reply;
@@ -135,7 +135,7 @@ final class MemberResponder implements Responder {
 
     private RequestVoteReplyProto vote(RaftServer.Division division, RequestVoteRequestProto request) throws IOException {
         if (member.settings().file() != null && member.snapshots().latest() == null) {
-            throw new IOException("this server has not got the database yet, so it does not vote");
+            throw new IOException("this server cannot vote until it has received the database from the leader");
         }
         Optional<RequestVoteReplyProto> reply = new OutsiderVote(member, division, request).decide();
         return reply.isPresent() ? reply.get() : ((RaftServerProtocol) division).requestVote(request);
@@ -155,14 +155,14 @@ final class MemberResponder implements Responder {
     /** The members of a database's cluster change only by the rules of its leader. */
     private RaftServer voter(RaftServer.Division division) throws IOException {
         if (member.settings().kind() != LogKind.REGISTERS) {
-            throw new IOException("this server is no voter");
+            throw new IOException("this server is a cluster member, not a voter of a failover group; check the addresses in --group");
         }
         return division.getRaftServer();
     }
 
     private CompletableFuture<byte[]> configure(RaftServer.Division division, SetConfigurationRequest request) throws IOException {
         if (!ids(request.getArguments().getServersInNewConf()).contains(division.getId())) {
-            throw new IOException("a leader does not remove itself");
+            throw new IOException("the leader cannot remove itself before it transfers leadership");
         }
         return voter(division).setConfigurationAsync(request).thenApply(reply -> ClientProtoUtils.toRaftClientReplyProto(reply).toByteArray());
     }

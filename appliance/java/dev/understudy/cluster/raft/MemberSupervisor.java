@@ -156,7 +156,7 @@ public final class MemberSupervisor implements AutoCloseable {
                 }
             }
         } catch (InterruptedException closing) {
-            LOG.debug("{}: the member is not supervised any more", directory);
+            LOG.debug("{}: stopped supervising the Raft member because it is closing", directory);
         }
     }
 
@@ -167,12 +167,12 @@ public final class MemberSupervisor implements AutoCloseable {
         try {
             String stall = DiskWatch.stall(directory);
             isSidelined = (stall != null || isSidelined && DiskWatch.isSlow(directory)) && running.isDispensable();
-            String trouble = stall != null && isSidelined && running.leads() ? stall + ", and another server can lead" : running.trouble();
+            String trouble = stall != null && isSidelined && running.leads() ? stall + "; stepping down so that another server can lead" : running.trouble();
             if (trouble != null) {
                 failed(trouble, true);
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{}: cannot check the member: {}", directory, e.toString());
+            LOG.debug("{}: cannot check the health of the Raft member: {}", directory, e.toString());
         }
     }
 

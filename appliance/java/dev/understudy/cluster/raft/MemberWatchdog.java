@@ -75,14 +75,14 @@ final class MemberWatchdog {
         DivisionInfo info = division.getInfo();
         LifeCycle.State state = info.getLifeCycleState();
         if (state.isClosingOrClosed() || server.getLifeCycleState().isClosingOrClosed()) {
-            return "it has ended after an error";
+            return "Raft stopped after an error and will restart";
         } else if (state == LifeCycle.State.RUNNING && !isAtWork(division, info)) {
-            return info.isLeader() ? "it leads no more, and has not noticed" : "it neither asks for votes nor waits for a leader";
+            return info.isLeader() ? "Raft is stuck in the leader role and will restart" : "Raft elections are stuck, so Raft will restart";
         }
         long passed = info.getLastAppliedIndex();
         long next = delivery.delivered() + 1;
         boolean isMissing = next <= passed || next <= division.getRaftLog().getLastCommittedIndex() && division.getRaftLog().getTermIndex(next) == null;
-        return isMissing && division.getStateMachine().getLifeCycleState().isRunning() ? "its log lacks entry " + next : null;
+        return isMissing && division.getStateMachine().getLifeCycleState().isRunning() ? "Raft will restart because its log lacks entry " + next : null;
     }
 
     /** Whether the thread is there that each role has. */

@@ -90,10 +90,10 @@ final class MessageGate implements Responder {
         String recipient = envelope != null ? envelope.subject().recipient()
                 : call == Call.MESSAGE || call == Call.CLUSTER ? "" : header.getReplyId().toStringUtf8();
         if (!recipient.isEmpty() && !recipient.equals(self.self())) {
-            throw new IOException("this is server " + self.self() + ", and not " + recipient);
+            throw new IOException("the request reached the wrong server: this is server " + self.self() + ", not " + recipient);
         } else if (call != Call.CLUSTER && !header.getRaftGroupId().getId().asReadOnlyByteBuffer()
                 .equals(ByteBuffer.allocate(2 * Long.BYTES).putLong(self.cluster().high()).putLong(self.cluster().low()).flip())) {
-            throw new IOException("this server is no member of that cluster");
+            throw new IOException("the request reached a member of a different cluster; check the member addresses");
         }
         return header;
     }
@@ -103,7 +103,7 @@ final class MessageGate implements Responder {
         CodedInputStream in = CodedInputStream.newInstance(request);
         for (int tag = in.readTag(); WireFormat.getTagFieldNumber(tag) != RaftClientRequestProto.RPCREQUEST_FIELD_NUMBER; tag = in.readTag()) {
             if (tag == 0 || !in.skipField(tag)) {
-                throw new IOException("the request has no header");
+                throw new IOException("invalid Raft request: it has no header");
             }
         }
         return RaftRpcRequestProto.parseFrom(in.readByteArray());
@@ -142,7 +142,7 @@ final class MessageGate implements Responder {
 
     private IOException reportContradiction(Envelope envelope) {
         String reason = "the logs of servers " + Member.shortName(member.settings().self()) + " and " + Member.shortName(envelope.sender())
-                + " contradict each other: one of them ran on an old file, or on one that Open vSwitch has rewritten";
+                + " contradict each other: one of them ran on an old copy of its file, or on one that Open vSwitch has rewritten";
         member.obstacles().failed(member.settings().self(), reason);
         listener.contradictedBy(envelope.address());
         return new IOException(reason);

@@ -56,17 +56,17 @@ public final class RatisCounters extends MetricRegistries {
 
     @Override
     public void addReporterRegistration(Consumer<RatisMetricRegistry> start, Consumer<RatisMetricRegistry> stop) {
-        throw new UnsupportedOperationException("nothing is reported");
+        throw new UnsupportedOperationException("internal error: Ratis metric reporters are not supported");
     }
 
     @Override
     public void enableJmxReporter() {
-        throw new UnsupportedOperationException("nothing is reported");
+        throw new UnsupportedOperationException("internal error: Ratis metric reporters are not supported");
     }
 
     @Override
     public void enableConsoleReporter(TimeDuration period) {
-        throw new UnsupportedOperationException("nothing is reported");
+        throw new UnsupportedOperationException("internal error: Ratis metric reporters are not supported");
     }
 
     private record Registry(MetricRegistryInfo info, Map<String, LongCounter> counters) implements RatisMetricRegistry {

@@ -97,7 +97,7 @@ final class RatisLeader {
             RaftConfiguration members = division.getRaftConf();
             if (!division.getInfo().isLeaderReady() || members.getLogEntryIndex() != present || present > log.getLastCommittedIndex()
                     || !members.getPreviousPeers().isEmpty()) {
-                throw new IOException("the leader or the members are changing");
+                throw new IOException("a leader election or another membership change is in progress");
             }
             LogEntryProto entry = LogEntryProto.newBuilder().setTerm(division.getInfo().getCurrentTerm()).setIndex(log.getNextIndex())
                     .setConfigurationEntry(RaftConfigurationProto.newBuilder().addAllPeers(ProtoUtils.toRaftPeerProtos(MemberSet.peers(next.voters())))

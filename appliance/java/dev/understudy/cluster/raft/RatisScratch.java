@@ -47,7 +47,7 @@ final class RatisScratch {
         try {
             Files.deleteIfExists(file.toPath());
         } catch (IOException e) {
-            LoggerFactory.getLogger("raft").debug("{}: stays until the next start: {}", file, e.toString());
+            LoggerFactory.getLogger("raft").debug("{}: cannot remove this temporary file, so it stays until the next start: {}", file, e.toString());
         }
     }
 }

@@ -56,7 +56,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         if (getLifeCycleState() != LifeCycle.State.RUNNING) {
-            throw new IllegalStateException("the last snapshot is still being read");
+            throw new IllegalStateException("the previous snapshot is still being loaded");
         }
         try {
             snapshots.accept();
@@ -74,7 +74,7 @@ final class RatisStateMachine extends BaseStateMachine {
             restore(snapshots.reload());
         } catch (IOException | RuntimeException e) {
             delivery.end();
-            listener.failed("the database that it was sent cannot be used: " + e.getMessage());
+            listener.failed("cannot load the snapshot received from the leader: " + e.getMessage());
         }
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);

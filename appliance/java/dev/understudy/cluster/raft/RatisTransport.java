@@ -135,7 +135,7 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
     private String target(RaftPeerId server) throws IOException {
         String target = targets.get(server);
         if (target == null) {
-            throw new IOException(server + " is not a member");
+            throw new IOException("cannot contact server " + server + ": it is not a member");
         }
         return target;
     }

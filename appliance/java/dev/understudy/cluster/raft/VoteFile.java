@@ -81,7 +81,7 @@ final class VoteFile implements Votes {
         if (vote == null || !next.equals(vote) && next.getTerm() >= vote.getTerm()) {
             try (FileChannel channel = LocalDisk.channel(file, StandardOpenOption.WRITE)) {
                 if (channel.write(ByteBuffer.wrap(text(next).getBytes(StandardCharsets.ISO_8859_1))) < LENGTH_BYTES) {
-                    throw new IOException(file + ": was written in part");
+                    throw new IOException(file + ": cannot save this server's vote: incomplete write; check the disk");
                 }
                 channel.force(false);
             }

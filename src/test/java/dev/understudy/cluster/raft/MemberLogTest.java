@@ -235,7 +235,7 @@ class MemberLogTest {
         receive(List.of(entry));
         log.updateCommitIndex(entry.getIndex(), term, false);
         assertThrows(IllegalStateException.class, () -> log.append(List.of(entry.toBuilder().setTerm(term + 1).build())));
-        assertEquals(List.of("entry 2 is committed, and another one comes in its place"), failures);
+        assertEquals(List.of("entry 2 is committed, but was about to be overwritten"), failures);
         failures.clear();
         restart();
         assertWhole();
@@ -246,7 +246,7 @@ class MemberLogTest {
         term = 5;
         receive(List.of(data(1)));
         assertThrows(IllegalStateException.class, () -> log.append(List.of(data(1).toBuilder().setTerm(4).build())));
-        assertEquals(List.of("the term goes back from 5 to 4 at entry 3"), failures);
+        assertEquals(List.of("the election term decreased from 5 to 4 at entry 3"), failures);
     }
 
     @Test
@@ -254,7 +254,7 @@ class MemberLogTest {
         LogEntryProto entry = data(1);
         receive(List.of(entry));
         assertThrows(IllegalStateException.class, () -> log.checkReleasable(entry, term));
-        assertTrue(failures.getFirst().startsWith("entry 2 is released, but the log is committed up to"), failures::toString);
+        assertTrue(failures.getFirst().startsWith("entry 2 is being applied, but the log is committed up to"), failures::toString);
     }
 
     @Test

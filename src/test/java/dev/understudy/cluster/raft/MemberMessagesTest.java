@@ -36,7 +36,7 @@ class MemberMessagesTest {
                     answers.add(messages.ask(target, 1, new byte[1]));
                 }
                 messages.ask(target, 1, new byte[1]);
-                assertEquals("too much waits for " + target, failureOf(answers.getLast()).getMessage());
+                assertEquals("send backlog limit exceeded for " + target, failureOf(answers.getLast()).getMessage());
                 assertInstanceOf(SocketTimeoutException.class, failureOf(messages.ask(target, 1, new byte[1])), "was given up for what came before it");
                 assertInstanceOf(SocketTimeoutException.class, failureOf(answers.getFirst()));
             }

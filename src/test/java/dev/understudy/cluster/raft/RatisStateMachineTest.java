@@ -60,7 +60,7 @@ class RatisStateMachineTest {
             Files.writeString(received, "something else");
             MD5FileUtil.computeAndSaveMd5ForFile(received.toFile());
             machine.reinitialize();
-            assertEquals(List.of("failed the database that it was sent cannot be used: damaged"), told);
+            assertEquals(List.of("failed cannot load the snapshot received from the leader: damaged"), told);
         }
     }
 }

@@ -77,7 +77,7 @@ final class Relay implements ServiceModel {
     @Override
     public CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema next, Consumer<ServedDatabase> installed) {
         return CompletableFuture.failedFuture(new OvsdbException(ErrorTag.NOT_ALLOWED, "database " + expected.name()
-                + " is the copy of a relay: its source must be asked to convert it to version " + next.version()));
+                + " cannot be converted on a relay; run \"ovsdb-client convert\" against the relay's source to convert it to version " + next.version()));
     }
 
     @Override

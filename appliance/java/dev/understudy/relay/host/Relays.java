@@ -32,7 +32,7 @@ public final class Relays implements AutoCloseable {
             hosts.put(name, host);
             return host.served();
         } catch (OvsdbException e) {
-            throw new AdministrationException("ovsdb error: " + name + ": a database cannot have this name", e);
+            throw new AdministrationException("ovsdb error: " + name + ": invalid database name for a relay", e);
         }
     }
 

@@ -182,11 +182,11 @@ public final class SourceLink {
             try {
                 remotes.add(Remote.parse(text.strip(), network.runDirectory()));
             } catch (MalformedRemoteException e) {
-                LOG.error("{}: a {} cannot connect to {}", database, kind, e.getMessage());
+                LOG.error("{}: ignoring an invalid {} source: {}", database, kind, e.getMessage());
             }
         }
         if (remotes.size() > 1 && remotes.removeIf(remote -> remote.direction() == Remote.Direction.PASSIVE)) {
-            LOG.error("{}: of several sources a {} connects to one, and waits for none that would connect to it", database, kind);
+            LOG.error("{}: ignoring the listening {} sources (ptcp:, pssl:, punix:), which cannot be combined with other sources", database, kind);
         }
         Collections.shuffle(remotes, network.random());
         return remotes;
@@ -315,7 +315,7 @@ public final class SourceLink {
                 }
             });
         } catch (RejectedExecutionException closing) {
-            LOG.debug("{}: not taking contents over any more", database);
+            LOG.debug("{}: not loading the source's contents because the database is closing", database);
         }
     }
 

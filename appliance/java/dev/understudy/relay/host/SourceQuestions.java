@@ -61,7 +61,7 @@ final class SourceQuestions implements Copies.Channel {
         if (answer != null && reply.hasResult()) {
             answer.complete(JsonText.canonical(reply.result()));
         } else if (answer != null) {
-            String reason = "it refuses: " + ClientIdentity.printable(new String(JsonText.canonical(reply.error()), StandardCharsets.UTF_8));
+            String reason = "the source refused: " + ClientIdentity.printable(new String(JsonText.canonical(reply.error()), StandardCharsets.UTF_8));
             refusal = reason;
             answer.completeExceptionally(new IOException(reason));
         }

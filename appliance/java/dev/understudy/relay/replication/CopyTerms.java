@@ -100,7 +100,7 @@ public sealed interface CopyTerms {
                     if (here == null) {
                         return differs(source, "has no column " + column.name() + " in table " + theirs.name());
                     } else if (!isSame(here, column)) {
-                        return differs(source, "defines column " + column.name() + " of table " + theirs.name() + " otherwise");
+                        return differs(source, "defines column " + column.name() + " of table " + theirs.name() + " differently");
                     }
                 }
             }
@@ -112,8 +112,8 @@ public sealed interface CopyTerms {
         }
 
         private String differs(DatabaseSchema source, String how) {
-            return "the schema of " + schema.name() + " here, version " + schema.version() + ", does not hold that of the source, version "
-                    + source.version() + ": it " + how;
+            return "the local schema of " + schema.name() + ", version " + schema.version() + ", is incompatible with the source's, version "
+                    + source.version() + ": the local schema " + how + "; convert both databases to the same schema";
         }
     }
 }

@@ -303,8 +303,8 @@ public final class Follower {
             case MONITOR_COND -> askForContents(MonitorMethod.MONITOR);
             case MONITOR -> {
                 String error = new String(JsonText.canonical(message.error()), StandardCharsets.UTF_8);
-                LOG.warn("{}: the monitor of {} was refused: {}", source, database, error);
-                giveUp("the monitor was refused");
+                LOG.warn("{}: the source refused the monitor request for {}: {}; reconnecting", source, database, error);
+                giveUp("the source refused the monitor request");
             }
         }
     }
@@ -365,17 +365,17 @@ public final class Follower {
 
     private void installFailed(String why) {
         installing = null;
-        LOG.warn("{}: the contents of {} cannot be used: {}", source, database, why);
+        LOG.warn("{}: cannot load database {} from this source: {}; retrying", source, database, why);
         effects.add(new Effect.Resume());
         if (phase == Phase.INSTALLING) {
-            giveUp("its contents cannot be used: " + why);
+            giveUp("cannot load the source's contents: " + why);
         }
     }
 
     private void applyFailed(String why) {
-        LOG.warn("{}: a change of {} does not fit, fetching everything again: {}", source, database, why);
+        LOG.warn("{}: cannot apply an update to the local copy of {}; downloading the whole database again: {}", source, database, why);
         lastId = UuidAtom.ZERO;
-        giveUp("a change of it does not fit: " + why);
+        giveUp("cannot apply an update from the source: " + why);
     }
 
     private void notified(JsonRpcMessage message) {
@@ -403,7 +403,7 @@ public final class Follower {
                     monitored = false;
                     askForSchema();
                 } else if (servers) {
-                    giveUp("the source's _Server is gone");
+                    giveUp("the source canceled the monitor of its _Server database");
                 }
             }
             default -> LOG.debug("{}: received unexpected notification message", source);

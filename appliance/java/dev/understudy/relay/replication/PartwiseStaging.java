@@ -73,18 +73,18 @@ public final class PartwiseStaging {
         @Override
         public void insert(TableSchema table, UuidAtom uuid, Datum[] columns) {
             if (!load.add(table, uuid, columns)) {
-                throw new InconsistentException("row " + uuid + " of table " + table.name() + " is told twice");
+                throw new InconsistentException("row " + uuid + " of table " + table.name() + " was sent twice by the source");
             }
         }
 
         @Override
         public void modify(TableSchema table, UuidAtom uuid, Datum[] columns) {
-            throw new IllegalStateException("a row that is not here cannot be modified");
+            throw new IllegalStateException("internal error: cannot modify a row during the initial download");
         }
 
         @Override
         public void delete(TableSchema table, UuidAtom uuid) {
-            throw new IllegalStateException("a row that is not here cannot be deleted");
+            throw new IllegalStateException("internal error: cannot delete a row during the initial download");
         }
     }
 }

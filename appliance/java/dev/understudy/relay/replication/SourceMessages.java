@@ -26,7 +26,7 @@ final class SourceMessages {
     static DatabaseSchema schema(byte[] text, String database) {
         DatabaseSchema schema = SchemaReader.read(text);
         if (!schema.name().equals(database)) {
-            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, "the schema of " + database + " is of a database " + schema.name());
+            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, "requested the schema of " + database + ", but the source sent that of " + schema.name());
         }
         return schema;
     }

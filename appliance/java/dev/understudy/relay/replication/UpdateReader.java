@@ -138,7 +138,7 @@ final class UpdateReader {
 
     private static void mustBeHere(TableSchema table, UuidAtom uuid, Row row, boolean here) {
         if (here != (row != null)) {
-            throw new InconsistentException("row " + uuid + " of table " + table.name() + (here ? " is not here" : " is here already"));
+            throw new InconsistentException("row " + uuid + " of table " + table.name() + (here ? " is missing locally" : " already exists locally"));
         }
     }
 

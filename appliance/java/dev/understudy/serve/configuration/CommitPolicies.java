@@ -7,7 +7,7 @@ public final class CommitPolicies {
     /** The maximum lag when nothing else is said. */
     public static final long DEFAULT_MAXIMUM_LAG_RECORDS = 10_000;
 
-    private static final String MEANT = "must be \"async\", \"sync\" or \"sync-strict\", the last two perhaps with a number of backups, as in \"sync:2\"";
+    private static final String MEANT = "must be \"async\", \"sync\" or \"sync-strict\"; the last two accept a number of backups, as in \"sync:2\"";
 
     private CommitPolicies() {}
 

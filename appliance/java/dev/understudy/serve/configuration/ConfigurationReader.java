@@ -91,7 +91,7 @@ public final class ConfigurationReader {
         }
         reader.expectEnd();
         if (!hasRemotes || !hasDatabases) {
-            throw new AdministrationException("\"" + (hasRemotes ? "databases" : "remotes") + "\" is missing: it must be there, if only as null");
+            throw new AdministrationException("\"" + (hasRemotes ? "databases" : "remotes") + "\" is missing; add it (its value may be null)");
         }
         checkPairs();
         sync = sync.withBackup(sync.backup());
@@ -176,7 +176,7 @@ public final class ConfigurationReader {
         CommitPolicy policy = members.find("commit-policy", JsonToken.STRING)
                 ? parse("commit-policy", name, reader.readString(), text -> CommitPolicies.parse(text, lag)) : null;
         if (lag != null && (lag <= 0 || !(policy instanceof CommitPolicy.Async))) {
-            throw new AdministrationException("\"maximum-lag\" of database \"" + name + "\": must be 1 or more, beside \"commit-policy\": \"async\"");
+            throw new AdministrationException("\"maximum-lag\" of database \"" + name + "\": must be 1 or more, and requires \"commit-policy\": \"async\"");
         }
         PairModel model = members.find("pair-model", JsonToken.STRING)
                 ? parse("pair-model", name, reader.readString(), PairModel::parse) : null;
@@ -198,7 +198,7 @@ public final class ConfigurationReader {
         for (String name : pairs.keySet()) {
             DatabaseSettings settings = databases.get(name);
             if (settings == null || settings instanceof Relay) {
-                throw new AdministrationException("\"" + EXTENSIONS + "\" speaks of a database \"" + name + "\" that is not among the databases in files");
+                throw new AdministrationException("\"" + EXTENSIONS + "\" refers to \"" + name + "\", which is not a database file listed in \"databases\"");
             }
         }
     }
@@ -238,7 +238,7 @@ public final class ConfigurationReader {
             source = new SourceSettings(target, options.connection());
         }
         if (source == null || several) {
-            throw new AdministrationException("the \"source\" of database \"" + database + "\" must have one member");
+            throw new AdministrationException("the \"source\" of database \"" + database + "\" must contain exactly one remote");
         }
         return source;
     }

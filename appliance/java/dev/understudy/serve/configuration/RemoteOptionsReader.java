@@ -34,7 +34,7 @@ final class RemoteOptionsReader {
         if (reader.peek() == JsonToken.NULL) {
             reader.readNull();
         } else if (reader.peek() != JsonToken.OBJECT) {
-            LOG.warn("configuration of {}: must be an object or null, so none is used", owner);
+            LOG.warn("configuration of {}: must be an object or null; using the default options", owner);
             reader.skipValue();
         } else {
             reader.beginObject();
@@ -64,7 +64,7 @@ final class RemoteOptionsReader {
                 passOver(reader, name, "must be a string");
             }
         } else {
-            passOver(reader, name, "is not known here");
+            passOver(reader, name, "is not a known option");
         }
     }
 
@@ -87,7 +87,7 @@ final class RemoteOptionsReader {
     }
 
     private void complain(String name, String problem) {
-        LOG.warn("configuration of {}: \"{}\" {}, so it is not used", owner, name, problem);
+        LOG.warn("configuration of {}: \"{}\" {}; ignoring it", owner, name, problem);
     }
 
     ConnectionSettings connection() {

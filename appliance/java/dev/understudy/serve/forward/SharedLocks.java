@@ -133,7 +133,7 @@ public final class SharedLocks {
         try {
             timer.execute(() -> Writer.guarded(action));
         } catch (RejectedExecutionException closing) {
-            LOG.debug("nobody is told of locks any more");
+            LOG.debug("lock update dropped because the database is closing");
         }
     }
 

@@ -155,7 +155,7 @@ public final class Archiver implements AutoCloseable {
                 .completeOnTimeout(false, FLUSH_LIMIT_MS, TimeUnit.MILLISECONDS).join();
         String trouble = trouble();
         return trouble != null ? trouble : !isDone ? "the archive is busy, and lacks the latest transactions"
-                : isLinked && wasCurrent ? null : "this server is cut off or catching up, so its archive may lack the latest transactions";
+                : isLinked && wasCurrent ? null : "this server is disconnected or catching up, so its archive may lack the latest transactions";
     }
 
     /** The archive with all that is committed, and the database. It waits for the disk. */
@@ -195,7 +195,7 @@ public final class Archiver implements AutoCloseable {
     }
 
     private void skipBacklog() {
-        LOG.warn("{}: too many transactions wait for the archive; it will have a gap", directory);
+        LOG.warn("{}: the archive is too far behind and skips transactions, so it will have a gap; check its disk", directory);
         Source last = sources.getLast();
         sources.removeIf(each -> each != last && each != sources.getLast());
         last.cursor().skipAll();
@@ -229,7 +229,7 @@ public final class Archiver implements AutoCloseable {
             window = writer.window();
             report(null);
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{}: cannot be written", directory, e);
+            LOG.debug("{}: cannot write to the archive", directory, e);
             report(e instanceof IOException io ? IoErrors.reason(io) : e.toString());
             closeWriter();
         } finally {
@@ -239,9 +239,9 @@ public final class Archiver implements AutoCloseable {
 
     private void report(String reason) {
         if (reason != null && !reason.equals(failure)) {
-            LOG.warn("the archive {} is not up to date: {}", directory, reason);
+            LOG.warn("the archive {} is not up to date: {}; retrying", directory, reason);
         } else if (reason == null && failure != null) {
-            LOG.info("the archive {} is written again", directory);
+            LOG.info("writing to the archive {} has resumed", directory);
         }
         failure = reason;
     }
@@ -249,7 +249,7 @@ public final class Archiver implements AutoCloseable {
     /** A directory that goes away while the server runs may be an unmounted disk, so only a start creates it. */
     private void open() throws IOException {
         if (writer != null && !writer.isInPlace()) {
-            LOG.warn("the files of the archive {} were removed or replaced", directory);
+            LOG.warn("the files of the archive {} were removed or replaced; reopening the archive", directory);
             closeWriter();
         }
         if (!hasDirectory) {
@@ -263,7 +263,7 @@ public final class Archiver implements AutoCloseable {
         long reserveBytes = Math.min(RESERVE_BYTES, directory.toFile().getTotalSpace() / 100 * RESERVE_LIMIT_PERCENT) + RESERVE_COPIES * file.toFile().length();
         if (directory.toFile().getUsableSpace() < reserveBytes
                 && Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(FilePaths.directory(file), "unix:dev"))) {
-            throw new IOException("the disk is nearly full, and the rest is left to the database");
+            throw new IOException("the disk is nearly full, and the remaining space is reserved for the database");
         }
         if (writer == null) {
             // A snapshot of the last writer must not appear among the files of the next.
@@ -326,7 +326,7 @@ public final class Archiver implements AutoCloseable {
                 pending.write(new Pace(() -> noteProgress(snapshotProgressMs, isClosed || failure != null)));
                 snapshotFailure = null;
             } catch (IOException | RuntimeException e) {
-                snapshotFailure = "a snapshot failed: " + (e instanceof IOException io ? IoErrors.reason(io) : e.toString());
+                snapshotFailure = "cannot write an archive snapshot: " + (e instanceof IOException io ? IoErrors.reason(io) : e.toString());
                 LOG.warn("{}: {}", directory, snapshotFailure);
                 snapshotProgressMs.set(0);
                 // The next attempt waits for this one, and closes a segment.
@@ -341,7 +341,7 @@ public final class Archiver implements AutoCloseable {
         try (ArchiveWriter _ = writer) {
             writer = null;
         } catch (IOException e) {
-            LOG.debug("{}: cannot be closed", directory, e);
+            LOG.debug("{}: cannot close the archive", directory, e);
         }
     }
 

@@ -132,7 +132,7 @@ record Chronology(Archive archive, TimeText times) {
 
     /** An error that names the points which a time could mean. */
     ArchiveException refusal(long dateMs, String reason) {
-        List<String> lines = new ArrayList<>(List.of(times.format(dateMs) + " " + reason, "Give an id instead; \"understudy log\" shows more than these:"));
+        List<String> lines = new ArrayList<>(List.of(times.format(dateMs) + " " + reason, "Give a transaction id instead (\"understudy log\" lists more):"));
         Optional.ofNullable(lastUpTo(dateMs)).ifPresent(last -> lines.add("  " + last.id() + "   after  " + candidate(last)));
         Optional.ofNullable(firstAfter(dateMs)).ifPresent(next -> lines.add("  " + next.id() + "^  before " + candidate(next)));
         return new ArchiveException(String.join("\n", lines.size() == 2 ? lines.subList(0, 1) : lines));
@@ -153,7 +153,7 @@ record Chronology(Archive archive, TimeText times) {
                     + " by " + times.format(segment.startMs()));
             case GAP -> new Report.Notice("gap", "this server's archive lacks the transactions between "
                     + times.format(archive.segments().get(index - 1).endMs()) + " and " + times.format(segment.startMs()) + "; another server may have them");
-            case CONTINUES, FAULT -> throw new IllegalArgumentException("segment " + segment.number() + " starts at no boundary");
+            case CONTINUES, FAULT -> throw new IllegalArgumentException("internal error: archive segment " + segment.number() + " is not at a boundary");
         };
     }
 }

@@ -52,7 +52,7 @@ record RemarkText(Archive archive, Request request, Plan plan, Names names) {
 
     /** The error that names the rows in the way, and the transactions that changed them last. */
     ArchiveException refusal(List<Plan.Remark> conflicts, Revision.Target target) {
-        List<String> lines = new ArrayList<>(List.of("nothing was changed: later transactions are in the way"));
+        List<String> lines = new ArrayList<>(List.of("nothing was changed: the request conflicts with later transactions"));
         for (Plan.Remark conflict : named(conflicts, NAMED_ROWS)) {
             lines.add("  " + line(conflict));
             culprits(conflict, target).forEach(line -> lines.add("    " + line));
@@ -61,7 +61,7 @@ record RemarkText(Archive archive, Request request, Plan plan, Names names) {
             lines.add("  and " + (conflicts.size() - NAMED_ROWS) + " more");
         }
         lines.add("Add --keep-later to leave out these parts, or "
-                + (request.kind() == Request.Kind.UNDO ? "add those ids to undo them too." : "select more."));
+                + (request.kind() == Request.Kind.UNDO ? "add those ids to undo them too." : "select more with --table or --row."));
         return new ArchiveException(lines.stream().map(ClientIdentity::printable).collect(Collectors.joining("\n")));
     }
 
@@ -75,7 +75,7 @@ record RemarkText(Archive archive, Request request, Plan plan, Names names) {
             }
             return found.size() < NAMED_TRANSACTIONS;
         }));
-        return found.isEmpty() ? List.of("by no later transaction in this archive") : found.reversed();
+        return found.isEmpty() ? List.of("the conflicting transaction is not in this archive") : found.reversed();
     }
 
     private boolean touches(RowDelta row, Plan.Remark conflict) {

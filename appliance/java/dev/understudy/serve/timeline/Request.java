@@ -91,7 +91,7 @@ public final class Request {
         }
         String[] parts = argument.substring(2).split("=", 2);
         if (!COMMON.contains(parts[0]) && !kind.options().contains(parts[0]) || FLAGS.contains(parts[0]) == (parts.length == 2)) {
-            throw new ArchiveException(kind.word() + " does not take " + argument + "; usage: " + kind.word() + " " + kind.usage());
+            throw new ArchiveException(kind.word() + " does not accept " + argument + "; usage: " + kind.word() + " " + kind.usage());
         }
         options.computeIfAbsent(parts[0], _ -> new ArrayList<>()).add(parts[parts.length - 1]);
     }

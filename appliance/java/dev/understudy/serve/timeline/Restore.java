@@ -79,7 +79,7 @@ final class Restore implements Revision.Target {
         for (RowDelta row : all.rows()) {
             if (row.obstacle(present.get(row.key())) != null) {
                 throw new ArchiveException("nothing was changed: row " + row.uuid() + " of " + row.table().name()
-                        + " is not as the archive has it; run \"understudy verify\"");
+                        + " does not match the archive; run \"understudy verify\"");
             }
         }
         return List.of(new Revision.Step(moment, all.rows()));

@@ -118,7 +118,7 @@ final class Revision {
         List<Report.Notice> notices = text.notices();
         if (effects.isEmpty() && !notices.isEmpty()) {
             throw new ArchiveException(notices.stream().map(notice -> ClientIdentity.printable(notice.text()))
-                    .collect(Collectors.joining("\n  ", "nothing was changed: every part was left out\n  ", "")));
+                    .collect(Collectors.joining("\n  ", "nothing was changed: every change was left out\n  ", "")));
         }
         items.addAll(notices);
         if (!kept.isEmpty()) {
@@ -149,10 +149,10 @@ final class Revision {
             RowDelta effect = actual.get(row);
             if (effect == null && plan.inserts(row)) {
                 plan.remark(request.excluded().isEmpty() ? Plan.Kind.CONFLICT : Plan.Kind.CONSEQUENCE, row, null,
-                        "cannot return, because no row owns it", null);
+                        "cannot be restored, because no row has a strong reference to it", null);
             } else {
-                plan.remark(Plan.Kind.WARNING, row, null, effect != null && effect.isDelete() ? "is deleted too, because no row owns it any more"
-                        : "lacks its references to the rows without an owner", null);
+                plan.remark(Plan.Kind.WARNING, row, null, effect != null && effect.isDelete() ? "is deleted too, because it loses its last strong reference"
+                        : "loses its references to garbage-collected rows", null);
             }
         });
     }
@@ -170,8 +170,8 @@ final class Revision {
     }
 
     private static ArchiveException refusal(OperatorTransaction.RefusedException e) {
-        return new ArchiveException("nothing was changed: " + (e.isOutdated() ? "clients keep changing the same values" : ClientIdentity.printable(
-                e.getMessage())) + (e.isReadOnly() ? "; see \"understudy status\" for the server that takes writes" : ""), e);
+        return new ArchiveException("nothing was changed: " + (e.isOutdated() ? "clients keep changing the same values; try again" : ClientIdentity.printable(
+                e.getMessage())) + (e.isReadOnly() ? "; see \"understudy status\" for the server that accepts writes" : ""), e);
     }
 
     private List<Report.Notice> finish(OperatorTransaction transaction, Plan plan, List<RowDelta> effects, String comment)

@@ -43,7 +43,7 @@ record Selection(Plan plan, Request request, Names names) {
             RowDelta omitted = plan.bookkeeping().essence(RowDelta.between(row.table(), row.uuid(), plan.then(row), wanted));
             if (omitted != null) {
                 plan.remark(Plan.Kind.UNSELECTED, row, null,
-                        omitted.isInsert() ? "does not return" : omitted.isDelete() ? "stays" : "keeps later values", null);
+                        omitted.isInsert() ? "is not restored" : omitted.isDelete() ? "is not deleted" : "keeps later values", null);
             }
         }
     }
@@ -58,7 +58,7 @@ record Selection(Plan plan, Request request, Names names) {
             if (pattern.label() != null) {
                 found.addAll(pattern.find(plan.present()));
                 if (found.isEmpty()) {
-                    throw new ArchiveException("nothing was changed: there is no row called '" + pattern.label() + "', and none would return");
+                    throw new ArchiveException("nothing was changed: there is no row called '" + pattern.label() + "', and none would be restored");
                 }
             }
             rows.addAll(pattern.label() == null ? found : Reference.withOwned(plan.present(), found));

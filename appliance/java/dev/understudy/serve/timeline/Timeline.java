@@ -47,7 +47,7 @@ public final class Timeline {
 
     /** For an archive alone, which may be a copy. */
     public static Timeline of(Path directory) {
-        return of(directory, "only its server knows whether there are later ones; \"now\" stands for the archive's end");
+        return of(directory, "the server may have later ones; use \"now\" for the end of the archive");
     }
 
     /** @param lag null if its server has just confirmed that it is up to date */
@@ -87,7 +87,7 @@ public final class Timeline {
             names.resolve(this::present, archive);
             return new Report(request.kind(), schema().name(), items, names, request.times());
         } catch (OvsdbException e) {
-            throw new ArchiveException("a value in the archive does not fit the schema: " + ClientIdentity.printable(e.getMessage()), e);
+            throw new ArchiveException("a value in the archive does not match the schema: " + ClientIdentity.printable(e.getMessage()), e);
         }
     }
 
@@ -111,7 +111,7 @@ public final class Timeline {
 
     private Revision revision(Request request) {
         if (database == null) {
-            throw new ArchiveException(request.kind().word() + " changes a running database, so it does not take --archive"
+            throw new ArchiveException(request.kind().word() + " changes a running database, so it does not accept --archive"
                     + (request.kind() == Request.Kind.RESTORE ? " without --output" : ""));
         }
         return new Revision(archive, database, request, names);
@@ -149,7 +149,7 @@ public final class Timeline {
     /** Writes the database of a moment to a new file. Returns a line that says what the file holds. */
     public String restore(Request request, Path output) {
         if (request.isPartial() || request.option("plan") != null) {
-            throw new ArchiveException("--output writes a whole database, so it does not go with --table, --row, --exclude, --keep-later or --plan");
+            throw new ArchiveException("--output writes a whole database, so it cannot be combined with --table, --row, --exclude, --keep-later or --plan");
         }
         Point point = moments(request).afterOrEnd(request.option("to"));
         RowParser parser = archive.parser(point.segment());

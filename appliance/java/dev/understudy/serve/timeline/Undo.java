@@ -56,7 +56,7 @@ final class Undo implements Revision.Target {
     /** A range has only the surviving transactions. Undoing a rollback would revive the others. */
     private void addRange(String operand, Point from, Point to) {
         if (from.compareTo(to) > 0) {
-            throw new ArchiveException(operand + ": write the earlier bound first");
+            throw new ArchiveException(operand + ": the range is reversed; write the earlier bound first");
         }
         moments.archive().scan(from, to, false, null, new Archive.Visitor() {
             @Override
@@ -85,7 +85,7 @@ final class Undo implements Revision.Target {
         List<RowDelta> rows = transaction.rows(parser);
         rowCount += rows.size();
         if (rowCount > LIMIT_ROWS) {
-            throw new ArchiveException("these transactions change more than " + LIMIT_ROWS + " rows; undo fewer at a time, or use restore");
+            throw new ArchiveException("these transactions change more than " + LIMIT_ROWS + " rows; undo fewer at a time, or use \"understudy restore\"");
         }
         chosen.put(transaction.before(), new Revision.Step(transaction.id(), rows.stream().map(RowDelta::inverse).toList()));
     }

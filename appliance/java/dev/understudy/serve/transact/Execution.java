@@ -156,7 +156,7 @@ public final class Execution {
         if (workBytes > 0 && !account.budget().makeRoom(workBytes)) {
             transactor.waiting().remove(transaction);
             transactor.afterBatch(() -> transaction.refuse(
-                    new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the server has too little memory for a transaction of this length")));
+                    new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the server has too little memory for a transaction of this size; split it or retry")));
             return true;
         }
         long startNs = System.nanoTime();

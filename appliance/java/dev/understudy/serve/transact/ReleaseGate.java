@@ -230,7 +230,8 @@ public final class ReleaseGate {
      * @return what was taken back, oldest first
      */
     List<Batch.Executed> undo(Database database, CommitListener listener) {
-        settled.completeExceptionally(new OvsdbException(ErrorTag.ABORTED, "this server is not active any more, and the conversion may not last"));
+        settled.completeExceptionally(new OvsdbException(ErrorTag.ABORTED,
+                "this server is no longer active, so the schema conversion may be rolled back; check with \"ovsdb-client get-schema-version\""));
         publish(listener);
         if (!held.isEmpty() && held.getFirst().batch().publishUpTo(released, listener)) {
             shown = released;

@@ -210,7 +210,7 @@ public final class Transactor {
             case TransactOutcome.Committed(Changes changes, String comment, boolean durable) -> {
                 String excess = elsewhere == null ? excess(transaction, changes) : null;
                 if (excess != null) {
-                    undo(changes, new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, excess + ", or give the server a larger heap"));
+                    undo(changes, new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, excess + ", or give the server a larger heap (-Xmx)"));
                     finish(transaction, new TransactOutcome.Failed(), null, answerFrom);
                 } else if (elsewhere == null || OperationSurvey.changesNothing(transaction.params())) {
                     String client = journal.namesClients() && !changes.isEmpty() ? transaction.origin() : "";
@@ -332,7 +332,7 @@ public final class Transactor {
                     batch.add(new TransactOutcome.Committed(changes, comment, false), append(changes, comment, ""));
                 }
             } catch (RuntimeException | Error e) {
-                LOG.warn("{}: a change by the server failed: {}", database.schema().name(), e.getMessage());
+                LOG.warn("{}: an internal transaction of the server failed: {}", database.schema().name(), e.getMessage());
             }
         }
     }
@@ -431,7 +431,7 @@ public final class Transactor {
     private boolean repeat(Batch.Executed executed) {
         PendingTransaction transaction = executed.transaction();
         if (transaction == null) {
-            LOG.warn("{}: a change by the server could not be written", database.schema().name());
+            LOG.warn("{}: cannot write an internal transaction of the server to the database file; check the disk", database.schema().name());
             return false;
         }
         execute(transaction, true);

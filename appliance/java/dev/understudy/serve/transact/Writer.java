@@ -186,7 +186,7 @@ public final class Writer {
      */
     void check() {
         if (Thread.currentThread() != running) {
-            throw new IllegalStateException("this is for the database's writer alone");
+            throw new IllegalStateException("internal error: called outside the database's writer thread");
         }
     }
 
@@ -257,6 +257,6 @@ public final class Writer {
     }
 
     static void report(Throwable bug) {
-        LOG.error("internal error in the work on a database", bug);
+        LOG.error("internal error in a database task; report it as a bug, with this stack trace", bug);
     }
 }

@@ -108,13 +108,13 @@ class BackupFollowerTest {
         assertEquals("the source does not have the database", reason());
         connect();
         reach(SCHEMA.replace("'n':", "'m':{'type':'integer'},'n':"));
-        assertTrue(reason().endsWith("version 1.0.0: it has no column m in table T"), this::reason);
+        assertTrue(reason().endsWith("version 1.0.0: the local schema has no column m in table T; convert both databases to the same schema"), this::reason);
         connect();
         reach(SCHEMA.replace("'n':{'type':'integer'}", "'n':{'type':'real'}"));
-        assertTrue(reason().endsWith("it defines column n of table T otherwise"), this::reason);
+        assertTrue(reason().endsWith("the local schema defines column n of table T differently; convert both databases to the same schema"), this::reason);
         connect();
         reach(SCHEMA.replace("'T':", "'V':"));
-        assertTrue(reason().endsWith("it has no table V"), this::reason);
+        assertTrue(reason().endsWith("the local schema has no table V; convert both databases to the same schema"), this::reason);
         connect();
         reply("5");
         assertEquals("unexpected message", reason());
@@ -134,6 +134,6 @@ class BackupFollowerTest {
         receive("{'id':null,'method':'monitor_canceled','params':[['monid','D']]}");
         assertTrue(sent.getFirst().contains("get_schema"), sent::toString);
         reply(SCHEMA.replace("'n':", "'m':{'type':'integer'},'n':"));
-        assertTrue(reason().endsWith("it has no column m in table T"), this::reason);
+        assertTrue(reason().endsWith("the local schema has no column m in table T; convert both databases to the same schema"), this::reason);
     }
 }

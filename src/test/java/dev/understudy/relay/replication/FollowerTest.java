@@ -271,7 +271,7 @@ class FollowerTest {
     void aChangeThatDoesNotFitBringsEverythingAgain() {
         follow(ID1);
         step(new Event.ApplyFailed("no such row"));
-        assertEquals("a change of it does not fit: no such row", reason());
+        assertEquals("cannot apply an update from the source: no such row", reason());
         step(new Event.Disconnected());
         step(new Event.Connected("tcp:there"));
         introduce();
@@ -287,7 +287,7 @@ class FollowerTest {
         reply("[false,'" + ID2 + "',{}]");
         step(new Event.InstallFailed("set contains duplicate"));
         assertInstanceOf(Effect.Resume.class, done.getFirst());
-        assertEquals("its contents cannot be used: set contains duplicate", reason());
+        assertEquals("cannot load the source's contents: set contains duplicate", reason());
         step(new Event.Connected("tcp:there"));
         introduce();
         assertTrue(sent.getLast().contains("'" + ID1 + "'"), sent::toString);

@@ -120,19 +120,19 @@ class ConfigurationTest {
         assertRefusedDatabase("Member 'x' is present but not allowed here", "{'x':5}");
         assertRefusedDatabase("Member 'source' is present but not allowed here", "{'service-model':'standalone','source':{'a':null}}");
         assertRefusedDatabase("Required 'source' member is missing", "{'service-model':'relay'}");
-        assertRefusedDatabase("must have one member", "{'service-model':'relay','source':{}}");
-        assertRefusedDatabase("must have one member", "{'service-model':'relay','source':{'a':null,'b':null,'c':null}}");
+        assertRefusedDatabase("must contain exactly one remote", "{'service-model':'relay','source':{}}");
+        assertRefusedDatabase("must contain exactly one remote", "{'service-model':'relay','source':{'a':null,'b':null,'c':null}}");
         assertRefusedDatabase("Required 'backup' member is missing", "{'service-model':'active-backup'}");
         assertRefusedDatabase("a backup needs a 'source'", "{'service-model':'active-backup','backup':true}");
         assertRefusedPair("Object expected", "5");
         assertRefusedPair("Member 'x' is present but not allowed here", "{'x':1}");
         assertRefusedPair("\"commit-policy\" of database \"D\": \"often\": must be", "{'commit-policy':'often'}");
         assertRefusedPair("\"pair-model\" of database \"D\": \"x\": must be", "{'pair-model':'x'}");
-        assertRefusedPair("\"maximum-lag\" of database \"D\": must be 1 or more, beside", "{'maximum-lag':3}");
-        assertRefusedPair("\"maximum-lag\" of database \"D\": must be 1 or more, beside", "{'commit-policy':'async','maximum-lag':0}");
+        assertRefusedPair("\"maximum-lag\" of database \"D\": must be 1 or more, and requires", "{'maximum-lag':3}");
+        assertRefusedPair("\"maximum-lag\" of database \"D\": must be 1 or more, and requires", "{'commit-policy':'async','maximum-lag':0}");
         assertRefusedPair("Type mismatch for member 'replica'", "{'replica':1}");
         assertRefused("\"understudy\" has an unknown member \"x\"", "{'remotes':null,'databases':null,'understudy':{'x':null}}");
-        assertRefused("speaks of a database \"/d/D\" that is not among", "{'remotes':null,'databases':null,'understudy':{'databases':{'D':{}}}}");
+        assertRefused("refers to \"/d/D\", which is not a database file", "{'remotes':null,'databases':null,'understudy':{'databases':{'D':{}}}}");
         assertRefusedDatabase("Type mismatch for member 'exclude-tables'", "{'service-model':'active-backup','backup':false,'exclude-tables':[5]}");
     }
 

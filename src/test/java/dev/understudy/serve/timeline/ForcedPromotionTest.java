@@ -38,7 +38,7 @@ class ForcedPromotionTest {
             String lost = servers.idOf(0, "lost");
             servers.server(0).kill();
             servers.server(1).start();
-            assertTrue(servers.control(1, "understudy/log", "--since=1s").contains("cut off"));
+            assertTrue(servers.control(1, "understudy/log", "--since=1s").contains("is disconnected"));
             Waiting.until("s1 is active", () -> servers.control(1, "understudy/promote", "--force").contains("active in epoch"));
             servers.transact(1, Network.addSwitch("green") + Network.comment("later"));
             Instant afterPromotion = Instant.now();

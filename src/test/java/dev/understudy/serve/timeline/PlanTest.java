@@ -129,7 +129,7 @@ class PlanTest {
         nb("ls-add g -- ls-add h -- ls-add i -- lsp-add g g1 -- set Logical_Switch_Port g1 port_security=A");
         String mistake = write("set Logical_Switch_Port g1 port_security=B");
         ask("undo --yes " + mistake, "nothing was changed", write("set Logical_Switch_Port g1 port_security=C"));
-        ask("undo --yes --keep-later " + mistake, "nothing was changed: every part was left out");
+        ask("undo --yes --keep-later " + mistake, "nothing was changed: every change was left out");
         String move = "--id=@p get Logical_Switch_Port g1 -- remove Logical_Switch %s ports @p -- add Logical_Switch %s ports @p";
         String first = write(move.formatted("g", "h"));
         ask("undo --yes " + first, "nothing was changed", write(move.formatted("h", "i")));
@@ -162,7 +162,7 @@ class PlanTest {
         nb("pg-del lg");
         ask("undo --exclude=Port_Group/lg " + mistake, "inserted Logical_Switch_Port l2");
         nb("ls-del l");
-        ask("undo --yes --row=Logical_Switch_Port/l2 " + mistake, "nothing was changed", "no row owns it");
+        ask("undo --yes --row=Logical_Switch_Port/l2 " + mistake, "nothing was changed", "no row has a strong reference to it");
     }
 
     @Test

@@ -137,7 +137,7 @@ class UndoTest {
                     }
                     assertHas(ask("undo", answer.substring(answer.lastIndexOf(' ')).strip(), "--yes"), "is committed");
                 } else {
-                    assertTrue(answer.matches("(?s).*(are in the way|every part was left out|already has these contents).*"), answer);
+                    assertTrue(answer.matches("(?s).*(conflicts with later transactions|every change was left out|already has these contents).*"), answer);
                 }
                 assertEquals(before, rows(), answer);
             }

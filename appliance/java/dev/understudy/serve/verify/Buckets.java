@@ -38,9 +38,9 @@ final class Buckets {
         return buckets;
     }
 
-    /** Clients may choose UUIDs, so all of their bits count. */
+    /** Servers of all releases must agree on this. Clients may choose UUIDs, so all of their bits count. */
     static int of(UuidAtom row) {
-        return Math.floorMod(row.hashCode(), COUNT);
+        return Math.floorMod((int) ((row.high() ^ row.low()) * 0x9E3779B97F4A7C15L >>> Integer.SIZE), COUNT);
     }
 
     /** The hashes of the rows in some buckets, by "TABLE UUID". */

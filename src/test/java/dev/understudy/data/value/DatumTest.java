@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Sets and maps against the collections of the JDK. */
@@ -177,5 +178,10 @@ class DatumTest {
         StringAtom first = interner.intern(StringAtom.of("same"));
         assertSame(first, interner.intern(StringAtom.of("same")));
         assertEquals(StringAtom.of("other"), interner.intern(StringAtom.of("other")));
+    }
+
+    @Test
+    void uuidsThatCountInBothHalvesHaveDifferentHashes() {
+        assertEquals(1_000, IntStream.range(0, 1_000).map(i -> UuidAtom.of(i, i).hashCode()).distinct().count());
     }
 }

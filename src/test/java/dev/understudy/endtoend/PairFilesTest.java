@@ -83,7 +83,8 @@ class PairFilesTest {
     }
 
     private static void chmodEverything(Member member) {
-        Program.of("sh", "-c", "chmod 600 *").in(member.host().disk()).output();
+        // The server may rename a temporary file meanwhile.
+        Program.of("sh", "-c", "for file in *; do case $file in *.tmp) ;; *) chmod 600 $file || exit ;; esac; done").in(member.host().disk()).output();
     }
 
     /** Writes ten more rows, and puts a file from before that in the place of the active server's. */

@@ -70,9 +70,7 @@ final class Round {
         // Faults often end a trial of locks before it can conclude anything.
         cluster.nodes.stream().map(node -> last.assertLock(node, cluster.nodes.getFirst())).toList().forEach(trial -> trial
                 .completeOnTimeout(Clients.Outcome.UNKNOWN, 2 * Clients.NOTICE_LIMIT.toSeconds(), TimeUnit.SECONDS).join());
-        if (schedule.nextBoolean()) {
-            interruptJoin(new Random(schedule.nextLong()));
-        }
+        open(new Random(schedule.nextLong()));
         for (int number = 0; number < STEPS; number++) {
             // How many numbers a step draws depends on the cluster's state, which must not shift the later steps.
             Random random = new Random(schedule.nextLong());
@@ -87,6 +85,28 @@ final class Round {
             cluster.check();
         }
         finish();
+    }
+
+    /** Starts with one of the steps that mostly have no effect on a cluster which other faults have already reduced. */
+    private void open(Random random) throws IOException {
+        String database = pick(cluster.databases, random);
+        if (cluster.nodes.stream().filter(Node::isUp).count() < 3 || random.nextInt(3) == 0) {
+            interruptJoin(random);
+        } else if (random.nextBoolean()) {
+            revertDisk(pickNode(random, true), database, random);
+        } else {
+            changeMembersWithout(pickNode(random, true), database, random);
+        }
+    }
+
+    private void revertDisk(Node node, String database, Random random) throws IOException {
+        heal();
+        oldFiles.copy(node, database);
+        cluster.clients(database).write(node);
+        Waiting.pause(IDLE_MS);
+        heal();
+        oldFiles.revertDisk(node, database, random);
+        heal();
     }
 
     private Node pickNode(Random random, boolean isUp) {
@@ -121,11 +141,7 @@ final class Round {
             case CRASH_AT_WRITE -> node.withDisk(disk -> disk.crashAfter(random.nextInt(1 << random.nextInt(6))));
             case CRASH_AT_LIST -> crashAtList(random);
             case OLD_FILE -> oldFiles.putBack(node, database, random);
-            case REVERT_DISK -> {
-                heal();
-                oldFiles.revertDisk(node, database, random);
-                heal();
-            }
+            case REVERT_DISK -> revertDisk(node, database, random);
             case MESSAGE_FAULT -> network.inject(pick(List.of(SimulatedNetwork.Fault.values()), random), pick(MESSAGES, random), 1 << random.nextInt(5));
             case DUPLICATE_RARE -> network.inject(SimulatedNetwork.Fault.DUPLICATE, "SNAPSHOT|ELECTION|members|\"(convert|answers)", STEPS);
             case RELEASE -> {

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.channels.Selector;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -23,7 +23,8 @@ final class Fleet implements AutoCloseable {
     private final FleetLink.Buffers buffers = new FleetLink.Buffers();
     private final FleetServers servers;
     private final List<FleetClient> clients = new ArrayList<>();
-    private final Set<FleetClient> behind = new HashSet<>();
+    /** The clients that are not current, and since when. */
+    private final Map<FleetClient, Long> behind = new HashMap<>();
     private final ArrayDeque<FleetClient> toConnect = new ArrayDeque<>();
     /** Oldest first. */
     private final ArrayDeque<Connecting> connecting = new ArrayDeque<>();
@@ -46,6 +47,12 @@ final class Fleet implements AutoCloseable {
         /** From the start until each client that has connected had its contents. */
         final Latencies untilCurrent = new Latencies(0);
         final Latencies deliveries = new Latencies(0);
+        /** From the loss of each connection until its client was current again. */
+        final Latencies absences = new Latencies(0);
+        /** The longest time in which no client had a write acknowledged. */
+        long writePauseNs;
+        long writtenNs = startNs;
+        int attempts;
         long bytes;
         int downloads;
         int disconnections;
@@ -80,7 +87,7 @@ final class Fleet implements AutoCloseable {
 
     private void reconnect(FleetClient client) {
         client.disconnect();
-        behind.add(client);
+        behind.putIfAbsent(client, System.nanoTime());
         toConnect.add(client);
     }
 
@@ -124,7 +131,8 @@ final class Fleet implements AutoCloseable {
     }
 
     private void connect(FleetClient client) throws IOException {
-        FleetLink link = servers.link(client.hypervisor(), selector, client, buffers);
+        tally.attempts++;
+        FleetLink link = servers.link(client.hypervisor(), client.countAttempt(), selector, client, buffers);
         connecting.add(new Connecting(client, link, System.nanoTime() + CONNECT_LIMIT_NS));
         client.connect(link);
     }
@@ -151,7 +159,7 @@ final class Fleet implements AutoCloseable {
         } catch (IOException e) {
             if (client.isCurrent()) {
                 tally.disconnections++;
-            } else {
+            } else if (servers.addresses() == 1) {
                 retryAtNs = System.nanoTime() + RETRY_NS;
             }
             reconnect(client);
@@ -166,6 +174,11 @@ final class Fleet implements AutoCloseable {
         tally.deliveries.add(System.nanoTime() - sentNs);
     }
 
+    void written() {
+        tally.writePauseNs = Math.max(tally.writePauseNs, System.nanoTime() - tally.writtenNs);
+        tally.writtenNs = System.nanoTime();
+    }
+
     void refused(String reply) {
         tally.refusal = tally.refusal == null ? reply : tally.refusal;
     }
@@ -175,7 +188,7 @@ final class Fleet implements AutoCloseable {
     }
 
     void becameCurrent(FleetClient client, boolean hasResumed) {
-        behind.remove(client);
+        tally.absences.add(System.nanoTime() - behind.remove(client));
         tally.untilCurrent.add(System.nanoTime() - tally.startNs);
         tally.downloads += hasResumed ? 0 : 1;
     }

@@ -45,7 +45,8 @@ public final class FleetBench {
                 works.add(new FleetWork(setting, size, model, false));
                 works.add(new FleetWork(setting, size, model, true));
             }
-            works.add(new SiteWork(setting, size));
+            works.add(new SiteWork(setting, size, FleetServers.Model.PAIR));
+            works.add(new SiteWork(setting, size, FleetServers.Model.CLUSTER));
             works.add(new ArchiveWork(setting, size));
         }
         System.exit(Bench.run(rest, works, ""));

@@ -30,6 +30,7 @@ final class FleetClient {
     private boolean isCurrent;
     private int unanswered;
     private int serial;
+    private int attempts;
     /** All that has arrived on each connection, for a client whose replica is checked; else null. */
     private List<ByteArrayOutputStream> streams;
 
@@ -47,6 +48,10 @@ final class FleetClient {
 
     int hypervisor() {
         return hypervisor;
+    }
+
+    int countAttempt() {
+        return attempts++;
     }
 
     String requests() {
@@ -149,6 +154,11 @@ final class FleetClient {
         unanswered--;
         if (FAILURE.matcher(head).find()) {
             fleet.refused(head);
+            if (!isCurrent) {
+                throw new IOException(head);
+            }
+        } else if (head.contains("\"count\":")) {
+            fleet.written();
         }
         Matcher reply = MONITOR_REPLY.matcher(head);
         if (!isCurrent && reply.find()) {

@@ -10,88 +10,111 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Selector;
-import java.nio.channels.SocketChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
-/** The servers of a southbound database in one service model. One of them has the fleet's clients, and is measured. */
+/** The servers of a southbound database in one service model. The first one is measured, and has all clients unless they are {@link #spread}. */
 final class FleetServers implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(10);
     private static final int CLUSTER_SIZE = 3;
+    private static final Pattern PAUSE = Pattern.compile("Total: (\\d+) ns");
 
     enum Model { STANDALONE, PAIR, CLUSTER, RELAY }
 
     private final ServerKind kind;
     private final Path directory;
     private final FleetCertificates certificates;
-    private final int tlsPort = Ports.free();
-    private final List<MeasuredServer> others = new ArrayList<>();
+    private final List<Node> nodes = new ArrayList<>();
     private Witness witness;
-    private MeasuredServer measured;
-    private Path place;
-    private List<String> options;
+    private int nodesWithClients = 1;
+
+    /** A configuration file gives each server a port of its own with RBAC, which the Connection table cannot do on one machine. */
+    private final class Node {
+        final Path place;
+        final int tlsPort = Ports.free();
+        final List<String> options = new ArrayList<>();
+        volatile MeasuredServer server;
+
+        /** @param database a member of the configuration's "databases" */
+        Node(Path place, String database, List<String> more) throws IOException {
+            this.place = place;
+            String remotes = "'punix:%s':{},'ptcp:%d:127.0.0.1':{}".formatted(place.resolve("sock"), Ports.free());
+            if (certificates != null) {
+                remotes += ",'pssl:%d:127.0.0.1':{'role':'ovn-controller'}".formatted(tlsPort);
+                options.addAll(certificates.serverOptions());
+            }
+            String configuration = "{'remotes':{%s},'databases':{%s}}".formatted(remotes, database).replace('\'', '"');
+            options.add("--config-file=" + Files.writeString(place.resolve("configuration"), configuration));
+            options.addAll(more);
+            start();
+        }
+
+        void start() throws IOException {
+            server = MeasuredServer.start(kind, place, options);
+        }
+
+        /** False also if the server is down. */
+        boolean reports(String column) {
+            try (FleetRpc rpc = new FleetRpc(server.socket(), "_Server")) {
+                return rpc.select("Database", "[['name','==','" + FleetCloud.SOUTH + "']]", "'" + column + "'").path(0).path(column).asBoolean();
+            } catch (IOException e) {
+                return false;
+            }
+        }
+
+        boolean isOk() {
+            try {
+                return kind.isOurs() ? server.control("understudy/status", "--check").startsWith("ok") : reports("connected");
+            } catch (IOException e) {
+                return false;
+            }
+        }
+    }
 
     /** @param certificates null if the hypervisors use the UNIX socket */
     FleetServers(ServerKind kind, Path directory, FleetCertificates certificates) {
-        this.kind = kind;
+        this.kind = new ServerKind(kind.name(), kind.program(), kind.jvmOptions() + " -Xlog:safepoint:file=" + directory.resolve("pauses-%p.log"));
         this.directory = directory;
         this.certificates = certificates;
     }
 
     void start(Model model, Path file) throws IOException {
         switch (model) {
-            case STANDALONE -> startMeasured(copy(file, "a"), List.of("db"));
+            case STANDALONE -> add(copy(file, "a"));
             case RELAY -> {
-                others.add(MeasuredServer.start(kind, copy(file, "source")));
-                startMeasured(Files.createDirectory(directory.resolve("a")), List.of("relay:" + FleetCloud.SOUTH + ":unix:" + others.getFirst().socket()));
+                add(copy(file, "source"));
+                nodes.addFirst(new Node(Files.createDirectory(directory.resolve("a")),
+                        "'%s':{'service-model':'relay','source':{'unix:%s':{}}}".formatted(FleetCloud.SOUTH, measured().socket()), List.of()));
             }
             case PAIR -> startPair(file);
             case CLUSTER -> startCluster(file);
         }
-        awaitWritable(measured);
-        if (certificates != null) {
-            // As ovn-sbctl set-connection does. The servers of one machine share the port: the first that can listens on it.
-            try (FleetRpc rpc = rpc()) {
-                rpc.transact("""
-                        {'op':'insert','table':'Connection','uuid-name':'c','row':{'target':'pssl:%d:127.0.0.1','role':'ovn-controller'}},
-                        {'op':'update','table':'SB_Global','where':[],'row':{'connections':['named-uuid','c']}}""".formatted(tlsPort));
-            }
-            Waiting.until(START_LIMIT, () -> {
-                SocketChannel.open(tlsAddress()).close();
-                return true;
-            }, () -> "nobody listens for TLS");
+        awaitOk();
+        if (model != Model.RELAY) {
+            Collections.swap(nodes, 0, nodes.indexOf(leader()));
         }
+    }
+
+    private void add(Path place) throws IOException {
+        nodes.add(new Node(place, "'" + place.resolve("db") + "':{}", List.of()));
+        Waiting.until(START_LIMIT, () -> nodes.getLast().reports("connected"), () -> place + " does not serve");
     }
 
     private Path copy(Path file, String name) throws IOException {
         return Files.copy(file, Files.createDirectories(directory.resolve(name)).resolve("db")).getParent();
-    }
-
-    private void startMeasured(Path where, List<String> arguments) throws IOException {
-        place = where;
-        options = new ArrayList<>(arguments);
-        if (certificates != null) {
-            options.addAll(certificates.serverOptions());
-        }
-        measured = MeasuredServer.start(kind, place, options);
-        takeRemotes();
-    }
-
-    private void takeRemotes() throws IOException {
-        Waiting.until(START_LIMIT, () -> {
-            if (certificates != null) {
-                measured.control("ovsdb-server/add-remote", "db:" + FleetCloud.SOUTH + ",SB_Global,connections");
-            }
-            return true;
-        }, () -> "the server does not take its remotes from the database");
     }
 
     private void startPair(Path file) throws IOException {
@@ -99,23 +122,14 @@ final class FleetServers implements AutoCloseable {
         Path secret = Files.writeString(Files.createFile(directory.resolve("secret"), PosixFilePermissions.asFileAttribute(
                 PosixFilePermissions.fromString("rw-------"))), UUID.randomUUID() + "\n");
         String group = hosts.stream().map(host -> host.name() + "=127.0.0.1:" + host.groupPort()).collect(Collectors.joining(","));
-        Function<LoopbackHost, List<String>> ofGroup = host -> List.of("--server-name=" + host.name(), "--group=" + group, "--group-secret=" + secret);
-        Function<LoopbackHost, List<String>> ofServer = host -> Stream.of(List.of("db", "--failover=vote", "--sync-from=group",
-                "--remote=ptcp:" + host.port() + ":127.0.0.1"), ofGroup.apply(host), certificates == null ? List.<String>of() : certificates.serverOptions())
-                .flatMap(List::stream).toList();
+        Function<LoopbackHost, Stream<String>> ofGroup = host -> Stream.of("--server-name=" + host.name(), "--group=" + group, "--group-secret=" + secret);
         witness = new Witness(hosts.getLast());
-        witness.start(Stream.concat(ofGroup.apply(hosts.getLast()).stream(), certificates == null ? Stream.empty() : certificates.serverOptions().stream())
-                .toList());
+        witness.start(Stream.concat(ofGroup.apply(hosts.getLast()), certificates == null ? Stream.empty() : certificates.serverOptions().stream()).toList());
         for (LoopbackHost host : hosts.subList(0, 2)) {
-            others.add(MeasuredServer.start(kind, copy(file, host.name()), ofServer.apply(host)));
+            Path place = copy(file, host.name());
+            nodes.add(new Node(place, "'" + place.resolve("db") + "':{'service-model':'active-backup','backup':true,'source':{'group':null}}",
+                    Stream.concat(ofGroup.apply(host), Stream.of("--failover=vote", "--pair-model=clustered", "--forward-writes")).toList()));
         }
-        Waiting.until(START_LIMIT, () -> isWritable(others.getFirst()) || isWritable(others.getLast()), () -> "no server is active");
-        int active = isWritable(others.getFirst()) ? 0 : 1;
-        measured = others.remove(active);
-        place = hosts.get(active).disk();
-        options = ofServer.apply(hosts.get(active));
-        takeRemotes();
-        Waiting.until(START_LIMIT, () -> measured.control("understudy/status", "--check").startsWith("ok"), () -> "the backup is not in sync");
     }
 
     private void startCluster(Path file) throws IOException {
@@ -123,63 +137,110 @@ final class FleetServers implements AutoCloseable {
         String first = "tcp:127.0.0.1:" + Ports.free();
         Path founder = Files.createDirectory(directory.resolve("a"));
         Program.of(tool, "--election-timer=16000", "create-cluster", founder.resolve("db").toString(), file.toString(), first).limit(START_LIMIT).output();
-        startMeasured(founder, List.of("db"));
+        add(founder);
         for (int i = 1; i < CLUSTER_SIZE; i++) {
             Path joiner = Files.createDirectory(directory.resolve("member" + i));
             Program.of(tool, "join-cluster", joiner.resolve("db").toString(), FleetCloud.SOUTH, "tcp:127.0.0.1:" + Ports.free(), first).output();
-            others.add(MeasuredServer.start(kind, joiner));
-            awaitWritable(others.getLast());
+            add(joiner);
         }
     }
 
-    private static void awaitWritable(MeasuredServer server) {
-        Waiting.until(START_LIMIT, () -> isWritable(server), () -> server.socket() + " takes no writes");
+    boolean areOk() {
+        return nodes.stream().allMatch(Node::isOk);
     }
 
-    private static boolean isWritable(MeasuredServer server) throws IOException {
-        try (FleetRpc rpc = new FleetRpc(server.socket(), FleetCloud.SOUTH)) {
-            return rpc.call("transact", "['OVN_Southbound',{'op':'insert','table':'Address_Set','row':{}},{'op':'abort'}]").toString().contains("aborted");
-        }
+    void awaitOk() {
+        Waiting.until(START_LIMIT, this::areOk, () -> "the servers in " + directory + " are not ok");
+    }
+
+    private Node leader() {
+        List<Node> leaders = new ArrayList<>();
+        Waiting.until(START_LIMIT, () -> leaders.addAll(nodes.stream().filter(node -> node.reports("leader")).toList()), () -> "no server leads");
+        return leaders.getFirst();
     }
 
     MeasuredServer measured() {
-        return measured;
+        return nodes.getFirst().server;
+    }
+
+    List<ProcessFigures> figures() {
+        return nodes.stream().map(node -> node.server.figures()).toList();
     }
 
     FleetRpc rpc() throws IOException {
-        return new FleetRpc(measured.socket(), FleetCloud.SOUTH);
+        return new FleetRpc((nodesWithClients == 1 ? measured() : leader().server).socket(), FleetCloud.SOUTH);
     }
 
-    private InetSocketAddress tlsAddress() {
-        return new InetSocketAddress(InetAddress.getLoopbackAddress(), tlsPort);
+    /** Gives each client the addresses of all servers. */
+    void spread() {
+        nodesWithClients = nodes.size();
     }
 
-    FleetLink link(int hypervisor, Selector selector, Object owner, FleetLink.Buffers buffers) throws IOException {
-        return certificates == null || hypervisor < 0 ? new FleetLink(UnixDomainSocketAddress.of(measured.socket()), null, selector, owner, buffers)
-                : new FleetLink(tlsAddress(), certificates.engine(hypervisor), selector, owner, buffers);
+    int addresses() {
+        return nodesWithClients;
+    }
+
+    /** @param attempt counts the client's connections. It tries its addresses in turn, in an order of its own */
+    FleetLink link(int hypervisor, int attempt, Selector selector, Object owner, FleetLink.Buffers buffers) throws IOException {
+        List<Node> order = new ArrayList<>(nodes.subList(0, nodesWithClients));
+        Collections.shuffle(order, new SplittableRandom(hypervisor));
+        Node node = order.get(attempt % order.size());
+        return certificates == null || hypervisor < 0 ? new FleetLink(UnixDomainSocketAddress.of(node.server.socket()), null, selector, owner, buffers)
+                : new FleetLink(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.tlsPort), certificates.engine(hypervisor), selector, owner,
+                        buffers);
     }
 
     void restart() throws IOException {
-        measured.close();
-        startMeasured(place, options.stream().filter(option -> certificates == null || !certificates.serverOptions().contains(option)).toList());
-        Waiting.until(START_LIMIT, () -> {
-            try (FleetRpc rpc = rpc()) {
-                return !rpc.select("SB_Global", "[]", "'nb_cfg'").isEmpty();
-            }
-        }, () -> "the server does not come back");
+        restart(nodes.getFirst());
     }
 
-    /** Kills the active server of a pair. The clients turn to the backup at once, which takes over by itself. */
-    void killActive() throws IOException {
-        measured.force();
-        measured.close();
-        measured = others.removeFirst();
-        takeRemotes();
+    private void restart(Node node) throws IOException {
+        node.server.close();
+        node.start();
+        awaitOk();
+    }
+
+    void switchOver() throws IOException {
+        Node leader = leader();
+        String command = witness != null ? "understudy/switchover" : kind.isOurs() ? "cluster/transfer-leadership " + FleetCloud.SOUTH
+                : "cluster/failure-test transfer-leadership";
+        leader.server.control(command.split(" "));
+        Waiting.until(START_LIMIT, () -> !leader().equals(leader), () -> "the leader has not changed");
+    }
+
+    /** Follows the manual's upgrade. Open vSwitch's servers are only restarted. */
+    void restartInTurn() throws IOException {
+        for (Node node : nodes) {
+            if (kind.isOurs()) {
+                awaitOk();
+                node.server.control("understudy/drain");
+            }
+            restart(node);
+        }
+        if (kind.isOurs()) {
+            measured().control("understudy/rebalance");
+        }
+    }
+
+    /** Returns an action that kills the present leader. */
+    Runnable leaderKill() {
+        return leader().server::force;
+    }
+
+    /** The longest time for which a server's JVM has stopped all its threads; NaN for Open vSwitch. */
+    double longestPauseMs() throws IOException {
+        DoubleStream.Builder pauses = DoubleStream.builder();
+        try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "pauses-*")) {
+            for (Path log : logs) {
+                PAUSE.matcher(Files.readString(log)).results().forEach(pause -> pauses.add(Long.parseLong(pause.group(1)) / 1e6));
+            }
+        }
+        return pauses.build().max().orElse(Double.NaN);
     }
 
     @Override
     public void close() {
-        Stream.concat(Stream.ofNullable(measured), others.stream()).forEach(MeasuredServer::close);
+        nodes.forEach(node -> node.server.close());
         if (witness != null) {
             witness.close();
         }

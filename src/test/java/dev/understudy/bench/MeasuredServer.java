@@ -52,8 +52,11 @@ final class MeasuredServer implements AutoCloseable {
     static MeasuredServer start(ServerKind kind, Path directory, List<String> arguments) throws IOException {
         Files.deleteIfExists(directory.resolve("pid"));
         ProcessBuilder builder = new ProcessBuilder("setsid", kind.program().toString(),
-                "--remote=punix:" + directory.resolve("sock"), "--unixctl=" + directory.resolve("ctl"),
+                "--unixctl=" + directory.resolve("ctl"),
                 "--pidfile=" + directory.resolve("pid"), "--no-chdir", "-vconsole:off", "--log-file=" + directory.resolve("log"));
+        if (arguments.stream().noneMatch(argument -> argument.startsWith("--config-file"))) {
+            builder.command().add("--remote=punix:" + directory.resolve("sock"));
+        }
         arguments.forEach(argument -> builder.command().add(argument.equals("db") ? directory.resolve(argument).toString() : argument));
         builder.directory(directory.toFile());
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));

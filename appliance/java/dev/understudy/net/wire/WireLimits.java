@@ -34,8 +34,8 @@ public record WireLimits(int messageBytes, MemoryBudget budget, int connections)
     public static final int STALL_LIMIT_MS = 300_000;
     /** How long a TLS handshake may take. */
     public static final int TLS_HANDSHAKE_LIMIT_MS = 10_000;
-    /** Connections that the kernel may hold ready before they are accepted. */
-    public static final int BACKLOG_LIMIT = 1024;
+    /** Connections that the kernel may hold ready before they are accepted. It lowers this to net.core.somaxconn. */
+    public static final int BACKLOG_LIMIT = 65_535;
 
     /** The longest message that is accepted now. */
     int longestMessageBytes() {

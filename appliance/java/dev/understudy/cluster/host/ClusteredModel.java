@@ -1,6 +1,7 @@
 package dev.understudy.cluster.host;
 
 import dev.understudy.cluster.file.MemberRecords;
+import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberStatus;
 import dev.understudy.cluster.raft.MemberSupervisor;
 import dev.understudy.data.engine.Database;
@@ -71,6 +72,12 @@ final class ClusteredModel implements ServiceModel {
     @Override
     public boolean isSteady() {
         return isAvailable() && parts.contacts().isSteady();
+    }
+
+    @Override
+    public boolean isCatchingUp() {
+        Member member = parts.supervisor().member();
+        return !isLeader() && member != null && member.hasUndelivered();
     }
 
     @Override

@@ -343,6 +343,11 @@ public final class Member implements AutoCloseable {
         return Math.max(0, log.getLastCommittedIndex() - delivery.delivered());
     }
 
+    /** Whether the log has entries that the listener has not received, committed or not. */
+    public boolean hasUndelivered() {
+        return log.getNextIndex() - 1 > delivery.delivered();
+    }
+
     /** The newest set of members that this one knows of. During a change, the set that it leads to. */
     public MemberSet members() throws IOException {
         RaftConfiguration members = division().getRaftConf();

@@ -10,6 +10,11 @@ public interface HistoryStore {
     /** A transaction, with the id before it and its own. */
     record Step(UuidAtom parent, UuidAtom id, Changes changes) {}
 
+    /** Whether two ids stand for the same persistent contents. A relay's ids may carry the tags of its source. */
+    static boolean isSame(UuidAtom id, UuidAtom other) {
+        return id.high() == other.high() && EphemeralTag.invariant(id).equals(EphemeralTag.invariant(other));
+    }
+
     /** Whether it holds anything. */
     boolean isInUse();
 

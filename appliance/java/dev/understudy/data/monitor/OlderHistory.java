@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +39,10 @@ public final class OlderHistory {
     private volatile Rebuilt rebuilt;
     /** The {@link History#forgottenSequence} for which the store has been emptied. */
     private volatile long deletedSequence = -1;
+    /** The last commit that stands for a copy, and so for transactions that this server has missed. The first commit counts as one. */
+    private volatile long copySequence;
+    /** Up to this commit, the store has the transactions of another server instead of those in the history. */
+    private volatile long importedSequence = -1;
 
     /**
      * The way from a client's transaction to the history in memory.
@@ -60,6 +65,9 @@ public final class OlderHistory {
     /** Call on the writer after each commit. Returns how many commits wait for {@link #write}. */
     public long committed() {
         Commit head = history.head();
+        if (head.provenance() == null) {
+            copySequence = head.sequence();
+        }
         Commit last = written;
         Rebuilt chain = rebuilt;
         long limitBytes = Math.min(PINNED_LIMIT_BYTES, account.budget().partBytes());
@@ -83,10 +91,67 @@ public final class OlderHistory {
             deleteForgotten();
         }
         if (history.head().sequence() >= START_TRANSACTIONS || history.head().totalBytes() >= START_BYTES || store.isInUse()) {
-            store.append(take());
-            written = taken;
-            account.set(Use.HISTORY, 0);
+            append();
         }
+    }
+
+    private void append() {
+        store.append(take());
+        written = taken;
+        account.set(Use.HISTORY, 0);
+    }
+
+    /** Changes whenever a copy replaces the contents. */
+    public long copySequence() {
+        return copySequence;
+    }
+
+    /** Brings the store up to date, and returns whether it has transactions before an id. On the thread of {@link #write}. */
+    public boolean prepareExport(UuidAtom id) {
+        write();
+        Commit known = history.find(id);
+        if (known != null && known != history.oldest()) {
+            append();
+        }
+        return store.ancestors(id, 1).length > 0;
+    }
+
+    /**
+     * Completes the store with the transactions before the last copy. On the thread of {@link #write}.
+     *
+     * @param importer appends another server's transactions up to an id to the store, and returns whether it could
+     */
+    public void importMissing(Predicate<UuidAtom> importer) {
+        long copy = copySequence;
+        // After wrong contents, no client may resume from an earlier id.
+        if (copy <= importedSequence || history.forgottenSequence() >= 0) {
+            return;
+        }
+        write();
+        if (importer.test(rewind(copy))) {
+            imported(copy);
+        }
+    }
+
+    /** The store is read backwards, so the commits after the returned id must be written again, behind the imported ones. */
+    private UuidAtom rewind(long sequence) {
+        Commit first = firstFrom(sequence);
+        written = first;
+        taken = first;
+        return first.lastPersistentId();
+    }
+
+    private synchronized void imported(long sequence) {
+        importedSequence = sequence;
+        drop();
+    }
+
+    private Commit firstFrom(long sequence) {
+        Commit commit = history.oldest();
+        while (commit.sequence() < sequence) {
+            commit = commit.next();
+        }
+        return commit;
     }
 
     private synchronized void deleteForgotten() {
@@ -98,7 +163,7 @@ public final class OlderHistory {
     /** The result refers to no commit, so a store that hangs does not keep the chain in memory. */
     private List<Step> take() {
         Commit from = taken;
-        from = from == null ? history.oldest() : from;
+        from = from == null ? firstFrom(importedSequence) : from;
         written = from;
         List<Step> steps = new ArrayList<>();
         // The store encodes a transaction in one piece.
@@ -121,7 +186,7 @@ public final class OlderHistory {
         idle.touch();
         Rebuilt chain = rebuilt;
         if (chain == null || chain.anchor().sequence() > moment.commit().sequence()) {
-            Commit anchor = Stream.of(history.oldest(), written, moment.commit()).filter(Objects::nonNull)
+            Commit anchor = Stream.of(firstFrom(importedSequence), written, moment.commit()).filter(Objects::nonNull)
                     .min(Comparator.comparingLong(Commit::sequence)).orElseThrow();
             chain = new Rebuilt(anchor, store.ancestors(anchor.lastPersistentId(), account.budget().spareBytes() / STEP_MIN_BYTES), List.of(), false);
             keep(chain);
@@ -155,7 +220,7 @@ public final class OlderHistory {
     }
 
     private static boolean isAt(Commit commit, UuidAtom id) {
-        return commit.lastPersistentId().high() == id.high() && EphemeralTag.invariant(commit.lastPersistentId()).equals(EphemeralTag.invariant(id));
+        return HistoryStore.isSame(commit.lastPersistentId(), id);
     }
 
     private Rebuilt rebuild(Rebuilt chain, int count, HistorySnapshot moment) {

@@ -152,7 +152,11 @@ public final class ServedDatabase implements CommitListener {
         verifier = answering;
     }
 
-    /** Answers a server that compares its contents with these. Does not block. */
+    public Copies.Channel verifier() {
+        return verifier;
+    }
+
+    /** Answers a server that compares its contents with these, or copies their history. Does not block. */
     public CompletableFuture<byte[]> answerVerification(byte[] question) {
         return verifier.ask(question);
     }

@@ -1,17 +1,25 @@
 package dev.understudy.server.assembly;
 
 import dev.understudy.data.monitor.OlderHistory;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.WorkerThreads;
 import dev.understudy.serve.transact.Writer;
 import dev.understudy.store.storage.HistoryFiles;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes the history of one database to its {@link HistoryFiles}, on a thread of its own, so that a slow disk holds up no transaction. Thread-safe. */
 final class HistoryWriter implements AutoCloseable {
@@ -22,6 +30,11 @@ final class HistoryWriter implements AutoCloseable {
     private static final int EXPIRY_PERIOD_MS = 60_000;
     /** How long a command or the server's end waits for the files. */
     private static final int WAIT_LIMIT_MS = 1_000;
+    /** The pause between attempts to import a history doubles from {@link #DELAY_MS}, and they end at this one. */
+    private static final int IMPORT_PAUSE_LIMIT_MS = 4_000;
+    /** How many requests of other servers may wait for the thread. */
+    private static final int EXPORT_LIMIT_REQUESTS = 16;
+    private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
 
     private final HistoryFiles files;
     private final Executor thread;
@@ -31,6 +44,8 @@ final class HistoryWriter implements AutoCloseable {
     private final AtomicBoolean isQueued = new AtomicBoolean();
     /** Null while there is nothing to write. */
     private volatile OlderHistory history;
+    private final Semaphore exports = new Semaphore(EXPORT_LIMIT_REQUESTS);
+    private volatile boolean isImporting;
 
     /** @param database null for a relay, which has no file */
     HistoryWriter(Path database, WorkerThreads threads) {
@@ -42,8 +57,11 @@ final class HistoryWriter implements AutoCloseable {
     }
 
     /** Writes the history of this database from now on. A conversion brings another one. */
-    void follow(ServedDatabase database) {
+    void follow(ServedDatabase database, Copies copies) {
         OlderHistory followed = database.monitors().extendHistory(files);
+        // At an ordinary start, the files of the last run lead to the contents.
+        boolean mayBeCopy = history != null || !files.isInUse();
+        AtomicLong lastCopy = new AtomicLong();
         history = followed;
         database.observe(changes -> {
             if (followed.committed() >= BATCH_TRANSACTIONS) {
@@ -51,8 +69,59 @@ final class HistoryWriter implements AutoCloseable {
             } else if (!isPlanned.get() && isPlanned.compareAndSet(false, true)) {
                 timer.schedule(this::writeSoon, DELAY_MS, TimeUnit.MILLISECONDS);
             }
+            if (lastCopy.get() != followed.copySequence()) {
+                lastCopy.set(followed.copySequence());
+                thread.execute(() -> importMissing(followed, copies, DELAY_MS));
+            }
         });
         writeSoon();
+        if (mayBeCopy) {
+            importLater(followed, copies, DELAY_MS);
+        }
+    }
+
+    private void importLater(OlderHistory followed, Copies copies, int pauseMs) {
+        if (history == followed && pauseMs <= IMPORT_PAUSE_LIMIT_MS) {
+            timer.schedule(() -> thread.execute(() -> importMissing(followed, copies, 2 * pauseMs)), pauseMs, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void importMissing(OlderHistory followed, Copies copies, int nextPauseMs) {
+        Writer.guarded(() -> {
+            Map<String, Copies.Channel> others = history == followed ? copies.others() : Map.of();
+            if (!others.isEmpty()) {
+                followed.importMissing(id -> others.entrySet().stream().anyMatch(other -> importFrom(other.getKey(), other.getValue(), id)));
+            }
+            importLater(followed, copies, nextPauseMs);
+        });
+    }
+
+    private boolean importFrom(String name, Copies.Channel server, UuidAtom id) {
+        isImporting = true;
+        try {
+            files.importFiles(HistoryTransfer.source(server, id));
+            LOG.info("copied the recent history from {}; its clients can resume here without a full download", name);
+            return true;
+        } catch (IOException e) {
+            LOG.debug("cannot copy the recent history from {}: {}", name, e.getMessage());
+            return false;
+        } finally {
+            isImporting = false;
+        }
+    }
+
+    /** Answers the requests for the history, and passes on all others. */
+    Copies.Channel answering(Copies.Channel next) {
+        return request -> HistoryTransfer.isRequest(request) ? export(request) : next.ask(request);
+    }
+
+    private CompletableFuture<byte[]> export(byte[] request) {
+        OlderHistory now = history;
+        // Two servers that import must not wait for each other's thread.
+        if (now == null || isImporting || !exports.tryAcquire()) {
+            return CompletableFuture.completedFuture(HistoryTransfer.NONE);
+        }
+        return CompletableFuture.supplyAsync(() -> HistoryTransfer.answer(request, now, files), thread).whenComplete((_, _) -> exports.release());
     }
 
     private void writeSoon() {

@@ -41,6 +41,7 @@ import dev.understudy.serve.readiness.Profile;
 import dev.understudy.serve.readiness.ReadinessWatch;
 import dev.understudy.serve.role.RoleChange;
 import dev.understudy.serve.transact.Census;
+import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.DatabaseOwner;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.Execution;
@@ -306,9 +307,11 @@ public final class Server implements Administration, Sessions.Converter, Databas
             String name = database.name();
             Optional.ofNullable(censuses.remove(name)).ifPresent(Census::close);
             censuses.put(name, new Census(database, threads));
-            histories.computeIfAbsent(name, any -> new HistoryWriter(file, threads)).follow(database);
-            audits.follow(database, file, host != null ? participations.copies(name) : file != null ? clusters.copies(name) : relays.copies(name),
-                    () -> health.isCurrent(name));
+            Copies copies = host != null ? participations.copies(name) : file != null ? clusters.copies(name) : relays.copies(name);
+            HistoryWriter history = histories.computeIfAbsent(name, any -> new HistoryWriter(file, threads));
+            history.follow(database, copies);
+            audits.follow(database, file, copies, () -> health.isCurrent(name));
+            database.setVerifier(history.answering(database.verifier()));
         }
         database.observe(changes -> {
             remotes.changed(database, changes);

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,6 +34,7 @@ public final class HistoryFiles implements HistoryStore {
     private static final long ROTATION_BYTES = 256L << 20;
     /** The files are deleted when their location has less room than this. */
     private static final long ROOM_MIN_BYTES = 256L << 20;
+    private static final long IMPORT_LIMIT_BYTES = 2 * ROTATION_BYTES;
     private static final int BLOCK_BYTES = 256 << 10;
     /** What a rebuilt commit, and each row change in it, takes in memory beside the values. */
     private static final int REBUILT_ROW_BYTES = 160;
@@ -48,6 +50,11 @@ public final class HistoryFiles implements HistoryStore {
     private long rotationMs;
     /** Kept from one write for the next, unless it has grown large; or null. */
     private HistoryBlocks spare;
+
+    /** Calls {@link #exportPart} on another server. */
+    public interface Source {
+        byte[] part(long age, long offset) throws IOException;
+    }
 
     /** @param dateMs the time, in ms since 1970 */
     private HistoryFiles(HistoryLocation location, LongSupplier dateMs) {
@@ -95,12 +102,16 @@ public final class HistoryFiles implements HistoryStore {
         location.rotate();
     }
 
-    private void write(FileChannel file, List<Step> steps) throws IOException {
+    private void cutTornBlock(FileChannel file) throws IOException {
         if (end != file.size()) {
             List<HistoryBlocks.Extent> extents = HistoryBlocks.extents(file);
             end = extents.isEmpty() ? 0 : extents.getLast().offset() + extents.getLast().length();
             file.truncate(end);
         }
+    }
+
+    private void write(FileChannel file, List<Step> steps) throws IOException {
+        cutTornBlock(file);
         HistoryBlocks blocks = spare == null ? new HistoryBlocks() : spare;
         spare = null;
         for (Iterator<Step> all = steps.iterator(); all.hasNext(); ) {
@@ -111,6 +122,42 @@ public final class HistoryFiles implements HistoryStore {
             }
         }
         spare = blocks.capacityBytes() <= 2 * BLOCK_BYTES ? blocks : null;
+    }
+
+    /**
+     * Reads a part of a file for another server; nothing at the end, or if there is no such file.
+     *
+     * @param age 0 for the newest file
+     */
+    public byte[] exportPart(long age, long offset) throws IOException {
+        ByteBuffer part = ByteBuffer.allocate(BLOCK_BYTES);
+        AtomicLong ages = new AtomicLong();
+        location.read(file -> {
+            if (ages.getAndIncrement() == age) {
+                file.read(part, offset);
+            }
+            return true;
+        });
+        return Arrays.copyOf(part.array(), part.position());
+    }
+
+    /** Appends the files of another server. Not while {@link #append} runs. */
+    public void importFiles(Source source) throws IOException {
+        for (int age : List.of(1, 0)) {
+            byte[] first = source.part(age, 0);
+            if (first.length > 0) {
+                location.write(file -> {
+                    cutTornBlock(file);
+                    file.position(end);
+                    for (byte[] part = first; part.length > 0; part = source.part(age, file.position() - end)) {
+                        if (location.roomBytes() < ROOM_MIN_BYTES || file.position() - end > IMPORT_LIMIT_BYTES) {
+                            throw new IOException("no room for the history in " + location);
+                        }
+                        file.write(ByteBuffer.wrap(part));
+                    }
+                });
+            }
+        }
     }
 
     @Override
@@ -167,10 +214,11 @@ public final class HistoryFiles implements HistoryStore {
                 public boolean read(FileChannel file) throws IOException {
                     for (HistoryBlocks.Extent extent : HistoryBlocks.extents(file).reversed()) {
                         for (HistoryBlocks.Entry entry : HistoryBlocks.entries(file, extent).reversed()) {
-                            if (entry.id().equals(wanted) && !visitor.test(entry)) {
+                            boolean isWanted = HistoryStore.isSame(entry.id(), wanted);
+                            if (isWanted && !visitor.test(entry)) {
                                 return false;
                             }
-                            wanted = entry.id().equals(wanted) ? entry.parent() : wanted;
+                            wanted = isWanted ? entry.parent() : wanted;
                         }
                     }
                     return true;

@@ -15,6 +15,7 @@ import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.Product;
+import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients resume after a restart: those that monitor ephemeral columns, and those that were away for longer than the history in memory. */
@@ -153,6 +155,49 @@ class ResumeTest {
             writeMuch(relay);
             JsonNode reply = since(relay, SETS, id);
             assertEquals("true {\"addresses\":\"" + (AWAY_TRANSACTIONS - 2) + "\"}", reply.get(0) + " " + reply.findPath("modify"));
+        }
+    }
+
+    /** With a standalone server, the new one is a relay. */
+    @ParameterizedTest
+    @EnumSource
+    void aClientResumesOnAServerThatHasStartedFromALaterCopy(Servers.Model model) throws IOException {
+        Path empty = DatabaseFile.create(ServerKind.OURS, directory, "sb", DatabaseFile.SOUTHBOUND);
+        Path joiner = directory.resolve("new.db");
+        Path file = directory.resolve("first.db");
+        Endpoint endpoint = new Endpoint.Tcp(Ports.free());
+        ServerProcess.Plan plan = ServerProcess.plan(ServerKind.OURS, directory).name("new");
+        if (model == Servers.Model.CLUSTER) {
+            String address = "tcp:127.0.0.1:" + Ports.free();
+            Program.of(ServerKind.OURS.tool(), "create-cluster", file.toString(), empty.toString(), address).output();
+            Program.of(ServerKind.OURS.tool(), "join-cluster", joiner.toString(), "OVN_Southbound", "tcp:127.0.0.1:" + Ports.free(), address).output();
+            plan.database(joiner);
+        } else if (model == Servers.Model.PAIR) {
+            Files.copy(empty, file);
+            plan.database(empty).option("--server-name=new").option("--sync-from=" + endpoint.active());
+        } else {
+            Files.copy(empty, file);
+            plan.option("relay:OVN_Southbound:" + endpoint.active());
+        }
+        try (ServerProcess first = ServerProcess.plan(ServerKind.OURS, directory).database(file).listen(endpoint).start()) {
+            // The padding makes the files longer than one part, and keeps a cluster's history in memory.
+            transact(first, "{'op':'insert','table':'Address_Set','row':{'name':'busy'}},{'op':'insert','table':'Port_Group','row':{'ports':['set',["
+                    + IntStream.range(0, 10_000).mapToObj(i -> "'" + i + "'").collect(Collectors.joining(",")) + "]]}}");
+            String id = since(first, SETS, NO_ID).get(1).asText();
+            String update = "{'op':'update','table':'Address_Set','where':[],'row':{'addresses':'%s'}}";
+            IntStream.range(0, 20).forEach(i -> transact(first, update.formatted(i + "x".repeat(20_000))));
+            transact(first, "{'op':'insert','table':'Connection','uuid-name':'c','row':{'target':'ptcp:1','is_connected':true}},"
+                    + "{'op':'insert','table':'SB_Global','row':{'connections':['named-uuid','c']}}");
+            Servers.control(first, "ovsdb-server/compact");
+            try (ServerProcess next = plan.start()) {
+                next.awaitLog("copied the recent history");
+                transact(first, update.formatted("last"));
+                JsonNode expected = since(first, SETS, id);
+                assertEquals("true {\"addresses\":\"last\"}", expected.get(0) + " " + expected.findPath("modify"));
+                Waiting.until(LIMIT, () -> Program.of("ovsdb-client", "dump", next.remote(), "Address_Set").run().out().contains("last"), next::tail);
+                JsonNode reply = since(next, SETS, id);
+                assertEquals(List.of(expected.get(0), expected.get(2)), List.of(reply.get(0), reply.get(2)));
+            }
         }
     }
 

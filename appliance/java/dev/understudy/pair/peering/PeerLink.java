@@ -152,6 +152,10 @@ public final class PeerLink implements ConnectionHandler {
 
     /** Whether the other side, which should speak, has been silent for too long. Called by one thread now and then. */
     boolean isSilent(long nowMs) {
+        // A spare connection carries nothing, though it may have been in use before.
+        if (databases().stream().allMatch(database -> peers.participation(this, database) == null)) {
+            speaks = false;
+        }
         long received = connection.receivedBytes();
         long sent = connection.sentBytes();
         boolean gotAway = sent != sentBytes && connection.queuedBytes() > MessageLimits.SILENCE_QUEUE_BYTES;

@@ -79,6 +79,12 @@ record AddressCommand(ToolEnvironment surroundings) {
                 throw new FatalException(pairs.get(i) + ": this member is named twice");
             }
         }
+        for (int i = 0; i < pairs.size(); i += 2) {
+            String name = pairs.get(i);
+            if (addresses.containsValue(name) && !name.equals(pairs.get(i + 1))) {
+                throw new FatalException(name + ": this address passes to another member, so a repeated command would move that one; name the members by id");
+            }
+        }
         return addresses;
     }
 

@@ -195,6 +195,10 @@ final class ClusterMembership implements AutoCloseable {
         return repair;
     }
 
+    boolean isMoving() {
+        return move.isMoving();
+    }
+
     void move(String address) {
         move.move(address, owner::handOver);
     }

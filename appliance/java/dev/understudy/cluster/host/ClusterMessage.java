@@ -37,6 +37,8 @@ enum ClusterMessage {
     LISTEN("listen"),
     /** A member listens at another address; answered as {@link #JOIN}. Earlier releases answer {@link #NO}. */
     MOVE("move"),
+    /** Whether the other member is changing its address, or is about to. Earlier releases answer {@link #NO}. */
+    MOVING("moving"),
     /** A server asks for its {@link Standing}. Earlier releases answer {@link #NO}. */
     STANDING("standing");
 

@@ -7,8 +7,11 @@ import dev.understudy.cluster.raft.MemberSupervisor;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.rpc.Port;
 import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.transact.RandomUuids;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,12 +30,17 @@ final class MemberMove {
     private static final int CONFIRM_LIMIT_MS = 15_000;
     private static final int RESTART_LIMIT_SECONDS = 300;
     private static final int LOOK_MS = 50;
+    /** A member that does not answer for this long counts as down, and not as restarting at a new address. */
+    private static final int SILENCE_LIMIT_MS = 10_000;
+    private static final int ANSWER_LIMIT_MS = 2_000;
+    private static final int TURN_PAUSE_LIMIT_MS = 500;
 
     private final ClusterIdentity self;
     private final MemberSupervisor supervisor;
     private final Path runDirectory;
     private final AtomicReference<Request> pending = new AtomicReference<>();
     private volatile boolean isAwaited;
+    private volatile boolean isMoving;
 
     private record Request(String address, CompletableFuture<Void> written) {}
 
@@ -50,11 +58,62 @@ final class MemberMove {
 
     /** Returns when the cluster has committed the address; else throws an {@link AdministrationException}. */
     synchronized void move(String address, Runnable handOver) {
-        if (!address.equals(self.address())) {
-            check(address);
-            handOver.run();
-            restartAt(address);
+        try {
+            if (!address.equals(self.address())) {
+                check(address);
+                awaitTurn();
+                handOver.run();
+                restartAt(address);
+            }
+            awaitCommit(address);
+        } finally {
+            isMoving = false;
         }
+    }
+
+    boolean isMoving() {
+        return isMoving;
+    }
+
+    /** Members that moved at the same time would lose each other. Each announces its intent before it asks, so at least one of two sees the other's. */
+    private void awaitTurn() {
+        RandomUuids random = new RandomUuids();
+        CompletableFuture<Void> patience = newPatience();
+        while (true) {
+            // The intent is announced only once the way seems free, so that two members that wait for a third do not hold each other up.
+            List<Optional<Boolean>> answers = askOthers();
+            if (answers.contains(Optional.of(true))) {
+                patience = newPatience();
+            } else if (!answers.contains(Optional.<Boolean>empty()) || patience.isDone()) {
+                if (isMoving) {
+                    return;
+                }
+                isMoving = true;
+                continue;
+            }
+            isMoving = false;
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.floorMod(random.nextLow(), TURN_PAUSE_LIMIT_MS)));
+        }
+    }
+
+    private static CompletableFuture<Void> newPatience() {
+        return new CompletableFuture<Void>().completeOnTimeout(null, SILENCE_LIMIT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Whether each of the other members is moving; empty for one that does not answer. */
+    private List<Optional<Boolean>> askOthers() {
+        Member member = supervisor.member();
+        try {
+            return member == null ? List.of(Optional.empty()) : member.status().members().stream().filter(peer -> !peer.id().equals(self.id()))
+                    .map(peer -> member.query(peer.id(), ClusterMessage.MOVING.alone()).orTimeout(ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS)
+                            .handle((answer, _) -> Optional.ofNullable(answer).map(text -> Arrays.equals(text, ClusterMessage.YES))))
+                    .toList().stream().map(CompletableFuture::join).toList();
+        } catch (IOException | IllegalStateException restarting) {
+            return List.of(Optional.empty());
+        }
+    }
+
+    private void awaitCommit(String address) {
         isAwaited = true;
         for (int waitedMs = 0; waitedMs < CONFIRM_LIMIT_MS && !isCommitted(); waitedMs += LOOK_MS) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MS));

@@ -9,6 +9,10 @@ import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,6 +71,8 @@ class AddressChangeTest {
             Path file = cluster.member(1).file();
             Program.of("chown", "nobody", file.toString()).output();
             assertRefused("does not name one member", offline(cluster, 0).with(address(cluster, 0, 8), address(cluster, 0, 9)));
+            assertRefused("name the members by id", offline(cluster, 0).with(address(cluster, 0, 2), address(cluster, 1, 1), address(cluster, 1, 1),
+                    address(cluster, 0, 2)));
             IntStream.of(0, 1, 1).forEach(member -> offline(cluster, member).with(moves).output());
             assertEquals("nobody", Files.getOwner(file).getName());
             assertEquals(address(cluster, 1, 4), Program.of(ServerKind.PEER.tool(), "db-local-address", file.toString()).output().strip());
@@ -82,6 +88,17 @@ class AddressChangeTest {
             cluster.write(1, 1, 2);
             assertEquals(2, cluster.entries(1).size());
             assertEquals(id, cluster.control(0, "cluster/sid", "Ledger"));
+        }
+    }
+
+    @Test
+    void membersThatAreAllToldToMoveTakeTurns() throws IOException {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3); ExecutorService threads = Executors.newCachedThreadPool()) {
+            IntStream.range(0, 3).mapToObj(member -> CompletableFuture.supplyAsync(() -> Program.of(ServerKind.PEER.appctl(), "-t",
+                    cluster.server(member).control().toString(), "cluster/change-address", "Ledger", address(cluster, member, 2))
+                    .limit(Duration.ofMinutes(2)).output(), threads)).toList().forEach(CompletableFuture::join);
+            awaitAddresses(cluster, 2, 2, 2);
+            cluster.write(0, 1, 1);
         }
     }
 }

@@ -7,39 +7,39 @@
 <resource-agent name="ovsdb" version="1.0">
 <version>1.1</version>
 <longdesc lang="en">
-Runs an Understudy server, which serves OVSDB databases such as those of OVN. One server is promoted and is written to; the others hold copies, and one that
-has every acknowledged write is promoted when it is gone. Use it as a promotable clone.
+Runs an Understudy server, which serves OVSDB databases such as those of OVN. The promoted server accepts writes, and the others replicate it.
+If it fails, a server that has every acknowledged write is promoted. Use it as a promotable clone.
 </longdesc>
-<shortdesc lang="en">Understudy, an OVSDB server that fails over without loss</shortdesc>
+<shortdesc lang="en">Understudy, an OVSDB server that fails over without data loss</shortdesc>
 <parameters>
 <parameter name="databases" required="1" unique-group="files">
-<longdesc lang="en">The database files, with blanks between them. They have the same names on all nodes and must not be on shared storage.</longdesc>
+<longdesc lang="en">The database files, separated by spaces. They must have the same absolute paths on all nodes and must not be on shared storage.</longdesc>
 <shortdesc lang="en">database files</shortdesc>
 <content type="string"/>
 </parameter>
 <parameter name="schemas" reloadable="1">
-<longdesc lang="en">Schema files, one for each database in the same order. A database that is missing is made from its schema when the server starts.</longdesc>
+<longdesc lang="en">Schema files, one for each database in the same order. A missing database is created from its schema when the server starts.</longdesc>
 <shortdesc lang="en">schema files</shortdesc>
 <content type="string"/>
 </parameter>
 <parameter name="remotes" reloadable="1">
-<longdesc lang="en">Where the server listens, as --remote of ovsdb-server(1), with blanks between them. One must be ptcp: or pssl:, which the other servers use, too.</longdesc>
+<longdesc lang="en">Where the server listens, as --remote of ovsdb-server(1), separated by spaces. One must be ptcp: or pssl:, for replication.</longdesc>
 <shortdesc lang="en">remotes</shortdesc>
 <content type="string" default="ptcp:6641"/>
 </parameter>
 <parameter name="members">
-<longdesc lang="en">The nodes that the resource may run on, as NAME=ADDRESS, with blanks between them. By default all of corosync's nodes at their first address.
-A server knows those that were there when it was started.</longdesc>
+<longdesc lang="en">The nodes that the resource may run on, as NAME=ADDRESS, separated by spaces. By default all of corosync's nodes at their first address.
+Restart the servers after adding a node.</longdesc>
 <shortdesc lang="en">nodes with servers</shortdesc>
 <content type="string"/>
 </parameter>
 <parameter name="group_port" unique-group="group">
-<longdesc lang="en">The TCP port at which the servers watch each other. Each resource needs its own.</longdesc>
+<longdesc lang="en">The TCP port on which the servers monitor each other. Each resource needs its own.</longdesc>
 <shortdesc lang="en">port of the servers' group</shortdesc>
 <content type="integer" default="6651"/>
 </parameter>
 <parameter name="group_secret">
-<longdesc lang="en">A file with the same contents on all nodes, by which the servers know each other.</longdesc>
+<longdesc lang="en">The file that contains the shared secret with which the servers authenticate. It must be identical on all nodes.</longdesc>
 <shortdesc lang="en">secret of the servers' group</shortdesc>
 <content type="string" default="/etc/corosync/authkey"/>
 </parameter>
@@ -59,28 +59,28 @@ A server knows those that were there when it was started.</longdesc>
 <content type="string"/>
 </parameter>
 <parameter name="log_level" reloadable="1">
-<longdesc lang="en">What is logged: emer, err, warn, info or dbg.</longdesc>
+<longdesc lang="en">The minimum severity to log: emer, err, warn, info or dbg.</longdesc>
 <shortdesc lang="en">log level</shortdesc>
 <content type="string" default="info"/>
 </parameter>
 <parameter name="address" unique-group="address">
-<longdesc lang="en">An IP address with the length of its network's prefix, such as 192.0.2.1/24, that is on the node whose server is active, so that clients need to know
-no other. An address that another resource moves takes longer.</longdesc>
+<longdesc lang="en">A virtual IP address with its prefix length, such as 192.0.2.1/24. The agent keeps it on the active server's node,
+so clients need only this address. It fails over faster than a separate IP address resource.</longdesc>
 <shortdesc lang="en">address of the active server</shortdesc>
 <content type="string"/>
 </parameter>
 <parameter name="interface">
-<longdesc lang="en">The network interface that the address belongs to. By default the one in the address' network, or else with the node's own address.</longdesc>
+<longdesc lang="en">The network interface for the virtual IP address. By default the one in its subnet, or else the one with the node's own address.</longdesc>
 <shortdesc lang="en">interface of the address</shortdesc>
 <content type="string"/>
 </parameter>
 <parameter name="options">
-<longdesc lang="en">Further options of ovsdb-server(1), such as --private-key, --certificate and --ca-cert, split at blanks.</longdesc>
-<shortdesc lang="en">further options</shortdesc>
+<longdesc lang="en">Additional options of ovsdb-server(1), such as --private-key, --certificate and --ca-cert, separated by spaces.</longdesc>
+<shortdesc lang="en">additional options</shortdesc>
 <content type="string"/>
 </parameter>
 <parameter name="bin">
-<longdesc lang="en">The directory with Understudy's ovsdb-server and ovsdb-tool. By default those that this agent came with.</longdesc>
+<longdesc lang="en">The directory with Understudy's ovsdb-server and ovsdb-tool. By default the programs installed with this agent.</longdesc>
 <shortdesc lang="en">directory of programs</shortdesc>
 <content type="string"/>
 </parameter>

@@ -91,7 +91,7 @@ public final class AgentMain {
         TextFiles.write(directory.resolve("group"), List.of(pacemaker.group()));
         rememberConfiguration();
         if (pacemaker.fencing() == Fencing.OFF) {
-            System.out.println("fencing is off (fencing-enabled, or stonith-enabled): of two nodes, none goes on without the other");
+            System.out.println("fencing is off (fencing-enabled, or stonith-enabled): a two-node cluster cannot survive a node failure; enable it");
         }
     }
 
@@ -120,7 +120,7 @@ public final class AgentMain {
     private void publishScores(String ranking) {
         String successor = new PromotionScores(pacemaker, node, directory, parameters.isAsync()).publish(ranking);
         if (successor != null) {
-            System.out.println("gives way to " + successor + ": " + String.join(" ", server.ask("understudy/health")));
+            System.out.println("asking Pacemaker to promote " + successor + " instead of this server: " + String.join(" ", server.ask("understudy/health")));
         }
         // A server knows only the nodes that existed when it started.
         List<String> known = TextFiles.read(directory.resolve("group"));

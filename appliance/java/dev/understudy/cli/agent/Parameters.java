@@ -67,36 +67,36 @@ final class Parameters {
 
     /** @throws OcfException for a parameter that is invalid on any node. Pacemaker then stops the resource everywhere, so this must not examine the node. */
     void validate() {
-        CONFIGURED.unless(!words("databases").isEmpty(), "databases is not set: which database files shall be served?");
-        CONFIGURED.unless(!get("databases").matches("(?s).*[\"\\\\].*"), "databases: a name cannot have quotation marks or backslashes");
-        CONFIGURED.unless(!get("remotes").matches("(?s).*[\"\\\\].*"), "remotes: none can have quotation marks or backslashes");
+        CONFIGURED.unless(!words("databases").isEmpty(), "databases is not set: set it to the absolute paths of the database files");
+        CONFIGURED.unless(!get("databases").matches("(?s).*[\"\\\\].*"), "databases: a path must not contain quotation marks or backslashes");
+        CONFIGURED.unless(!get("remotes").matches("(?s).*[\"\\\\].*"), "remotes: a remote must not contain quotation marks or backslashes");
         for (String database : words("databases")) {
-            CONFIGURED.unless(database.startsWith("/"), "databases: " + database + " is no absolute path");
+            CONFIGURED.unless(database.startsWith("/"), "databases: " + database + " is not an absolute path");
         }
         validatePorts();
         words("members").forEach(member -> CONFIGURED.unless(member.matches(".+=.+"), "members: " + member + " is not NAME=ADDRESS"));
         CONFIGURED.unless(get("address").isEmpty() || isAddressWithPrefix(get("address")),
                 "address: " + get("address") + " is not ADDRESS/PREFIX, such as 192.0.2.1/24");
         CONFIGURED.unless(get("commit_policy").matches("sync(-strict)?(:[1-9])?|async"),
-                "commit_policy: " + get("commit_policy") + " is neither sync, sync-strict nor async");
+                "commit_policy: " + get("commit_policy") + " is not sync, sync-strict or async");
         if (isAsync()) {
             number("maximum_lag", get("maximum_lag"), LAG_MAX_RECORDS, "number of records");
         }
-        CONFIGURED.unless(get("log_level").matches("emer|err|warn|info|dbg"), "log_level: " + get("log_level") + " is neither emer, err, warn, info nor dbg");
-        CONFIGURED.unless(get("CRM_meta_promoted_max").matches("1?"), "promoted-max must be 1: one server is active");
-        CONFIGURED.unless(!PacemakerValues.isTrue(get("CRM_meta_globally_unique")), "globally-unique must be false: a node has one server");
+        CONFIGURED.unless(get("log_level").matches("emer|err|warn|info|dbg"), "log_level: " + get("log_level") + " is not emer, err, warn, info or dbg");
+        CONFIGURED.unless(get("CRM_meta_promoted_max").matches("1?"), "promoted-max must be 1: only one server can be active");
+        CONFIGURED.unless(!PacemakerValues.isTrue(get("CRM_meta_globally_unique")), "globally-unique must be false: each node runs only one server");
     }
 
     private void validatePorts() {
         List<String> listeners = words("remotes").stream().filter(remote -> remote.matches("p(tcp|ssl):.*")).toList();
-        CONFIGURED.unless(!listeners.isEmpty(), "remotes: none is ptcp:PORT or pssl:PORT, and the other servers need one");
+        CONFIGURED.unless(!listeners.isEmpty(), "remotes: add a ptcp:PORT or pssl:PORT remote, which the other servers need for replication");
         long port = number("remotes", listeners.getFirst().split(":", -1)[1], PORT_MAX, "port");
-        CONFIGURED.unless(port != number("group_port", get("group_port"), PORT_MAX, "port"), "group_port: " + port + " is the port of the databases");
+        CONFIGURED.unless(port != number("group_port", get("group_port"), PORT_MAX, "port"), "group_port: " + port + " is already used in remotes");
     }
 
     private static long number(String parameter, String text, int most, String what) {
         long number = text.matches("\\d{1,9}") ? Long.parseLong(text) : 0;
-        CONFIGURED.unless(number >= 1 && number <= most, parameter + ": " + text + " is no " + what);
+        CONFIGURED.unless(number >= 1 && number <= most, parameter + ": " + text + " is not a " + what + " from 1 to " + most);
         return number;
     }
 
@@ -123,6 +123,6 @@ final class Parameters {
         PERM.unless(Files.isReadable(secret), "group_secret: " + secret + " cannot be read");
         words("schemas").forEach(schema -> INSTALLED.unless(Files.isReadable(Path.of(schema)), "schemas: " + schema + " cannot be read"));
         words("databases").stream().skip(words("schemas").size()).forEach(database ->
-                INSTALLED.unless(Files.exists(Path.of(database)), "databases: " + database + " is missing, and schemas names none to make it from"));
+                INSTALLED.unless(Files.exists(Path.of(database)), "databases: " + database + " is missing, and schemas has no entry to create it from"));
     }
 }

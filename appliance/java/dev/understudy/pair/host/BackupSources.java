@@ -262,7 +262,7 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         Pair pair = pairs.get(name);
         PlainBackup source = pair == null ? null : pair.source;
         return source != null ? source.obstacle() : !unaddressed.contains(name) ? null
-                : "the active server has told the group no address: it needs a ptcp: or pssl: remote that is not read-only and has no role";
+                : "the active server has published no address to replicate from; give it a writable ptcp: or pssl: remote without an RBAC role";
     }
 
     @Override

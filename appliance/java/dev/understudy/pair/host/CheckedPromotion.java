@@ -31,7 +31,7 @@ record CheckedPromotion(SharedRegisters registers, Participation participation, 
         Register current;
         while ((current = read(answer)) == null) {
             if (System.nanoTime() - startNs > TimeUnit.MILLISECONDS.toNanos(WAIT_LIMIT_MS)) {
-                return new RequestOutcome(false, "not promoted: the register does not answer" + detail + "; see why: understudy check");
+                return new RequestOutcome(false, "not promoted: the failover register does not answer" + detail + "; for details, run: understudy check");
             }
             try {
                 detail = "";
@@ -45,7 +45,7 @@ record CheckedPromotion(SharedRegisters registers, Participation participation, 
         RoleStatus status = participation.roleStatus();
         if (status.isActive() && !current.epoch().active().equals(participation.self())) {
             if (!force) {
-                return new RequestOutcome(false, "not promoted: the register does not name this server; see why: understudy check");
+                return new RequestOutcome(false, "not promoted: the failover register does not name this server as active; for details, run: understudy check");
             }
             participation.demote().join();
         } else if (status.role() == RoleStatus.Role.PROMOTING && current.version() == 0) {

@@ -76,7 +76,7 @@ final class CopyRewriting {
                 copy.onWriter(true, () -> guarded(end, cleaning));
             }, cleaning));
         } catch (RejectedExecutionException closing) {
-            LOG.debug("{}: the own copy is not changed any more", host.served().name());
+            LOG.debug("{}: not rewriting the database file, because the server is shutting down", host.served().name());
             cleaning.run();
         }
     }

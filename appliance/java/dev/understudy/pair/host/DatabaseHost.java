@@ -410,7 +410,7 @@ public final class DatabaseHost implements AutoCloseable {
 
     private void compact(CompletableFuture<Void> done) {
         if (closed) {
-            done.completeExceptionally(new OvsdbException(ErrorTag.IO_ERROR, path + ": closed meanwhile"));
+            done.completeExceptionally(new OvsdbException(ErrorTag.IO_ERROR, path + ": cannot compact, because the database was closed"));
         } else if (isRewriting()) {
             later(() -> model.execute(() -> compact(done), null));
         } else {
@@ -443,14 +443,14 @@ public final class DatabaseHost implements AutoCloseable {
         try {
             String name = expected.name();
             if (closed || served != expected) {
-                throw new OvsdbException(ErrorTag.ABORTED, "database " + name + " was removed or converted meanwhile");
+                throw new OvsdbException(ErrorTag.ABORTED, "database " + name + " was removed or converted by another request");
             } else if (transactor.refusesWriters()) {
                 throw new OvsdbException(ErrorTag.NOT_ALLOWED, "conversion is not allowed for read-only database " + name);
             } else if (isRewriting()) {
                 later(() -> model.execution().executeLong(() -> convert(expected, schema, clockMs.getAsLong() + CONVERSION_WAIT_LIMIT_MS, done)));
             } else if (!transactor.gate().isEmpty() || !settled().isDone() || model.service() instanceof ClientService.Draining) {
                 if (clockMs.getAsLong() >= deadlineMs) {
-                    throw new OvsdbException(ErrorTag.TIMED_OUT, "transactions that came before are not committed yet");
+                    throw new OvsdbException(ErrorTag.TIMED_OUT, "cannot convert the schema while earlier transactions are not committed yet; try again");
                 }
                 transactor.setPaused(true);
                 later(() -> model.execution().executeLong(() -> convert(expected, schema, deadlineMs, done)));

@@ -85,7 +85,7 @@ final class ExternalFailover implements SharedRegisters {
         }
         Candidate better = roleStatus.policy() instanceof CommitPolicy.Async ? better(participation.self(), roleStatus, told) : null;
         if (better != null) {
-            return refused(better.id() + " has more: " + better.durable() + " records, this server " + roleStatus.durable());
+            return refused(better.id() + " has more records: " + better.durable() + ", while this server has " + roleStatus.durable());
         }
         return participation.promote(false, reason).thenCompose(outcome -> outcome.done() ? CompletableFuture.completedFuture(outcome)
                 : beginAnew(participation, told, reason, outcome));
@@ -128,9 +128,9 @@ final class ExternalFailover implements SharedRegisters {
         store(participation.database()).propose(first, answer::complete);
         return answer.completeOnTimeout(null, ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS).thenCompose(current -> {
             if (current == null) {
-                return refused("the register does not answer");
+                return refused("the failover register does not answer; for details, run: understudy check");
             }
-            return current.equals(first) ? participation.promote(false, reason) : refused(current.epoch().active() + " was active before");
+            return current.equals(first) ? participation.promote(false, reason) : refused(current.epoch().active() + " was promoted first");
         });
     }
 

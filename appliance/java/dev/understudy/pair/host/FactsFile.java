@@ -88,7 +88,7 @@ public final class FactsFile {
             }
             reader.expectEnd();
         } catch (JsonException e) {
-            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, file.path() + ": is not what a server remembers of a database (" + e.getMessage() + ")");
+            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, file.path() + ": the replication state file is damaged (" + e.getMessage() + ")");
         }
     }
 
@@ -290,7 +290,7 @@ public final class FactsFile {
     public void save() {
         synchronized (saving) {
             if (closed) {
-                throw new OvsdbException(ErrorTag.IO_ERROR, file.path() + ": closed");
+                throw new OvsdbException(ErrorTag.IO_ERROR, file.path() + ": cannot save the replication state, because the database was closed");
             }
             boolean isMirror = mirror;
             file.replace(text(isMirror));

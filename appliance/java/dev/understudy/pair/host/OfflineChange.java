@@ -88,7 +88,7 @@ final class OfflineChange {
                 facts.save(new FactsFile.Stopped(file.position(), SchemaSum.of(file.database().schema()), System.currentTimeMillis()));
             }
         } catch (OvsdbException e) {
-            LOG.warn("what is done to the file from now on will not be understood: {}", e.getMessage());
+            LOG.warn("cannot save the shutdown position, so the next start may not recognize an offline compaction or conversion: {}", e.getMessage());
         }
     }
 
@@ -99,7 +99,7 @@ final class OfflineChange {
     private static void place(DatabaseFile file, FactsFile facts, Position last, boolean isRestored, LongSupplier dateMs) {
         String name = file.database().schema().name();
         if (!facts.wasActive() && !isRestored) {
-            LOG.info("{}: the file was written anew by another program while this server did not run; a copy of the active server's takes its place", name);
+            LOG.info("{}: another program rewrote the file while this server was stopped; a full copy from the active server will replace it", name);
             facts.setMirror(true);
             return;
         }
@@ -110,13 +110,13 @@ final class OfflineChange {
             }
             file.beginInstall(file.database(), next, "written anew by another program", dateMs.getAsLong()).run();
             if (isRestored) {
-                LOG.warn("{}: the file is a restored backup or an older copy, and may lack what was here up to {}", name, last.text());
+                LOG.warn("{}: the file is a restored backup or an older copy, and may lack transactions that this server had, up to {}", name, last.text());
             } else {
-                LOG.warn("{}: the file was written anew by another program while this server did not run; it counts as what follows {}, and the others take "
-                        + "a copy", name, last.text());
+                LOG.warn("{}: another program rewrote the file while this server was stopped; its contents are treated as newer than {}, "
+                        + "and the other servers will take a full copy", name, last.text());
             }
         } catch (OvsdbException e) {
-            LOG.error("{}: the file was written anew by another program, and cannot be given its place in the common history: {}", name, e.getMessage());
+            LOG.error("{}: cannot record the replication position in the database file, which another program rewrote: {}", name, e.getMessage());
         }
     }
 
@@ -163,7 +163,7 @@ final class OfflineChange {
             if (failure == null) {
                 owner.replaced(served, converted);
             } else {
-                LOG.error("{}: cannot be converted to version {}, as its file was: {}", served.name(), after.version(), failure.getMessage());
+                LOG.error("{}: cannot repeat the offline conversion to schema version {}: {}", served.name(), after.version(), failure.getMessage());
             }
         });
     }

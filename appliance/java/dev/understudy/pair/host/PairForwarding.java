@@ -115,7 +115,7 @@ final class PairForwarding implements ForwardingCopy, SharedLocks.Decider {
             host.tellOfService();
             if (isBackup && !view.takesWrites) {
                 LOG.warn("{}: this backup refuses writes for now: {}", participation.database(), status() != null && status().isFollowing()
-                        ? "the active server takes no forwarded ones; check that it has --forward-writes" : "it follows no active server");
+                        ? "the active server does not accept forwarded writes; check that it has --forward-writes" : "it follows no active server");
             }
         }
     }
@@ -145,7 +145,7 @@ final class PairForwarding implements ForwardingCopy, SharedLocks.Decider {
         try {
             threads.timer().schedule(() -> run(action), RETRY_MS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
-            LOG.debug("{}: no retry, because the server exits", participation.database());
+            LOG.debug("{}: not retrying write forwarding, because the server is shutting down", participation.database());
         }
     }
 

@@ -81,7 +81,7 @@ public final class PairProbes {
                             .expectingPass(isSettled && member.presence() == Presence.PRESENT && member.publishedMs() > 0)));
         }
         participations.registers().ifPresent(registers -> probes.add(Probe.local(Probe.ALL, "register",
-                registers.voters().isPresent() ? "on each voter run: understudy check" : "see what the cluster's manager reports: crm_mon -1Arf",
+                registers.voters().isPresent() ? "on each voter run: understudy check" : "check the cluster manager: crm_mon -1Arf",
                 () -> probe(registers)).expectingPass(isSettled)));
         return probes;
     }
@@ -109,7 +109,7 @@ public final class PairProbes {
         }
         if (isCandidate(member) && promotable().stream().anyMatch(one -> participations.pair(one.database()).followsGroup())) {
             RemoteProbe.inquire(member.name(), member.publication().remotes().stream().findFirst().orElseThrow(() -> new Probe.Failure(
-                    member.name() + " has no remote that a backup could follow", "give it a ptcp: or pssl: remote that is writable and has no role")), tls);
+                    member.name() + " has no remote that a backup could follow", "give it a writable ptcp: or pssl: remote without an RBAC role")), tls);
         }
         return profile;
     }

@@ -37,11 +37,11 @@ record PairSiblings(Participations participations, Participation participation, 
         RoleStatus status = participation.roleStatus();
         if (status != null && status.policy() instanceof CommitPolicy.SyncStrict(int backups) && status.isInSync(participation.self())
                 && status.register().backups() <= backups) {
-            return Optional.of("sync-strict has no backup to spare");
+            return Optional.of("too few backups would remain for sync-strict");
         }
         long voters = Stream.ofNullable(participations.group()).flatMap(group -> group.members().stream())
                 .filter(member -> !member.isSelf() && member.presence() == Presence.PRESENT && failover.voters().contains(member.name())).count();
-        return failover.voters().isEmpty() || voters > failover.voters().size() / 2 ? Optional.empty() : Optional.of("the other voters are no majority");
+        return failover.voters().isEmpty() || voters > failover.voters().size() / 2 ? Optional.empty() : Optional.of("the other voters are not a majority");
     }
 
     @Override

@@ -93,7 +93,7 @@ final class PairingOverview {
             case SyncState.Failed(String source, String reason) ->
                     apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.BROKEN, "broken: " + source + " cannot be followed: " + reason);
             case SyncState.NotConnected(String source) ->
-                    apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.WAITING, "not connected to " + (source == null ? "anybody" : source));
+                    apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.WAITING, "not connected to " + (source == null ? "any server" : source));
         };
     }
 

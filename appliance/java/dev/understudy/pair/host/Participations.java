@@ -163,7 +163,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     }
 
     public void resetVotes() throws IOException {
-        registers().flatMap(SharedRegisters::voters).orElseThrow(() -> new IOException("this server does not vote")).reset();
+        registers().flatMap(SharedRegisters::voters).orElseThrow(() -> new IOException("this server is not a voter")).reset();
     }
 
     private List<DatabaseReport> reports() {
@@ -309,7 +309,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
                 registers.watch(participation, host::canTakeOver);
             }
         }, threads.administration()).exceptionally(failure -> {
-            LOG.error("{}: cannot take part in replication", participation.database(), failure);
+            LOG.error("{}: cannot start replication", participation.database(), failure);
             return null;
         });
     }
@@ -358,7 +358,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         try {
             host.facts().save(new RoleChange(options.tape().dateMs(), roleStatus.role().toString(), roleStatus.epoch(), why));
         } catch (RuntimeException e) {
-            LOG.warn("{}: a change of role cannot be written down: {}", host.served().name(), e.getMessage());
+            LOG.warn("{}: cannot save a role change to the role history: {}", host.served().name(), e.getMessage());
         }
     }
 
@@ -394,7 +394,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
 
     @Override
     public void giveWay(String database, ServerId to, String why) {
-        LOG.error("{}: stays a backup although it is to be active: {}; if no server is active, promote {}", database, why, to);
+        LOG.error("{}: stays a backup although it is configured as active: {}; if no server is active, promote {}", database, why, to);
         settings.computeIfPresent(database, (name, pair) -> pair.withBackup(true));
     }
 
@@ -464,7 +464,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
             showServerId(host);
         }
         if (host != null && wanted.isPartial()) {
-            leave(database, host, "it leaves tables out");
+            leave(database, host, "tables are excluded from replication");
         }
         if (host == null || wanted.isPartial()
                 || !all.containsKey(database) && host.facts().facts() == null && registers == null && successor(host).equals(Epoch.NONE)) {
@@ -514,7 +514,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     public void leave(String database) {
         DatabaseHost host = hosts.get(database);
         if (options.failover().mode() != FailoverMode.MANUAL || pair(database).followsGroup()) {
-            throw new AdministrationException("it is not Understudy, and this database has a part in a group of servers that are");
+            throw new AdministrationException("it is not an Understudy server, which --sync-from=group and automatic failover require");
         } else if (host != null) {
             leave(database, host, "its source is not Understudy");
         }
@@ -529,7 +529,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     private void leave(String database, DatabaseHost host, String why) {
         Participation participation = all.remove(database);
         if (participation != null) {
-            LOG.info("{}: takes no part any more: {}", database, why);
+            LOG.info("{}: leaving the pair, to replicate row by row without failover: {}", database, why);
             participation.demote().join();
             end(participation);
         }
@@ -558,7 +558,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
                 : pairing.takeOver(participation, "told by a command")).join();
         if (!outcome.done()) {
             throw new AdministrationException(participation.database() + ": " + outcome.text()
-                    + "; \"understudy/promote --force " + participation.database() + "\" makes it active nevertheless");
+                    + "; \"understudy/promote --force " + participation.database() + "\" promotes it anyway, but may lose acknowledged writes");
         }
     }
 

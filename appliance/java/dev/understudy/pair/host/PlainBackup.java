@@ -79,7 +79,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
     private ConnectionHandler greet(String name, Connection made, Function<Connection, ConnectionHandler> plain) {
         if (made.serverProof().isStranger()) {
             trouble("it has " + made.serverProof() + ", which is not in --ssl-server-certificates");
-            made.close(CloseReason.local("no server"));
+            made.close(CloseReason.local("the certificate is not in --ssl-server-certificates"));
             return new Nobody();
         }
         return excludedTables.isEmpty() ? paired.greet(name, made, connection -> plain(connection, plain), this::trouble) : plain(made, plain);
@@ -88,11 +88,11 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
     /** The source is no Understudy server. */
     private ConnectionHandler plain(Connection made, Function<Connection, ConnectionHandler> plain) {
         if (!following) {
-            LOG.info("{}: {} is not followed, and is not asked again", name(), source);
+            LOG.info("{}: disconnecting from {}, which is not a pair partner; this server is not configured to follow it", name(), source);
             link.close();
             return new Nobody();
         } else if (!paired.mirror(name())) {
-            made.close(CloseReason.local("not followed yet"));
+            made.close(CloseReason.local("switching to row-by-row replication"));
             leave.accept(this);
             return new Nobody();
         }
@@ -155,7 +155,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
     @Override
     public void givenUp(String why) {
         if (!(state instanceof SyncState.Failed(String failed, String before)) || !Objects.equals(before, why)) {
-            LOG.error("{}: {} cannot be followed, this stays a backup as it is: {}", name(), source, why);
+            LOG.error("{}: {} cannot be followed: {}; this server stays a backup and keeps its data", name(), source, why);
         }
         state = new SyncState.Failed(source, why);
     }
@@ -182,7 +182,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
                     state = new SyncState.Connecting(source);
                 }
             }
-            case Effect.Answered answered -> LOG.debug("{}: an answer that is not needed", name());
+            case Effect.Answered answered -> LOG.debug("{}: ignoring an unneeded reply from the source", name());
             case Effect.ConnectedChanged changed -> LOG.debug("{}: connected: {}", name(), changed.connected());
         }
     }
@@ -202,7 +202,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
     private void keepOwn(Changes changes) {
         boolean isAnyLost = changes.isPersistent() && changes.tables().stream().flatMap(table -> table.rows().stream()).anyMatch(row -> row.before() != null);
         if (isAnyLost) {
-            LOG.info("{}: what {} does not have, or has otherwise, is replaced here; the file as it was is kept as {}", name(), source, host.keepCopy());
+            LOG.info("{}: replacing local rows that differ from {}; the previous file is kept as {}", name(), source, host.keepCopy());
         }
     }
 

@@ -97,13 +97,13 @@ public record PromotionRanking(String database, String role, ServerId active, Li
      */
     static String obstacleToFirst(Candidate own, ReportedCopies told) {
         if (!told.isComplete()) {
-            return "no server was active before, and not all are there to be compared";
+            return "no server was active before, and not all servers are reachable to compare their data; start the missing ones";
         }
         for (Candidate other : told.backupsWithout(own.id())) {
             if (own.isRivalOf(other)) {
-                return "no server was active before, and " + other.id() + " has a copy of another history: somebody must say which one counts";
+                return "no server was active before, and " + other.id() + " has unrelated data; force the promotion of the server with the right data";
             } else if (other.durable() > own.durable()) {
-                return "no server was active before, and " + other.id() + " has more";
+                return "no server was active before, and " + other.id() + " has more records";
             }
         }
         return null;
@@ -116,18 +116,18 @@ public record PromotionRanking(String database, String role, ServerId active, Li
     static String obstacleToNewRegister(ServerId self, RoleStatus roleStatus, ReportedCopies told) {
         Register known = roleStatus.register();
         String obstacle = told.active() != null ? told.active() + " is active"
-                : !told.isComplete() ? "not all are there to be compared"
+                : !told.isComplete() ? "not all servers are reachable to compare their data; start the missing ones"
                 : !roleStatus.epoch().equals(known.epoch()) || !known.inSync().contains(self) ? "this server may lack acknowledged writes" : null;
         for (Map.Entry<String, DatabaseReport> other : told.reports().entrySet()) {
             DatabaseReport report = other.getValue();
             boolean isOfEpoch = report.epoch() == known.epoch().number() && report.active().equals(known.epoch().active().name());
             boolean isInSync = known.inSync().contains(new ServerId(other.getKey()));
             if (obstacle == null && !isOfEpoch && (isInSync || report.epoch() >= known.epoch().number())) {
-                obstacle = other.getKey() + " remembers another active server than " + known.epoch().active();
+                obstacle = other.getKey() + " disagrees that " + known.epoch().active() + " was active last";
             } else if (obstacle == null && isInSync && report.durable() > roleStatus.durable()) {
-                obstacle = other.getKey() + " has more";
+                obstacle = other.getKey() + " has more records";
             }
         }
-        return obstacle == null ? null : "the register remembers nothing, and " + obstacle;
+        return obstacle == null ? null : "the failover register is empty, and " + obstacle;
     }
 }

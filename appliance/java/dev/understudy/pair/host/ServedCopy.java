@@ -227,7 +227,7 @@ final class ServedCopy implements LocalCopy {
     void fail(Throwable failure) {
         CopyRecovery.FileState state = fileState();
         if (!(failure instanceof OvsdbException)) {
-            LOG.error("{}: internal error in the own copy", host.served().name(), failure);
+            LOG.error("{}: internal error while updating the local database; please report this bug", host.served().name(), failure);
         }
         events.failed(String.valueOf(failure.getMessage()));
         if (state != CopyRecovery.FileState.SOUND || (failure instanceof OvsdbException error && error.tag() == ErrorTag.IO_ERROR)) {
@@ -454,7 +454,7 @@ final class ServedCopy implements LocalCopy {
             onWriter(false, () -> {
                 if (isSupersededBy(epoch)) {
                     String reason = "the disk is stalled, and " + epoch.active() + " is active now";
-                    LOG.warn("{}: turning clients away: {}", host.served().name(), reason);
+                    LOG.warn("{}: disconnecting clients: {}", host.served().name(), reason);
                     host.serveNow(new ClientService.Refusing(epoch, reason, true));
                     host.dismissClients(reason);
                 }

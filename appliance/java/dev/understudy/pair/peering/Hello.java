@@ -67,7 +67,8 @@ record Hello(long protocol, ServerId server, String instance, String key, String
             }
             boolean bothBegan = position.index() > 0 && other.position.index() > 0;
             return !bothBegan || position.lineage().equals(other.position.lineage()) ? null
-                    : "the database of " + server + " is of lineage " + other.position.lineage() + ", this one of " + position.lineage();
+                    : "the database of " + server + " has an unrelated history: its lineage is " + other.position.lineage() + ", the local one is "
+                    + position.lineage();
         }
     }
 

@@ -78,7 +78,7 @@ final class IncomingSnapshot {
                 progress.close();
                 owner.complete(this, contents);
             } else {
-                fail(parts + " of " + expectedParts + " parts came");
+                fail(parts + " of " + expectedParts + " parts arrived");
             }
         });
     }
@@ -94,7 +94,7 @@ final class IncomingSnapshot {
         if (over) {
             return;
         } else if (work.size() > MessageLimits.COPY_WINDOW_PARTS) {
-            workers.execute(() -> fail("more came at once than was asked for"));
+            workers.execute(() -> fail("the sender exceeded the flow control window"));
             return;
         }
         work.add(task);
@@ -112,7 +112,7 @@ final class IncomingSnapshot {
             } catch (InconsistentException | OvsdbException | JsonException e) {
                 fail(e.getMessage());
             } catch (RuntimeException | Error bug) {
-                LOG.error("internal error in a copy", bug);
+                LOG.error("internal error while receiving a full copy; please report this bug", bug);
                 fail("internal error: " + bug);
             }
             next = next();

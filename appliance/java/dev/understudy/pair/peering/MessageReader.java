@@ -108,7 +108,7 @@ final class MessageReader {
         reader.beginArray();
         while (reader.nextElement()) {
             if (reader.peek() != JsonToken.OBJECT) {
-                throw bad("a record is no object");
+                throw bad("a record is not a JSON object");
             }
             int from = reader.position();
             reader.skipValue();
@@ -119,8 +119,8 @@ final class MessageReader {
         }
         Position reached = records.getLast().position();
         if (!reached.equals(last)) {
-            throw new BrokenChainException("record " + reached.index() + " leads to " + reached.id() + " of lineage " + reached.lineage()
-                    + " here, and at the sender record " + last.index() + " to " + last.id() + " of lineage " + last.lineage());
+            throw new BrokenChainException("record " + reached.index() + " has id " + reached.id() + " of lineage " + reached.lineage()
+                    + " here, but the sender's record " + last.index() + " has id " + last.id() + " of lineage " + last.lineage());
         }
         return new Message.Records(epoch, before, records, committed);
     }

@@ -94,7 +94,7 @@ final class OutgoingSnapshot {
         try {
             sendPart();
         } catch (RuntimeException | Error bug) {
-            LOG.error("{}: internal error in a copy", database, bug);
+            LOG.error("{}: internal error while sending a full copy; please report this bug", database, bug);
             cancel();
         }
     }

@@ -245,7 +245,7 @@ public final class Participation implements CopyEvents {
     void quarantine(ServerId source, String mismatch) {
         post(() -> {
             if (source.equals(participant.roleStatus(nowMs()).source())) {
-                step(new Event.Failed("the records of " + source + " are not what it says they are: " + mismatch));
+                step(new Event.Failed("the records from " + source + " failed verification: " + mismatch));
             }
         });
     }
@@ -308,7 +308,7 @@ public final class Participation implements CopyEvents {
                     action.run();
                 }
             } catch (RuntimeException | Error bug) {
-                LOG.error("{}: internal error in the replication", database, bug);
+                LOG.error("{}: internal error in replication; please report this bug", database, bug);
                 if (participant != null) {
                     tell(new Event.Failed("internal error: " + bug));
                 }
@@ -366,7 +366,7 @@ public final class Participation implements CopyEvents {
             return true;
         } catch (RuntimeException e) {
             copy.setSaveFailure(e.getMessage());
-            LOG.error("{}: what must be remembered cannot be saved, so nothing goes on: {}", database, e.getMessage());
+            LOG.error("{}: cannot save the replication state: {}; replication is paused while the server retries", database, e.getMessage());
             return false;
         }
     }
@@ -387,7 +387,7 @@ public final class Participation implements CopyEvents {
         try {
             copy.save(facts);
         } catch (RuntimeException e) {
-            LOG.warn("{}: how far everything is committed cannot be saved: {}", database, e.getMessage());
+            LOG.warn("{}: cannot save the commit position: {}", database, e.getMessage());
         }
     }
 

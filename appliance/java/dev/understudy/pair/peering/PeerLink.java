@@ -218,7 +218,7 @@ public final class PeerLink implements ConnectionHandler {
         Hello theirs = Hello.read(firstOf(unanswered));
         proven = peers.home().membership().accepts(new MessageReader(message).string(), challenge, proofText(theirs.server(), peers.self()));
         if (!proven) {
-            LOG.warn("{}: says that it is {}, and does not know the secret of the group", connection.name(), theirs.server());
+            LOG.warn("{}: the peer claims to be {}, but does not know the secret; compare --group-secret on both", connection.name(), theirs.server());
         }
         JsonRpcMessage request = unanswered;
         unanswered = null;
@@ -346,7 +346,7 @@ public final class PeerLink implements ConnectionHandler {
     private void followPlain() {
         plain = purpose.plain().apply(connection);
         if (plain == null) {
-            connection.close(CloseReason.local("the other side does not replicate as this server does"));
+            connection.close(CloseReason.local("the peer does not support pair replication"));
         }
     }
 
@@ -364,7 +364,7 @@ public final class PeerLink implements ConnectionHandler {
             receiveProof(message);
             return;
         } else if (hello == null) {
-            LOG.warn("{}: {} before a hello", connection.name(), message.method());
+            LOG.warn("{}: disconnecting a peer that sent {} before the replication handshake", connection.name(), message.method());
             connection.close(CloseReason.PROTOCOL_ERROR);
             return;
         }
@@ -373,7 +373,7 @@ public final class PeerLink implements ConnectionHandler {
             case PeerMethod.CONTENTS, PeerMethod.ROWS, PeerMethod.CONTENTS_END, PeerMethod.TAKEN -> copies.heard(new MessageReader(message), message);
             case PeerMethod.COMPARE, PeerMethod.COMPARED -> comparisons.heard(message);
             case PeerMethod.CALL, PeerMethod.RETURN -> calls.heard(message);
-            case PeerMethod.CHALLENGE, PeerMethod.PROOF -> LOG.debug("{}: {} at the wrong time", connection.name(), message.method());
+            case PeerMethod.CHALLENGE, PeerMethod.PROOF -> LOG.debug("{}: ignoring an unexpected {} message", connection.name(), message.method());
             default -> receive(new MessageReader(message));
         }
     }
@@ -387,7 +387,7 @@ public final class PeerLink implements ConnectionHandler {
         }
         Hello now = Hello.read(params);
         if (purpose != null && peers.isRowByRow(now, purpose.database()) != (plain != null)) {
-            connection.close(CloseReason.local(plain != null ? "can share records now" : "shares no records any more"));
+            connection.close(CloseReason.local(plain != null ? "switching to pair replication" : "switching to row-by-row replication"));
         } else if (plain == null) {
             hello = now.from(hello.server());
             speaks = false;

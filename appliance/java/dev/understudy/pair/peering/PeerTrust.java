@@ -123,12 +123,12 @@ final class PeerTrust {
             case Message.Superseded superseded -> false;
         };
         if (!isFollowers) {
-            return link.server() + " has not proved who it is, and may only follow";
+            return link.server() + " is not authenticated, and may only follow";
         } else if (roleStatus == null) {
-            return message.epoch().equals(Epoch.NONE) ? null : "not ready yet";
+            return message.epoch().equals(Epoch.NONE) ? null : "replication is still starting";
         }
         return message.epoch().isAfter(roleStatus.epoch())
-                ? link.server() + " names epoch " + message.epoch() + ", but has not proved who it is: not believed" : null;
+                ? link.server() + " claims epoch " + message.epoch() + ", but is not authenticated" : null;
     }
 
     /**

@@ -146,13 +146,14 @@ public final class Peers implements Participation.Post, AutoCloseable {
         if (theirs.instance().equals(instance)) {
             return SELF;
         } else if (theirs.server().equals(self())) {
-            return "it has the name of this server, " + self() + " (see --server-name)";
+            return "both servers have the name " + self() + " (see --server-name)";
         } else if (link.connection().serverProof().isOfAnother(theirs.server().name())) {
-            return "it says that it is " + theirs.server() + ", and has " + link.connection().serverProof();
+            return "the peer claims to be " + theirs.server() + ", but has " + link.connection().serverProof();
         }
         if (!link.isDialled() && !trust.mayBeBackup(link, theirs.server())
                 && !theirs.databases().values().stream().allMatch(described -> described.role().equals("replica"))) {
-            return link.isRestricted() || !home.membership().isNamed(theirs.server()) ? ONLY_REPLICA : "it has not proved that it is " + theirs.server();
+            return link.isRestricted() || !home.membership().isNamed(theirs.server()) ? ONLY_REPLICA
+                    : theirs.server() + " failed authentication; check --group-secret and the certificates";
         }
         return routes.isFull() && !trust.isKnown(link, theirs.server()) ? "more than " + MessageLimits.PEERS + " servers are connected" : null;
     }
@@ -234,7 +235,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
                 home.giveWay(name, theirs.server(), obstacle);
             } else if (other.isWritten() && !other.isActive()) {
                 // Nobody follows as long as the other one does not give way.
-                return link.isDialled() ? "server " + theirs.server() + " is to be active too" : null;
+                return link.isDialled() ? "server " + theirs.server() + " is also configured as active" : null;
             }
         }
         boolean isReplaced = link.isDialled() && (kept.isMirror() || home.isNewcomer(name) && isOfAnotherHistory(kept, other) && home.mirror(name));
@@ -257,7 +258,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         if (isSameLineage) {
             home.joined(name);
         } else if (replacing.add(name)) {
-            LOG.info("{}: a copy of the database of {} takes the place of what is here", name, source);
+            LOG.info("{}: replacing the local database with a full copy from {}", name, source);
             participation.rejoin(true);
         }
     }
@@ -315,8 +316,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
         }
         for (PeerLink link : routes.links()) {
             if (link.isSilent(awakeMs)) {
-                LOG.warn("{}: server {} is silent, disconnecting", link.connection().name(), link.hello().server());
-                link.connection().close(new CloseReason(CloseReason.Kind.FAILURE, "silent for too long"));
+                LOG.warn("{}: server {} has stopped responding, disconnecting", link.connection().name(), link.hello().server());
+                link.connection().close(new CloseReason(CloseReason.Kind.FAILURE, "the peer stopped responding"));
             }
         }
     }

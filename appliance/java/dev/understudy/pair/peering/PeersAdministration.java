@@ -122,7 +122,7 @@ public final class PeersAdministration implements PairAdministration {
     }
 
     private CompletableFuture<RequestOutcome> absent(String database) {
-        return no(peers.home().find(database) == null ? "no such database" : "no other server has a copy of it");
+        return no(peers.home().find(database) == null ? "no such database" : "the database is not replicated to another server");
     }
 
     @Override
@@ -177,13 +177,13 @@ public final class PeersAdministration implements PairAdministration {
         if (participation == null) {
             return absent(database);
         } else if (participation.roleStatus() == null) {
-            return no("not ready yet");
+            return no("replication is still starting; try again");
         } else if (!participation.roleStatus().isActive()) {
-            return no("this server is not active, " + participation.roleStatus().epoch().active() + " is");
+            return no("this server is not active, " + participation.roleStatus().epoch().active() + " is; run the switchover there");
         }
         String stall = participation.copy().stall();
         if (stall != null) {
-            return no(stall + "; a switchover needs this disk, so promote the backup instead, there: understudy promote " + database);
+            return no(stall + "; a switchover needs this disk, so promote the backup instead. On that host, run: understudy promote " + database);
         } else if (target != null) {
             return participation.switchOver(new ServerId(target));
         }
@@ -215,10 +215,10 @@ public final class PeersAdministration implements PairAdministration {
                 : roleStatus.followers().stream().filter(follower -> !follower.isReplica()).mapToLong(FollowerStatus::held).max().orElse(0);
         long unsure = roleStatus.last().index() - known;
         if (unsure <= 0) {
-            return roleStatus.state() + "; nothing here would be put aside, as far as this server knows";
+            return roleStatus.state() + "; no records would be discarded, as far as this server knows";
         }
-        String what = unsure + " records after record " + known + (isActive ? " are on no other server, as far as this one knows, and would be put aside"
-                : " would be put aside unless the active server has them");
+        String what = unsure + " records after record " + known + (isActive ? " are on no other server, as far as this one knows, and would be discarded"
+                : " would be discarded unless the active server has them");
         return roleStatus.state() + "; " + what + ":\n  " + String.join("\n  ", peers.home().changesAfter(database, known));
     }
 }

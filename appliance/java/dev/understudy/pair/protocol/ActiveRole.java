@@ -179,7 +179,7 @@ final class ActiveRole implements Role {
             self.add(new Effect.Propose(proposed));
         }
         if (successor != null && !isHandingOver() && nowMs - drainingSinceMs >= self.timing.switchoverLimitMs()) {
-            self.warn("switchover to " + successor + " called off: it did not catch up in time");
+            self.warn("switchover to " + successor + " canceled: it did not catch up in time, so this server stays active");
             successor = null;
         }
         if (proposed == null && !isLeaving()) {
@@ -203,7 +203,7 @@ final class ActiveRole implements Role {
             }
         }
         if (!deprived.isEmpty()) {
-            self.warn("going on without " + deprived + ", which came back with less than it had");
+            self.warn("continuing without " + deprived + ", which reconnected with records missing; it is out of sync until it catches up");
             deprived.forEach(server -> followers.of(server).hasLost = false);
             propose(holding(register.without(deprived)), nowMs);
             return;
@@ -216,7 +216,7 @@ final class ActiveRole implements Role {
             }
         }
         if (!late.isEmpty()) {
-            self.warn("going on without " + late + ", which did not keep up");
+            self.warn("continuing without " + late + ", which did not keep up; it is out of sync until it catches up");
             propose(holding(register.without(late)), nowMs);
         }
     }
@@ -338,9 +338,9 @@ final class ActiveRole implements Role {
     private Role resign(long nowMs) {
         long end = self.log.last().index();
         if (isDrained && self.released() >= end && leastHeld(end) >= end) {
-            self.say("not active any more: told so");
+            self.say("not active any more: demoted on request");
         } else if (nowMs - drainingSinceMs >= self.timing.switchoverLimitMs()) {
-            self.warn("not active any more: told so, although not all in sync have the last writes");
+            self.warn("not active any more: demoted on request, before all in-sync backups had confirmed the last writes");
         } else {
             return this;
         }
@@ -376,10 +376,10 @@ final class ActiveRole implements Role {
             return new ClientService.Draining(epoch);
         }
         if (!isConfirmed(nowMs)) {
-            return new ClientService.Refusing(epoch, self.awaitingRegister("the register has not confirmed this server for too long"), true);
+            return new ClientService.Refusing(epoch, self.awaitingRegister("the failover register has not recently confirmed this server as active"), true);
         }
         if (self.policy() instanceof CommitPolicy.SyncStrict(int backups) && followers.streaming(register) < backups) {
-            return new ClientService.Refusing(epoch, followers.streaming(register) + " of " + backups + " backups in sync, and sync-strict demands them",
+            return new ClientService.Refusing(epoch, followers.streaming(register) + " of " + backups + " backups in sync, and sync-strict requires them",
                     false);
         }
         return new ClientService.Active(epoch);
@@ -390,7 +390,7 @@ final class ActiveRole implements Role {
         boolean isShortNow = register.backups() < wanted();
         if (isShortNow && !isShort) {
             self.warn(inSync() + ": " + (self.policy() instanceof CommitPolicy.SyncStrict ? "writes are refused"
-                    : "writes are acknowledged without the others, which are not promoted until they have caught up"));
+                    : "writes are acknowledged without the missing backups, which cannot be promoted until they have caught up"));
         } else if (isShort && !isShortNow) {
             self.say(inSync());
         }
@@ -421,9 +421,9 @@ final class ActiveRole implements Role {
         if (successor != null) {
             return new Activity(RoleStatus.Condition.WAITING, "handing over to " + successor);
         } else if (isResigning) {
-            return new Activity(RoleStatus.Condition.WAITING, "about to be a backup");
+            return new Activity(RoleStatus.Condition.WAITING, "being demoted to backup");
         } else if (proposed != null && nowMs - waitingSinceMs >= self.timing.answerLimitMs()) {
-            return new Activity(RoleStatus.Condition.REFUSING, self.awaitingRegister("writes wait: the register does not answer"));
+            return new Activity(RoleStatus.Condition.REFUSING, self.awaitingRegister("writes wait: the failover register does not answer"));
         }
         return serviceNow(nowMs) instanceof ClientService.Refusing refusing
                 ? new Activity(RoleStatus.Condition.REFUSING, "writes are refused: " + refusing.reason())

@@ -17,12 +17,13 @@ public record FirstEpochClaim(ServerId server, long records, Epoch epoch, boolea
      */
     public String obstacle(FirstEpochClaim other) {
         if (!other.epoch.equals(Epoch.NONE)) {
-            return other.isWritten ? "two servers are to be active, and " + other.server + " is already" : other.server + " knows of epoch " + other.epoch;
+            return other.isWritten ? "both servers are configured as active, and " + other.server + " is already active"
+                    : other.server + " has already seen a promotion, in epoch " + other.epoch;
         } else if (records == 0 && other.records > 0) {
-            return "the database here is empty, and that of " + other.server + " is not";
+            return "the local database is empty, and " + other.server + " has data";
         }
         boolean isFuller = records > 0 && other.records == 0;
         return other.isWritten && !isFuller && server.compareTo(other.server) > 0
-                ? "two servers are to be active, and the name of " + other.server + " comes first" : null;
+                ? "both servers are configured as active, and " + other.server + " wins because its name sorts first" : null;
     }
 }

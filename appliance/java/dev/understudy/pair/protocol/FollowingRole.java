@@ -121,7 +121,7 @@ final class FollowingRole implements Role {
             }
             case Event.Failed(String reason) -> breakDown(reason);
             case Event.Recovered recovered when phase == FollowerPhase.BROKEN -> {
-                self.say("trying to write the own copy again");
+                self.say("retrying replication after a failure to write the database file");
                 goOn(FollowerPhase.BROKEN, nowMs);
             }
             case Event.Answered(Register current, long asked) -> {
@@ -136,7 +136,7 @@ final class FollowingRole implements Role {
             case Event.Succeed(String reason) -> {
                 return isFit(false) ? PromotingRole.succeed(self, connected, reason, nowMs) : this;
             }
-            case Event.SwitchOver switchOver -> self.warn("not active: there is nothing to hand over");
+            case Event.SwitchOver switchOver -> self.warn("no switchover: this server is not active; run it on the active server");
             case Event.Reached _, Event.Recovered _, Event.Arriving _, Event.Connected _, Event.Written _, Event.Drained _, Event.Policy _,
                     Event.Unanswered _, Event.Demote _ -> { }
         }
@@ -146,7 +146,7 @@ final class FollowingRole implements Role {
     /** Whether the copy may be that of an active server; if not, that is said. */
     private boolean isFit(boolean force) {
         String obstacle = self.settings.isReplica() ? "a replica is never promoted"
-                : phase == FollowerPhase.BUSY ? "the copy is being made equal to that of " + source
+                : phase == FollowerPhase.BUSY ? "this server is still resynchronizing with " + source
                 : phase == FollowerPhase.BROKEN && !force ? trouble
                 : null;
         if (obstacle != null) {
@@ -173,7 +173,7 @@ final class FollowingRole implements Role {
 
     /** Whether this copy is not what it was when the register said that this server is active; if so, that is said once. */
     private boolean isSetBack() {
-        String obstacle = "not active again: " + ParticipantState.LOSS + "; a person may promote this server by force";
+        String obstacle = "not active again: " + ParticipantState.LOSS + "; to accept the loss, run: understudy promote --force";
         if (self.hasLost() && !activity.text().endsWith(obstacle)) {
             self.warn(obstacle);
             show(RoleStatus.Condition.BROKEN, "broken: " + obstacle);
@@ -190,7 +190,7 @@ final class FollowingRole implements Role {
         if (source == null || !connected.contains(source)) {
             phase = FollowerPhase.ALONE;
             retryTimer.end();
-            show(RoleStatus.Condition.WAITING, source == null ? "nobody to follow" : "not connected to " + source);
+            show(RoleStatus.Condition.WAITING, source == null ? "no active server to follow" : "not connected to " + source);
         } else {
             if (handOver != null && handOver.register().epoch().active().equals(source)) {
                 self.send(source, handOver);
@@ -366,8 +366,8 @@ final class FollowingRole implements Role {
         }
         phase = FollowerPhase.BUSY;
         retryTimer.end();
-        show(RoleStatus.Condition.WAITING, "putting aside what " + source + " does not have");
-        self.warn("putting aside " + (self.log.last().index() - end.index()) + " records that " + source + " does not have");
+        show(RoleStatus.Condition.WAITING, "discarding records that " + source + " does not have");
+        self.warn("discarding " + (self.log.last().index() - end.index()) + " records that " + source + " does not have, and saving them to a file");
         followers.askAgain(nowMs);
         self.giveUp(end.index());
         self.add(new Effect.Cut(end));
@@ -389,7 +389,7 @@ final class FollowingRole implements Role {
         retryTimer.end();
         Position own = self.log.last();
         if (!replacing && own.index() > 0 && !own.lineage().equals(at.lineage())) {
-            breakDown("the database of " + source + " is of lineage " + at.lineage() + ", this one of " + own.lineage());
+            breakDown("the database of " + source + " has an unrelated history: its lineage is " + at.lineage() + ", the local one is " + own.lineage());
             return;
         }
         if (!replacing && self.isSetBack(at.index())) {
@@ -427,8 +427,8 @@ final class FollowingRole implements Role {
     private void keep() {
         phase = FollowerPhase.ALONE;
         retryTimer.end();
-        String reason = source + " lacks what it had committed in its own epoch " + self.seen() + ", as if an older copy was restored there; "
-                + "promote this server, or let it rejoin with a copy of that";
+        String reason = source + " has lost writes that it committed in epoch " + self.seen() + ", as if an older copy was restored there; "
+                + "promote this server to keep them, or discard them with: understudy rejoin --replace";
         self.warn(reason);
         show(RoleStatus.Condition.BROKEN, "broken: " + reason);
     }
@@ -437,7 +437,7 @@ final class FollowingRole implements Role {
         phase = FollowerPhase.BROKEN;
         retryTimer.end();
         trouble = reason;
-        self.warn("cannot go on: " + reason);
+        self.warn("replication stopped: " + reason);
         show(RoleStatus.Condition.BROKEN, "broken: " + reason);
     }
 

@@ -76,7 +76,7 @@ public final class Participant {
                 : null;
         if (obstacle != null) {
             if (told.begins()) {
-                self.warn("stays a backup although it is to be active: " + obstacle + "; if that is not wanted, make it active: understudy promote");
+                self.warn("stays a backup although it is configured as active: " + obstacle + "; to make it active, run: understudy promote");
             }
         } else if (isFirst && told.begins()) {
             return PromotingRole.start(self, connected, "started as active", nowMs);
@@ -207,7 +207,7 @@ public final class Participant {
     /** Another server is active in an earlier epoch, and knows only now that it is over. */
     private void meet(Epoch epoch, long nowMs) {
         if (!epoch.equals(rival)) {
-            self.warn("two active servers: " + epoch.active() + " was still active in epoch " + epoch + "; it gives way to this one, active in epoch "
+            self.warn("two active servers: " + epoch.active() + " was still active in epoch " + epoch + "; it yields to this server, active in epoch "
                     + self.seen());
         }
         rival = epoch;
@@ -217,9 +217,9 @@ public final class Participant {
     private void giveWay(Epoch epoch, long nowMs) {
         switch (role) {
             case FollowingRole following -> { }
-            case PromotingRole promoting -> self.say("promotion given up: " + epoch.active() + " is active in epoch " + epoch);
+            case PromotingRole promoting -> self.say("promotion canceled: " + epoch.active() + " is active in epoch " + epoch);
             case ActiveRole active -> self.warn("not active any more: " + epoch.active() + " was promoted in epoch " + epoch
-                    + " while this server was active in epoch " + self.register().epoch() + "; what only this one has will be put aside");
+                    + " while this server was active in epoch " + self.register().epoch() + "; unreplicated writes will be discarded to a file");
         }
         ServerId source = epoch.active().equals(self.id) ? null : epoch.active();
         if (role instanceof FollowingRole following) {
@@ -237,7 +237,7 @@ public final class Participant {
             case PromotingRole promoting -> new Activity(RoleStatus.Condition.WAITING, promoting.state());
             case ActiveRole active -> active.activity(nowMs);
         };
-        String text = activity.text() + (hasRival ? "; two active servers: " + rival.active() + " was too, in epoch " + rival : "");
+        String text = activity.text() + (hasRival ? "; two active servers: " + rival.active() + " was also active, in epoch " + rival : "");
         List<FollowerStatus> followers = switch (role) {
             case FollowingRole following -> following.followers().statuses(nowMs);
             case PromotingRole promoting -> List.of();

@@ -18,7 +18,7 @@ final class ParticipantState {
     private static final long COMMITTED_SAVED_EVERY_MS = 1_000;
 
     /** Why a server is not promoted that has lost something. */
-    static final String LOSS = "its copy lacks what it once had, as if its disk was replaced or an older copy restored, and has not caught up since";
+    static final String LOSS = "this server has lost records, as if its disk was replaced or an older copy restored, and has not caught up since";
 
     final ServerId id;
     final Settings settings;
@@ -59,8 +59,8 @@ final class ParticipantState {
         this.released = Math.clamp(facts.committedIndex(), log.first().index(), log.last().index());
         Position missing = lacks(facts.committed()) ? facts.committed() : lacks(held(facts.register())) ? held(facts.register()) : null;
         if (missing != null) {
-            warn("the database is not what it was: it has " + log.last().text() + ", but not " + missing.text()
-                    + ", which was here; it is an older copy, or another one");
+            warn("the database file has lost records: it has " + log.last().text() + ", but not " + missing.text()
+                    + ", which this server once held; it is an older copy or a different database");
             this.facts = facts.withCommitted(null);
             lose(true);
         }

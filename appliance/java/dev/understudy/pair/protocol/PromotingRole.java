@@ -244,7 +244,7 @@ final class PromotingRole implements Role {
             }
             case Event.Tick tick when nowMs - hearing.sinceMs() >= ASKING_LIMIT_MS -> {
                 return stay(hearing.asked() < 0
-                        ? active + ", which was active last, does not answer, and may have acknowledged writes without this server; promote that one"
+                        ? active + ", which was active last, does not answer, and may have acknowledged writes without this server; start and promote it"
                         : "it lacks writes that " + active + " may have acknowledged; promote " + active + " instead", nowMs);
             }
             default -> {
@@ -262,7 +262,7 @@ final class PromotingRole implements Role {
             self.learn(committed.register());
             return stay("it may lack writes that " + active + " has acknowledged; promote " + active + " instead", nowMs);
         } else if (self.register().isAfter(committed.register())) {
-            return stay(active + " has forgotten what it had told this server, as if its disk was replaced", nowMs);
+            return stay(active + " has older failover state than it once sent to this server, as if its disk was replaced", nowMs);
         } else if (committed.isSure() ? committed.index() <= last.index() : hearing.end() != null && self.log.hasHad(hearing.end())) {
             isTold = true;
             self.learn(committed.register());
@@ -287,8 +287,8 @@ final class PromotingRole implements Role {
     /** Is active again as soon as nobody can object, or a promotion that was interrupted goes on. */
     private Role goOn(Set<ServerId> candidates, long nowMs) {
         if (self.hasLost()) {
-            self.warn("stays a backup although it was active: another server has what was committed in epoch " + self.seen() + " and is not here, as if an "
-                    + "older copy was restored; promote that one");
+            self.warn("stays a backup although it was active: it lacks writes committed in epoch " + self.seen() + ", as if an "
+                    + "older copy was restored; promote the server that has them");
             return new FollowingRole(self, null, connected, nowMs);
         } else if (!self.isAgreed(candidates) && nowMs - self.bornMs < ASKING_LIMIT_MS) {
             return this;
@@ -393,24 +393,24 @@ final class PromotingRole implements Role {
 
     private String obstacle(Register current) {
         if (current.version() == 0) {
-            return "no server was active before";
+            return "no server was active before; to choose this one, run: understudy promote --force";
         }
         if (current.inSync().contains(self.id) && self.hasLost()) {
             return ParticipantState.LOSS;
         }
-        return isTold || self.mayKnowRegister() ? "it may lack acknowledged writes; in sync are " + current.inSync() + ": promote one of these"
-                : "it has not heard from an active server since it started, and cannot know what was acknowledged without it"
+        return isTold || self.mayKnowRegister() ? "it may lack acknowledged writes; promote one of the servers in sync: " + current.inSync()
+                : "it has not heard from an active server since it started, so it may lack acknowledged writes"
                 + (current.epoch().active().equals(self.id) ? "" : "; promote " + current.epoch().active() + ", which was active last");
     }
 
     String state() {
         return switch (phase) {
-            case Phase.Asking asking -> "was active, and asks whether another server was promoted since";
-            case Phase.Hearing hearing -> "being promoted: asks " + hearing.active() + ", which was active last, whether it went on alone";
+            case Phase.Asking asking -> "was active before the restart; checking whether another server was promoted since";
+            case Phase.Hearing hearing -> "being promoted: checking for newer writes on " + hearing.active() + ", which was active last";
             case Phase.Reading reading -> self.awaitingRegister("being promoted: asks the register");
             case Phase.Proposed proposed -> self.awaitingRegister("being promoted: asks the register");
-            case Phase.Draining draining -> "being promoted: waits for writes that are under way";
-            case Phase.Forking forking -> "being promoted: writes its first record";
+            case Phase.Draining draining -> "being promoted: waiting for writes in progress";
+            case Phase.Forking forking -> "being promoted: writing its first record";
         };
     }
 

@@ -57,7 +57,7 @@ final class CibRound {
                 }
             }
             if (fault == null && steps.isUnconfirmed()) {
-                fault = "the last change has not reached the others yet";
+                fault = "the last change has not reached the other nodes yet";
             }
             Map<String, Answer> answers = new LinkedHashMap<>();
             proposals.keySet().forEach(database -> answers.put(database, answer(database)));
@@ -70,7 +70,7 @@ final class CibRound {
     /** Returns this node's copy if a change could start now. Takes no step and no lock. */
     Cib.View check() throws IOException {
         if (!refresh()) {
-            throw new IOException("the register cannot be reached: " + fault);
+            throw new IOException("the failover register cannot be reached: " + fault);
         }
         try {
             view.values().keySet().forEach(this::stored);
@@ -82,7 +82,7 @@ final class CibRound {
     }
 
     private static IOException invalid(IllegalArgumentException cause) {
-        return new IOException("the cluster configuration has an invalid register: " + cause.getMessage(), cause);
+        return new IOException("the cluster configuration has an invalid failover register: " + cause.getMessage(), cause);
     }
 
     private Answer answer(String database) {
@@ -107,7 +107,7 @@ final class CibRound {
         view = cib.read();
         fault = null;
         if (view == null) {
-            fault = "the cluster does not answer on " + here;
+            fault = "Pacemaker does not answer on " + here;
         } else if (!view.hasQuorum()) {
             fault = "this node has no quorum";
         } else if (view.nodes() == 2) {
@@ -122,9 +122,9 @@ final class CibRound {
                 cib.noteMeeting();
             }
         } else if (!view.isAnyGone()) {
-            fault = "the other node of two does not answer, and neither was fenced nor has left in good order: nothing is changed without it";
+            fault = "the other node of two does not answer, and was neither fenced nor shut down cleanly; start or fence it";
         } else if (!view.hasMet()) {
-            fault = "this node has not met the other one of two since it started, and cannot know what was changed without it";
+            fault = "this node has not seen the other node since it started, so its failover state may be stale; start the other node";
         }
     }
 
@@ -204,7 +204,7 @@ final class CibRound {
             confirmed += other != null && other.values().entrySet().containsAll(values.entrySet()) ? 1 : 0;
         }
         if (confirmed < needed) {
-            fault = confirmed + " of the cluster's " + view.nodes() + " nodes say that they know of the last change, which is no majority";
+            fault = confirmed + " of the cluster's " + view.nodes() + " nodes have confirmed the last change, which is not a majority";
             return false;
         }
         steps.confirm();

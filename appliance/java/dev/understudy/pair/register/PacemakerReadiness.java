@@ -64,9 +64,9 @@ final class PacemakerReadiness {
         int total = largest(TOTAL_VOTES, votes);
         int quorum = largest(QUORUM, votes);
         require(total - largest(NODE_VOTES, votes) >= quorum,
-                "the cluster would lose quorum with one more node: it has " + total + " votes and needs " + quorum + "; see corosync-quorumtool");
+                "the cluster would lose quorum if one more node failed: it has " + total + " votes and needs " + quorum + "; see corosync-quorumtool");
         require(view.present().size() >= (view.nodes() == 2 ? 1 : view.nodes() / 2 + 1),
-                "Pacemaker runs on only " + (view.present().size() + 1) + " of " + view.nodes() + " nodes, and cannot spare one");
+                "Pacemaker runs on only " + (view.present().size() + 1) + " of " + view.nodes() + " nodes, so it cannot tolerate another node failure");
     }
 
     private static int largest(Pattern number, String text) {

@@ -151,9 +151,9 @@ public final class ProgramRegisters implements AutoCloseable {
             return;
         }
         if (trouble == null) {
-            LOG.info("{}: the register can be reached", database);
+            LOG.info("{}: the failover register is reachable again", database);
         } else {
-            LOG.warn("{}: the register cannot be reached: {}", database, trouble);
+            LOG.warn("{}: the failover register cannot be reached: {}", database, trouble);
         }
         Consumer<String> listener = listeners.get(database);
         if (listener != null) {
@@ -174,7 +174,7 @@ public final class ProgramRegisters implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("the register has not answered in time", e);
+            throw new IOException("the failover register has not answered in time", e);
         }
     }
 
@@ -185,10 +185,10 @@ public final class ProgramRegisters implements AutoCloseable {
         try {
             String fault = thread.submit(() -> databases.stream().map(troubles::get).filter(Objects::nonNull).findFirst().orElse(null)).get();
             if (fault != null) {
-                throw new IOException("the register cannot be reached: " + fault);
+                throw new IOException("the failover register cannot be reached: " + fault);
             }
         } catch (ExecutionException | RejectedExecutionException e) {
-            throw new IOException("the register is closed", e);
+            throw new IOException("cannot check the failover register, because it is closed", e);
         }
     }
 

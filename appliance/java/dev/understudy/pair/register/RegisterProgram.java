@@ -20,7 +20,7 @@ final class RegisterProgram implements RegisterBackend {
     public Map<String, Answer> ask(Map<String, Register> proposals) throws IOException {
         String output = subprocess.run(new ProcessBuilder(program).redirectErrorStream(true), RegisterText.questions(proposals), limitMs).output();
         Map<String, Answer> answers = new HashMap<>();
-        String complaint = "the program has not said it";
+        String complaint = "the --register-program printed no answer for this database";
         for (String line : output.lines().toList()) {
             String[] parts = line.split(" ", 2);
             try {

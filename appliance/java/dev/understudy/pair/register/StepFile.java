@@ -34,7 +34,7 @@ final class StepFile {
         try {
             while (channel.tryLock() == null) {
                 if (remainingMs.getAsLong() <= 0) {
-                    throw new IOException("another server of this node holds " + path);
+                    throw new IOException("another server on this node holds the lock on " + path);
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
             }
@@ -49,7 +49,7 @@ final class StepFile {
     /** Does not open the file, which would release another thread's lock. */
     void checkWritable() throws IOException {
         if (!Files.isWritable(Files.exists(path) ? path : path.getParent()) || path.getParent().toFile().getUsableSpace() == 0) {
-            throw new IOException("the register cannot be written: " + path + " is read-only, or its file system is full");
+            throw new IOException("the failover register cannot be written: " + path + " is read-only, or its file system is full");
         }
     }
 

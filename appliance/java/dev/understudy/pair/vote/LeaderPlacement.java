@@ -69,12 +69,12 @@ final class LeaderPlacement {
                 .min(Comparator.comparing(name -> duties.getOrDefault(name, 0)));
         if (other.isPresent()) {
             triedMs = nowMs;
-            LOG.debug("{} shall lead the voters, as it has less to lose than the server here", other.get());
+            LOG.debug("transferring leadership of the voters to {}, to keep failovers fast", other.get());
             Thread.ofPlatform().daemon().name("vote-transfer").start(() -> {
                 try {
                     member.transfer(other.get(), TRANSFER_LIMIT_MS);
                 } catch (IOException e) {
-                    LOG.debug("{} has not taken over: {}", other.get(), e.getMessage());
+                    LOG.debug("cannot transfer leadership of the voters to {}: {}", other.get(), e.getMessage());
                 }
             });
         }

@@ -77,7 +77,7 @@ final class RegisterCodec {
                 yield new RegisterCommand.Ask(databases);
             }
             case PROPOSE -> new RegisterCommand.Propose(readText(in), readRegister(in));
-            default -> throw new IOException("a command of an unknown kind");
+            default -> throw new IOException("unknown type of failover register command");
         });
     }
 
@@ -117,11 +117,11 @@ final class RegisterCodec {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             int version = in.readUnsignedByte();
             if (version != VERSION) {
-                throw new IOException("version " + version + " of the form of registers is not known here");
+                throw new IOException("unsupported version " + version + " of the failover register format");
             }
             T value = reading.from(in);
             if (in.read() >= 0) {
-                throw new IOException("more than a value");
+                throw new IOException("trailing bytes after a failover register value");
             }
             return value;
         } catch (IllegalArgumentException e) {
@@ -168,7 +168,7 @@ final class RegisterCodec {
     private static int count(DataInputStream in, int limit) throws IOException {
         int count = in.readUnsignedShort();
         if (count > limit) {
-            throw new IOException(count + " are too many");
+            throw new IOException("a count of " + count + " in failover register data exceeds the limit of " + limit);
         }
         return count;
     }
@@ -188,7 +188,7 @@ final class RegisterCodec {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         } catch (CharacterCodingException e) {
-            throw new IOException("a name that is not UTF-8", e);
+            throw new IOException("a name in failover register data is not valid UTF-8", e);
         }
     }
 }

@@ -58,7 +58,7 @@ final class RegisterLog implements LogListener {
             long ledTerm = member == null ? 0 : member.term();
             long proposed = member == null || waiting.size() >= WAITING_LIMIT_COMMANDS ? Member.NOT_TAKEN : member.propose(ledTerm, command);
             if (proposed == Member.NOT_TAKEN) {
-                throw new IOException("this voter takes no command at the moment");
+                throw new IOException("this voter is not the leader, or has too many pending requests");
             }
             Waiting owed = new Waiting(ledTerm, new CompletableFuture<>());
             waiting.put(proposed, owed);
@@ -93,7 +93,7 @@ final class RegisterLog implements LogListener {
         try {
             answer = table.apply(RegisterCodec.command(command));
         } catch (IOException e) {
-            supervisor.failed("the log of registers holds what this version does not understand: " + e.getMessage(), false);
+            supervisor.failed("the voter's log has an entry that this release cannot read: " + e.getMessage(), false);
             throw new UncheckedIOException(e);
         }
         shown = table.all();
@@ -103,7 +103,7 @@ final class RegisterLog implements LogListener {
         if (owed != null && owed.term == entryTerm) {
             owed.answer.complete(RegisterCodec.encode(answer));
         } else if (owed != null) {
-            owed.answer.completeExceptionally(new IOException("another voter leads"));
+            owed.answer.completeExceptionally(new IOException("another voter has become the leader"));
         }
         if (index - snapshotIndex >= SNAPSHOT_EVERY_COMMANDS) {
             compact();
@@ -123,7 +123,7 @@ final class RegisterLog implements LogListener {
             try {
                 member.compact(lastTerm, lastIndex, Pace.full(), file -> write(file, contents));
             } catch (IOException e) {
-                LOG.warn("the voter's log was not replaced by a snapshot: {}", e.getMessage());
+                LOG.warn("cannot compact the voter's log: {}", e.getMessage());
             }
         });
     }
@@ -144,7 +144,7 @@ final class RegisterLog implements LogListener {
     @Override
     public void leadsNoMore() {
         waiting.values().removeIf(owed -> {
-            owed.answer.completeExceptionally(new IOException("this voter does not lead any more"));
+            owed.answer.completeExceptionally(new IOException("this voter is no longer the leader"));
             return true;
         });
     }

@@ -115,7 +115,7 @@ final class RegisterQuestions implements AutoCloseable {
                 overdue.add(attempt);
             }
             if (attempt.isLast()) {
-                LOG.debug("{} has not answered about the register yet", attempt.target);
+                LOG.debug("voter {} has not answered a failover register request yet; retrying", attempt.target);
                 silent = attempt.target;
                 again(question, null);
             }
@@ -124,7 +124,7 @@ final class RegisterQuestions implements AutoCloseable {
 
     private CompletableFuture<MemberClient.Answer> send(Attempt attempt, RegisterVoter own) {
         if (overdue.stream().filter(late -> late.target.equals(attempt.target)).count() >= OVERDUE_LIMIT_QUESTIONS) {
-            return CompletableFuture.failedFuture(new IOException("it has not answered earlier questions"));
+            return CompletableFuture.failedFuture(new IOException("it has not answered earlier requests"));
         }
         byte[] command = attempt.question.command;
         return CompletableFuture.supplyAsync(() -> {
@@ -181,7 +181,7 @@ final class RegisterQuestions implements AutoCloseable {
     }
 
     private void failed(Attempt attempt, Throwable trouble) {
-        LOG.debug("{} does not answer about the register: {}", attempt.target, trouble.getMessage());
+        LOG.debug("a failover register request to voter {} failed: {}", attempt.target, trouble.getMessage());
         if (attempt.isLast()) {
             silent = attempt.target;
             again(attempt.question, null);

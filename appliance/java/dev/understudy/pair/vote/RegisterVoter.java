@@ -68,7 +68,7 @@ final class RegisterVoter implements AutoCloseable {
             }
         }
         if (VoteDirectory.isInUse(settings.directory())) {
-            throw new IOException("another process votes with " + settings.directory() + "; give each group its own directory");
+            throw new IOException("another process is using the vote directory " + settings.directory() + "; give each group its own directory");
         }
         try {
             isJoining = !resume();
@@ -254,9 +254,9 @@ final class RegisterVoter implements AutoCloseable {
         @Override
         public void report(String failure) {
             if (failure == null) {
-                LOG.info("this voter takes part again");
+                LOG.info("this voter has recovered and is voting again");
             } else {
-                LOG.warn("this voter cannot go on: {}", failure);
+                LOG.warn("this voter has stopped voting: {}", failure);
             }
         }
     }

@@ -156,11 +156,12 @@ public final class Succession {
         if (sight.others().stream().anyMatch(sight.own()::isRivalOf)) {
             if (!isHeldBack) {
                 isHeldBack = true;
-                steps.add(new Step.Say("nobody was active before, and there are copies of different histories: somebody must say which one counts"));
+                steps.add(new Step.Say("cannot choose the first active server: the servers have unrelated data. "
+                        + "On the one with the right data, run: understudy promote --force"));
             }
         } else if (sight.others().stream().allMatch(other -> Candidate.FIRST.compare(sight.own(), other) < 0)) {
             promotedMs = nowMs;
-            steps.add(new Step.Say("nobody was active before: this server begins"));
+            steps.add(new Step.Say("no server was active before; promoting this server"));
             steps.add(new Step.Begin());
         }
     }
@@ -185,8 +186,8 @@ public final class Succession {
         }
         if (isAgreed && isEarly && !isHeldBack) {
             isHeldBack = true;
-            steps.add(new Step.Say(epoch.active() + " is missed, but the active server has changed twice within " + (nowMs - changedBeforeMs) / 1000
-                    + " s: waiting"));
+            steps.add(new Step.Say(epoch.active() + " is unreachable, but the active server has changed twice within " + (nowMs - changedBeforeMs) / 1000
+                    + " s; delaying the failover"));
         }
         if (askedMs < sinceMs || nowMs - askedMs >= (isAsking ? ANSWER_LIMIT_MS : ASK_EVERY_MS)) {
             askedMs = nowMs;

@@ -53,7 +53,7 @@ public final class SuccessionWatch implements AutoCloseable {
                 run(succession.look(sight, nowMs()));
             }
         } catch (RuntimeException e) {
-            LOG.error("{}: cannot watch over the active server", database, e);
+            LOG.error("{}: internal error while monitoring the active server; please report this bug", database, e);
         }
     }
 
@@ -69,7 +69,7 @@ public final class SuccessionWatch implements AutoCloseable {
                     }
                 });
                 case Succession.Step.Promote(String reason) -> {
-                    LOG.warn("{}: {}: this server asks to be active", database, reason);
+                    LOG.warn("{}: {}; starting a failover to this server", database, reason);
                     surroundings.succeed(reason);
                 }
                 case Succession.Step.Begin begin -> begin();

@@ -92,7 +92,7 @@ public record VoteDirectory(MemberAddress voter, List<MemberAddress> members, Li
                 claim(directory);
             }
         } catch (IOException e) {
-            LOG.debug("{}: cannot mark the owner, and the voter will report why: {}", directory, e.toString());
+            LOG.debug("{}: cannot write the owner file of the vote directory: {}", directory, e.toString());
         }
         return directory;
     }

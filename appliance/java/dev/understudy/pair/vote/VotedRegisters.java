@@ -42,7 +42,7 @@ public final class VotedRegisters implements AutoCloseable {
     /** Questions that wait for their answers; what is asked beyond is never answered, as if the register could not be reached. */
     static final int QUESTIONS_LIMIT = 1_024;
 
-    private static final String SEE_WHY = "if this lasts, see why: understudy check";
+    private static final String SEE_WHY = "if this persists, run: understudy check";
 
     private static final long CLOSE_LIMIT_MS = 300;
     private static final long WATCH_EVERY_MS = 500;
@@ -100,7 +100,7 @@ public final class VotedRegisters implements AutoCloseable {
             thread.scheduleWithFixedDelay(this::watch, WATCH_EVERY_MS, WATCH_EVERY_MS, TimeUnit.MILLISECONDS);
         }
         if (settings.electorate().isEven()) {
-            LOG.warn("{} voters can spare no more of them than {}", settings.electorate().voters().size(),
+            LOG.warn("{} voters tolerate no more failures than {}; use an odd number", settings.electorate().voters().size(),
                     settings.electorate().voters().size() - 1);
         }
     }
@@ -184,7 +184,7 @@ public final class VotedRegisters implements AutoCloseable {
                     member.elect();
                 }
             } catch (IOException | RuntimeException e) {
-                LOG.debug("no election before its time: {}", e.getMessage());
+                LOG.debug("cannot start an early election among the voters: {}", e.getMessage());
             }
         });
     }
@@ -246,7 +246,7 @@ public final class VotedRegisters implements AutoCloseable {
                 upkeep.removeReplaced(voter.voters());
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("cannot see who leads the voters: {}", e.getMessage());
+            LOG.debug("cannot determine the leader of the voters: {}", e.getMessage());
         }
     }
 
@@ -275,13 +275,13 @@ public final class VotedRegisters implements AutoCloseable {
         if (stall != null) {
             return new VoterTrouble("the voter here cannot vote: " + stall, "check the disk: dmesg; iostat -x 1");
         } else if (failure != null) {
-            return new VoterTrouble("the voter here has stopped: " + failure, "see whether the disk is full or read-only: df -h " + settings.directory());
+            return new VoterTrouble("the voter here has stopped: " + failure, "check whether the disk is full or read-only: df -h " + settings.directory());
         } else if (obstacle != null) {
             return new VoterTrouble(obstacle, "check the network and the disks of both voters");
         } else if (isJoining) {
             return new VoterTrouble("the voter here has an empty or damaged directory, and has not joined the others yet", SEE_WHY);
         } else if (!isStored) {
-            return new VoterTrouble(settings.directory() + " was removed or emptied, and the voter here keeps nothing on its disk",
+            return new VoterTrouble(settings.directory() + " was removed or emptied, so the voter here cannot save its votes",
                     "restart this process while all other voters run");
         }
         return member == null ? null : findOutsiders(member);

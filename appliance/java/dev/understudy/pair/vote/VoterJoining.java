@@ -54,7 +54,7 @@ final class VoterJoining {
             try {
                 if (others.hasLog(other, voters.get(other)) && (isLeaving || !wasEmpty.test(other))) {
                     isLeaving = true;
-                    say("this voter's directory is empty, but the others have decided something already: it joins as a new one");
+                    say("this voter's directory is empty, but the other voters already have state; joining them as a new voter");
                     return change(members -> members.without(self)) ? Way.RETURN : null;
                 }
             } catch (IOException e) {
@@ -62,7 +62,7 @@ final class VoterJoining {
             }
         }
         if (!unknown.isEmpty()) {
-            say("this voter's directory is empty: before it votes, all others must say whether something was decided already; no answer yet from " + unknown);
+            say("this voter's directory is empty, so it cannot vote until it has reached all other voters; no answer yet from " + unknown);
             return null;
         }
         return Way.FOUND;
@@ -86,7 +86,7 @@ final class VoterJoining {
                     return others.change(voters.get(other), info, change.apply(new MemberSet(members, new TreeMap<>())));
                 }
             } catch (IOException e) {
-                LOG.debug("{} does not change the voters: {}", other, e.getMessage());
+                LOG.debug("cannot change the set of voters through {}: {}", other, e.getMessage());
             }
         }
         return false;

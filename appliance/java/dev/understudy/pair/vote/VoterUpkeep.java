@@ -52,7 +52,7 @@ public final class VoterUpkeep {
             return;
         }
         explain(state);
-        throw new IOException("the voters do not confirm writes to the register");
+        throw new IOException("the voters do not confirm writes to the failover register");
     }
 
     private void explain(VoteStatus.State state) throws IOException {
@@ -89,7 +89,7 @@ public final class VoterUpkeep {
         try {
             registers.voter().reset().orTimeout(RESET_LIMIT_MS, TimeUnit.MILLISECONDS).join();
         } catch (CompletionException e) {
-            throw new IOException("cannot move " + settings.logDirectory() + " aside; check the disk", e);
+            throw new IOException("cannot quarantine " + settings.logDirectory() + "; check the disk", e);
         }
     }
 
@@ -105,7 +105,7 @@ public final class VoterUpkeep {
                         }
                     }
                 } catch (IOException | InterruptedException e) {
-                    LOG.debug("no voter was removed: {}", e.toString());
+                    LOG.debug("cannot remove a replaced voter: {}", e.toString());
                 } finally {
                     isRemoving.set(false);
                 }

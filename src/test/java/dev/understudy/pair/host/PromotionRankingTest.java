@@ -168,7 +168,7 @@ class PromotionRankingTest {
         member(C, Presence.PRESENT, DatabaseReport.Role.BACKUP, OTHER, 1);
         assertEquals(List.of(), ranking(roleStatus).candidates());
         String obstacle = PromotionRanking.obstacleToFirst(ReportedCopies.own(A, roleStatus), told());
-        assertTrue(obstacle.contains("c has a copy of another history"), obstacle);
+        assertTrue(obstacle.contains("c has unrelated data"), obstacle);
         members.removeLast();
         assertNull(PromotionRanking.obstacleToFirst(ReportedCopies.own(A, roleStatus), told()));
     }
@@ -190,7 +190,7 @@ class PromotionRankingTest {
 
     private void checkObstacleToNewRegister(String expected, Register known) {
         String obstacle = PromotionRanking.obstacleToNewRegister(A, roleStatus(RoleStatus.Role.BACKUP, known), told());
-        assertEquals(expected == null ? null : "the register remembers nothing, and " + expected, obstacle);
+        assertEquals(expected == null ? null : "the failover register is empty, and " + expected, obstacle);
         members.clear();
     }
 
@@ -200,16 +200,16 @@ class PromotionRankingTest {
         remembering(C, 1, B, 9);
         checkObstacleToNewRegister(null, register(B, A, B));
         remembering(B, 2, B, 8);
-        checkObstacleToNewRegister("b has more", register(B, A, B));
+        checkObstacleToNewRegister("b has more records", register(B, A, B));
         remembering(B, 2, B, 7);
         checkObstacleToNewRegister("this server may lack acknowledged writes", register(B, B));
         remembering(B, 0, new ServerId(""), 1);
-        checkObstacleToNewRegister("b remembers another active server than b", register(B, A, B));
+        checkObstacleToNewRegister("b disagrees that b was active last", register(B, A, B));
         remembering(B, 2, B, 7);
         remembering(C, 3, C, 7);
-        checkObstacleToNewRegister("c remembers another active server than b", register(B, A, B));
+        checkObstacleToNewRegister("c disagrees that b was active last", register(B, A, B));
         member(B, Presence.UNSEEN, DatabaseReport.Role.BACKUP, LINEAGE, 7);
-        checkObstacleToNewRegister("not all are there to be compared", register(B, A, B));
+        checkObstacleToNewRegister("not all servers are reachable to compare their data; start the missing ones", register(B, A, B));
         member(B, Presence.PRESENT, DatabaseReport.Role.ACTIVE, LINEAGE, 7);
         checkObstacleToNewRegister("b is active", register(B, A, B));
     }

@@ -288,7 +288,7 @@ class PeersTest {
     void anotherLineageIsReplacedWhenAnOperatorSaysSo() throws Exception {
         try (Site a = Site.active(directory, "a", Site.start(1, 10), 5); Site b = Site.backup(directory, "b", Site.start(2, 10), Site.SCHEMA)) {
             b.dialWithoutPart(a);
-            Site.await("it says so", () -> b.troubles.stream().anyMatch(trouble -> trouble.contains("is of lineage")));
+            Site.await("it says so", () -> b.troubles.stream().anyMatch(trouble -> trouble.contains("has an unrelated history")));
             PeersAdministration pairing = new PeersAdministration(b.peers, () -> List.of("D"), Participation::promote, status -> status);
             RequestOutcome outcome = Site.outcome(pairing.rejoin("D", PairAdministration.Rejoin.REPLACE));
             assertTrue(outcome.done(), outcome.text());
@@ -326,7 +326,7 @@ class PeersTest {
             String next = at.replace("," + before + ",", "," + (before + 1) + ",");
             link.send(("{\"id\":null,\"method\":\"understudy.records\",\"params\":[\"D\",[1,\"a\"]," + at + ","
                     + next + ",0,[{\"T\":{}}]]}").getBytes(StandardCharsets.UTF_8));
-            Site.await("b says so", () -> b.status().roleStatus().state().contains("are not what it says"));
+            Site.await("b says so", () -> b.status().roleStatus().state().contains("failed verification"));
             assertTrue(b.status().roleStatus().state().contains("record " + (before + 1)), b.status().roleStatus().state());
             assertEquals(before, b.copy.last().index());
             assertTrue(a.isActive());
@@ -345,7 +345,7 @@ class PeersTest {
     void anotherLineageIsNotFollowed() throws Exception {
         try (Site a = Site.active(directory, "a", Site.start(1, 10), 0); Site b = Site.backup(directory, "b", Site.start(2, 10), Site.SCHEMA)) {
             b.dial(a);
-            Site.await("it says so", () -> b.troubles.stream().anyMatch(trouble -> trouble.contains("is of lineage")));
+            Site.await("it says so", () -> b.troubles.stream().anyMatch(trouble -> trouble.contains("has an unrelated history")));
             assertEquals(0, b.copy.installed);
             assertEquals("none", a.role());
         }

@@ -86,7 +86,7 @@ class AppointedTest extends ParticipantStage {
         knowingToBeInSync();
         take(new Event.Promote(false, "test"));
         take(new Event.Answered(register(4, 1, B, B), nowMs));
-        assertTrue(only(Effect.Say.class, take(new Event.Answered(register(4, 1, B, B), nowMs))).text().contains("in sync are [b]"));
+        assertTrue(only(Effect.Say.class, take(new Event.Answered(register(4, 1, B, B), nowMs))).text().contains("servers in sync: [b]"));
         assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
@@ -222,6 +222,6 @@ class AppointedTest extends ParticipantStage {
         assertTrue(has(Effect.Propose.class, take(new Event.Tick())));
         take(new Event.Unanswered("b was not fenced"));
         nowMs += Timeouts.DEFAULT.answerLimitMs();
-        assertEquals("writes wait: the register does not answer: b was not fenced", server.roleStatus(nowMs).state());
+        assertEquals("writes wait: the failover register does not answer: b was not fenced", server.roleStatus(nowMs).state());
     }
 }

@@ -20,8 +20,8 @@ class FirstEpochClaimTest {
     /** Its disk was replaced, and its options still say that it is to be active. */
     @Test
     void whoHasLostEverythingLeavesItToWhoHasNot() {
-        assertEquals("b knows of epoch 3/a", claim(A, 0, Epoch.NONE, true).obstacle(claim(B, 100, new Epoch(3, A), false)));
-        assertEquals("the database here is empty, and that of b is not", claim(A, 0, Epoch.NONE, true).obstacle(claim(B, 100, Epoch.NONE, false)));
+        assertEquals("b has already seen a promotion, in epoch 3/a", claim(A, 0, Epoch.NONE, true).obstacle(claim(B, 100, new Epoch(3, A), false)));
+        assertEquals("the local database is empty, and b has data", claim(A, 0, Epoch.NONE, true).obstacle(claim(B, 100, Epoch.NONE, false)));
     }
 
     @Test

@@ -132,7 +132,7 @@ class InitialRoleTest extends ParticipantStage {
         restart(InitialRole.ACTIVE);
         take(new Event.Connected(B));
         List<Effect> effects = hear(B, new Message.Follow(new Epoch(2, A), 1, List.of(position(1, 9)), false, position(1, 8)));
-        assertTrue(effects.toString().contains("promote that one"), effects::toString);
+        assertTrue(effects.toString().contains("promote the server that has them"), effects::toString);
         nowMs += PromotingRole.ASKING_LIMIT_MS;
         take(new Event.Tick());
         assertEquals(RoleStatus.Role.BACKUP, server.role());

@@ -83,7 +83,7 @@ class LastActiveTest extends ParticipantStage {
         take(new Event.Connected(B));
         take(new Event.Promote(false, "operator"));
         List<Effect> effects = hear(B, new Message.Committed(EPOCH, 1, false, register(2, 2, B, A, B)));
-        assertTrue(effects.toString().contains("b has forgotten"), effects::toString);
+        assertTrue(effects.toString().contains("b has older failover state"), effects::toString);
         assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 

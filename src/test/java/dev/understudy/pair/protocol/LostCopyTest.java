@@ -47,15 +47,15 @@ class LostCopyTest extends ParticipantStage {
         log.cut(5);
         facts = new PersistentFacts(EPOCH, register(4, 2, B, A, B), Epoch.NONE, new TreeSet<>(), had, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
-        assertTrue(take(new Event.Tick()).toString().contains("an older copy, or another one"));
+        assertTrue(take(new Event.Tick()).toString().contains("an older copy or a different database"));
         assertTrue(facts.hasLost());
-        assertNotPromoted(register(4, 2, B, A, B), "its copy lacks what it once had");
+        assertNotPromoted(register(4, 2, B, A, B), "this server has lost records");
     }
 
     @Test
     void whoRemembersNothingOfTheReignInWhichItWasInSyncIsNotPromotedWithoutForce() {
         start(new CommitPolicy.Sync(1));
-        assertNotPromoted(register(4, 2, B, A, B), "its copy lacks what it once had");
+        assertNotPromoted(register(4, 2, B, A, B), "this server has lost records");
         assertTrue(facts.hasLost());
     }
 
@@ -66,7 +66,7 @@ class LostCopyTest extends ParticipantStage {
         log.cut(5);
         facts = new PersistentFacts(EPOCH, register(3, 2, B, A, B), Epoch.NONE, new TreeSet<>(), log.last(), Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
-        assertNotPromoted(present, "its copy lacks what it once had");
+        assertNotPromoted(present, "this server has lost records");
     }
 
     @Test
@@ -83,7 +83,7 @@ class LostCopyTest extends ParticipantStage {
         take(new Event.Durable(log.last()));
         assertEquals(8, log.last().index());
         take(new Event.Disconnected(B));
-        assertNotPromoted(present, "its copy lacks what it once had");
+        assertNotPromoted(present, "this server has lost records");
     }
 
     @Test
@@ -105,7 +105,7 @@ class LostCopyTest extends ParticipantStage {
         server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.BACKUP), log, facts, nowMs);
         take(new Event.Connected(B));
         hear(B, new Message.HandOver(new Epoch(2, A), register(3, 2, A, A, B).holding(end), end));
-        assertNotPromoted(server.register(), "its copy lacks what it once had");
+        assertNotPromoted(server.register(), "this server has lost records");
     }
 
     @Test
@@ -132,7 +132,7 @@ class LostCopyTest extends ParticipantStage {
         Register present = register(4, 2, A, A).holding(log.last());
         log.cut(5);
         server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.REGISTERED), log, facts, nowMs);
-        assertTrue(only(Effect.Say.class, take(new Event.Answered(present, nowMs))).text().contains("its copy lacks what it once had"));
+        assertTrue(only(Effect.Say.class, take(new Event.Answered(present, nowMs))).text().contains("this server has lost records"));
         assertTrue(service.toString().contains("broken: not active again"), service::toString);
         assertEquals(RoleStatus.Role.BACKUP, server.role());
         assertEquals(List.of(), take(new Event.Answered(present, nowMs)));
@@ -215,13 +215,13 @@ class LostCopyTest extends ParticipantStage {
     @Test
     void anOlderFileIsNotServedWhileAnotherServerIsInSync() {
         startWithAnOlderFile(InitialRole.STANDALONE, A, B);
-        assertTrue(take(new Event.Tick()).toString().contains("stays a backup although it is to be active"));
+        assertTrue(take(new Event.Tick()).toString().contains("stays a backup although it is configured as active"));
     }
 
     @Test
     void anActiveServerWithAnOlderFileStaysABackup() {
         startWithAnOlderFile(InitialRole.ACTIVE, A);
-        assertTrue(take(new Event.Tick()).toString().contains("stays a backup although it is to be active"));
+        assertTrue(take(new Event.Tick()).toString().contains("stays a backup although it is configured as active"));
         assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
@@ -306,7 +306,7 @@ class LostCopyTest extends ParticipantStage {
         hear(B, new Message.Contents(EPOCH, position(1, 7), "contents"));
         log.begin(position(1, 7));
         take(new Event.Installed(log.last()));
-        assertNotPromoted(inSync, "its copy lacks what it once had");
+        assertNotPromoted(inSync, "this server has lost records");
     }
 
     @Test
@@ -317,7 +317,7 @@ class LostCopyTest extends ParticipantStage {
         start(new CommitPolicy.Sync(1));
         List<Effect> effects = follow(log.at(5));
         assertFalse(has(Effect.Cut.class, effects), effects::toString);
-        assertTrue(service.toString().contains("broken: b lacks what it had committed in its own epoch 2/b"), service::toString);
+        assertTrue(service.toString().contains("broken: b has lost writes that it committed in epoch 2/b"), service::toString);
         take(new Event.Rejoin(true));
         effects = hear(B, new Message.Contents(EPOCH, log.at(5), "contents"));
         assertTrue(has(Effect.Install.class, effects), "a person has said so");
@@ -331,7 +331,7 @@ class LostCopyTest extends ParticipantStage {
         log.cut(5);
         facts = new PersistentFacts(EPOCH, noted.holding(log.last()), Epoch.NONE, new TreeSet<>(), log.last(), Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));
-        assertNotPromoted(noted, "its copy lacks what it once had");
+        assertNotPromoted(noted, "this server has lost records");
     }
 
     @Test

@@ -162,7 +162,7 @@ class CibRoundTest {
     @Test
     void aChangeThatLostItsMajorityIsCompletedLater() throws IOException {
         isolated = "n1";
-        assertEquals("- 1 of the cluster's 3 nodes say that they know of the last change, which is no majority", answers("propose nb 1 1 n1 n1"));
+        assertEquals("- 1 of the cluster's 3 nodes have confirmed the last change, which is not a majority", answers("propose nb 1 1 n1 n1"));
         isolated = "";
         Copy ahead = copies.get("n1");
         copies.replaceAll((_, _) -> ahead);

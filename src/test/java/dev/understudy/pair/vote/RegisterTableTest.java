@@ -74,7 +74,7 @@ class RegisterTableTest {
         assertThrows(IOException.class, () -> RegisterCodec.command(Arrays.copyOf(whole, whole.length + 1)));
         byte[] later = whole.clone();
         later[0] = 2;
-        assertEquals("version 2 of the form of registers is not known here",
+        assertEquals("unsupported version 2 of the failover register format",
                 assertThrows(IOException.class, () -> RegisterCodec.command(later)).getMessage());
         long seed = Seed.of(RegisterTableTest.class);
         Random random = new Random(seed);

@@ -142,7 +142,7 @@ class VotedRegistersTest {
             Trio.wipe(trio.settings("b", new byte[32]).logDirectory());
             trio.open("b");
             assertEquals(VoteStatus.State.JOINING, trio.get("b").status().state());
-            assertEquals("if this lasts, see why: understudy check", trio.get("b").trouble().remedy());
+            assertEquals("if this persists, run: understudy check", trio.get("b").trouble().remedy());
         }
     }
 
@@ -171,7 +171,7 @@ class VotedRegistersTest {
             try (MemberClient others = new MemberClient(wiped.member(wiped.credentials(), false, false))) {
                 Waiting.until("c is removed", () -> new VoterJoining(wiped, others).findWay(_ -> false) == VoterJoining.Way.RETURN);
             }
-            VoterTrouble expected = new VoterTrouble("c has not joined the voters yet", "if this lasts, see why: understudy check");
+            VoterTrouble expected = new VoterTrouble("c has not joined the voters yet", "if this persists, run: understudy check");
             Waiting.until("a and b say so", () -> Stream.of("a", "b").allMatch(name -> expected.equals(trio.get(name).trouble())));
             trio.open("c");
             Waiting.until("all vote again", () -> Stream.of("a", "b", "c").allMatch(name -> trio.get(name).trouble() == null));

@@ -24,6 +24,7 @@ import dev.understudy.pair.host.PairProbes;
 import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.configuration.SyncSettings;
 import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.health.FindingCode;
 import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.health.Resilience;
 import dev.understudy.serve.readiness.CheckReport;
@@ -70,7 +71,7 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
     /** @param stopped says that the instance is not running, which is a fault once it has been started */
     CheckReport run(String stopped) {
         boolean wasStarted = Files.exists(directories.instancesLog().resolve(instance.name() + ".log"));
-        findings.add(new Finding("process", wasStarted || !instance.missing().isEmpty() ? Health.BROKEN : Health.GOOD, stopped, ""));
+        findings.add(new Finding(FindingCode.NOT_RUNNING, wasStarted || !instance.missing().isEmpty() ? Health.BROKEN : Health.GOOD, stopped, ""));
         // The report has everything that the probes would log.
         Vlog.system().set("off");
         try {
@@ -78,14 +79,15 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
             List<String> arguments = instance.arguments().stream().filter(word -> !word.matches("-v.*|--verbose.*|--log-file.*|--syslog.*")).toList();
             checkFiles();
             instance.ports().stream().filter(port -> !ThisHost.isFree(port)).forEach(port -> findings.add(
-                    new Finding("port " + port, Health.DEGRADED, "port " + port + " is in use", "see which process has it: ss -ltnp")));
+                    new Finding(FindingCode.PORT_IN_USE, port.toString(), Health.DEGRADED, "port " + port + " is in use",
+                            "see which process has it: ss -ltnp")));
             if (instance.kind().equals(Instance.WITNESS)) {
                 plan(WitnessSettings.read(instance.name(), directories, arguments));
             } else {
                 plan(ServerSettings.read(instance.name(), directories, arguments));
             }
         } catch (FatalException | GroupException | OvsdbException e) {
-            findings.add(new Finding("configuration", Health.BROKEN, e.getMessage(), ""));
+            findings.add(new Finding(FindingCode.CONFIGURATION_INVALID, Health.BROKEN, e.getMessage(), ""));
         }
         try (ReadinessWatch watch = new ReadinessWatch(this)) {
             return new CheckReport(watch, () -> Map.of(instance.name(), HealthJudgement.of(false, watch.findings(Probe.ALL), Resilience.NONE)));
@@ -95,11 +97,12 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
     private void checkFiles() {
         ServiceAccount account = new ServiceAccount(new ProgramRunner());
         FILE_OPTIONS.stream().map(instance::option).filter(name -> isFile(name) && !account.mayRead(Path.of(name))).forEach(name -> findings.add(
-                new Finding("file " + name, Health.BROKEN, "the server's user cannot read " + name, "check the file: ls -l " + name)));
+                new Finding(FindingCode.FILE_INACCESSIBLE, name, Health.BROKEN, "the server's user cannot read " + name, "check the file: ls -l " + name)));
         Stream.concat(instance.databases().stream(), instance.votes(directories).stream()).map(Path::toAbsolutePath)
                 .flatMap(file -> Files.isDirectory(file) ? Stream.of(file) : Stream.of(file, file.getParent())).distinct()
                 .filter(file -> Files.exists(file) && !account.mayWrite(file)).forEach(file -> findings.add(
-                        new Finding("file " + file, Health.BROKEN, "the server's user cannot write to " + file, "check its owner: ls -ld " + file)));
+                        new Finding(FindingCode.FILE_INACCESSIBLE, file.toString(), Health.BROKEN, "the server's user cannot write to " + file,
+                                "check its owner: ls -ld " + file)));
     }
 
     private static boolean isFile(String name) {
@@ -178,7 +181,7 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
     }
 
     private void probeOwn(String address) {
-        probes.add(Probe.local(Probe.ALL, "listen " + address, "compare it with: ip address", () -> {
+        probes.add(Probe.local(Probe.ALL, FindingCode.LISTEN_PROBE, address, "compare it with: ip address", () -> {
             try {
                 Port.requirePossible(address);
             } catch (IOException e) {
@@ -198,7 +201,7 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
                 if (!e.getMessage().endsWith("Connection refused")) {
                     throw e;
                 }
-                findings.add(new Finding("peer " + peer, Health.GOOD, peer + " is not running, or a firewall rejects the connection", ""));
+                findings.add(new Finding(FindingCode.PEER_NOT_RUNNING, peer, Health.GOOD, peer + " is not running, or a firewall rejects the connection", ""));
                 return null;
             }
         }));

@@ -65,11 +65,11 @@ final class WitnessOptions {
     WitnessSettings read(List<String> arguments) {
         List<String> operands = new OptionParser(options(), arguments, true).parse();
         if (operands.size() > 1) {
-            throw new FatalException("one directory is enough; use --help for help");
+            throw new FatalException("a witness takes only one directory argument; use --help for help");
         }
         demand("--server-name", name, "the name of this witness in its group");
-        demand("--group", members, "who watches whom");
-        demand("--group-secret", secret, "by which members know each other");
+        demand("--group", members, "the names and addresses of the group's members");
+        demand("--group-secret", secret, "the file that contains the group's shared secret");
         GroupSettings group = group();
         Electorate electorate = electorate(group);
         Path directory = operands.isEmpty() ? null : Path.of(operands.getFirst()).toAbsolutePath();
@@ -104,7 +104,7 @@ final class WitnessOptions {
             throw new FatalException((voters == null ? "--group=" + members : "--voters=" + voters) + ": " + e.getMessage(), e);
         }
         if (!electorate.isVoter()) {
-            throw new FatalException("--voters=" + voters + ": " + name + " is not among them, and a witness does nothing but vote");
+            throw new FatalException("--voters=" + voters + ": " + name + " is not listed; add it, because a witness must be a voter");
         }
         return electorate;
     }

@@ -7,6 +7,7 @@ import dev.understudy.net.tls.Tls;
 import dev.understudy.pair.vote.VoteStatus;
 import dev.understudy.pair.vote.VotedRegisters;
 import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.health.FindingCode;
 import dev.understudy.serve.health.HealthFacts;
 import dev.understudy.serve.readiness.GroupProbes;
 import dev.understudy.serve.readiness.HostProbes;
@@ -42,7 +43,8 @@ final class WitnessReadiness implements ReadinessWatch.Plan {
         List<Probe> probes = new ArrayList<>(GroupProbes.local(group));
         VoteStatus vote = registers.status();
         boolean isSettled = vote.leader() != null && vote.trouble() == null;
-        probes.add(Probe.local(Probe.ALL, "register", "on each voter run: understudy check", registers.upkeep()::probeRegister).expectingPass(isSettled));
+        probes.add(Probe.local(Probe.ALL, FindingCode.REGISTER_PROBE, "", "on each voter run: understudy check", registers.upkeep()::probeRegister)
+                .expectingPass(isSettled));
         group.settings().others().stream().filter(member -> voters.contains(member.name()))
                 .forEach(member -> probes.add(Probe.ofPeer(Probe.ALL, member.name(), () -> {
                     Profile profile = GroupProbes.inquire(group, member);
@@ -63,8 +65,8 @@ final class WitnessReadiness implements ReadinessWatch.Plan {
     public List<Finding> warnings() {
         List<Finding> warnings = new ArrayList<>(HostProbes.certificates(tls, Instant.now()));
         warnings.addAll(HostProbes.rotation(group.secretFiles()));
-        deaf.forEach(port -> warnings.add(new Finding("remote " + port.remote(), Health.DEGRADED, "cannot listen on " + port.remote() + ": " + port.reason(),
-                "see which process has the port: ss -ltnp")));
+        deaf.forEach(port -> warnings.add(new Finding(FindingCode.REMOTE_UNAVAILABLE, port.remote(), Health.DEGRADED,
+                "cannot listen on " + port.remote() + ": " + port.reason(), "see which process has the port: ss -ltnp")));
         return warnings;
     }
 }

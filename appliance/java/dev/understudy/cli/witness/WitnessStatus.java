@@ -11,6 +11,7 @@ import dev.understudy.pair.vote.Voter;
 import dev.understudy.serve.configuration.CommitPolicies;
 import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.health.FindingCode;
 import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.health.Resilience;
 import dev.understudy.serve.role.Register;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What {@code understudy/status} of a witness answers: its part in the vote, what the voters agreed on, and who is there. */
 final class WitnessStatus {
@@ -66,19 +68,26 @@ final class WitnessStatus {
 
     /** How well this witness does the one thing that it is for. When a voter is missing, the next that goes may leave too few. */
     private HealthJudgement judgement(VoteStatus vote) {
+        return HealthJudgement.of(isVoting(vote), Stream.concat(voteFindings(vote).stream(), readiness.get().stream()).toList(), resilience(vote));
+    }
+
+    private static boolean isVoting(VoteStatus vote) {
+        return vote.state() == VoteStatus.State.LEADING || vote.state() == VoteStatus.State.VOTING;
+    }
+
+    private List<Finding> voteFindings(VoteStatus vote) {
         List<Finding> findings = new ArrayList<>();
-        boolean isVoting = vote.state() == VoteStatus.State.LEADING || vote.state() == VoteStatus.State.VOTING;
-        if (!isVoting) {
-            findings.add(new Finding("role", vote.state() == VoteStatus.State.JOINING ? Health.DEGRADED : Health.BROKEN, "vote " + words(vote), ""));
+        if (!isVoting(vote)) {
+            findings.add(new Finding(FindingCode.WITNESS_NOT_VOTING, vote.state() == VoteStatus.State.JOINING ? Health.DEGRADED : Health.BROKEN,
+                    "vote " + words(vote), ""));
         }
         if (!missing(vote).isEmpty()) {
-            findings.add(new Finding("voters", Health.DEGRADED, "no word from " + String.join(", ", missing(vote)), ""));
+            findings.add(new Finding(FindingCode.VOTER_UNREACHABLE, Health.DEGRADED, "no response from " + String.join(", ", missing(vote)), ""));
         }
         if (vote.trouble() != null) {
-            findings.add(new Finding("voter", Health.DEGRADED, vote.trouble().reason(), vote.trouble().remedy()));
+            findings.add(new Finding(FindingCode.VOTER_FAULT, Health.DEGRADED, vote.trouble().reason(), vote.trouble().remedy()));
         }
-        findings.addAll(readiness.get());
-        return HealthJudgement.of(isVoting, findings, resilience(vote));
+        return findings;
     }
 
     /** That of the weakest database, by the servers' reports. */
@@ -103,6 +112,7 @@ final class WitnessStatus {
         out.append("health: ").append(judgement.health().word());
         out.append(missing(vote).isEmpty() ? "" : ", without the vote of " + String.join(", ", missing(vote)));
         out.append(vote.trouble() == null ? "" : ": " + vote.trouble().reason() + "; " + vote.trouble().remedy()).append('\n');
+        voteFindings(vote).forEach(finding -> out.append(finding.codeLine()));
         readiness.get().forEach(finding -> out.append(finding.lines()));
         out.append(judgement.resilience().line()).append("members:\n");
         for (Member member : group.members()) {
@@ -124,9 +134,9 @@ final class WitnessStatus {
         return switch (vote.state()) {
             case LEADING -> "leads the voters, term " + vote.term();
             case VOTING -> "votes, " + vote.leader() + " leads, term " + vote.term();
-            case SEEKING -> "not possible: too few voters reach each other";
-            case JOINING -> "not yet: the directory is empty, and the other voters must say what was decided before";
-            case FAILED -> "not possible: the voter here has stopped, and is started anew";
+            case SEEKING -> "not possible: too few voters reach each other; start the others, or check the network";
+            case JOINING -> "not yet: the vote directory is empty; waiting to copy the state from the other voters";
+            case FAILED -> "not possible: the voter here has stopped, and restarts automatically";
             case ASKING -> "none";
         };
     }

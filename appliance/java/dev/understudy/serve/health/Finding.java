@@ -10,19 +10,28 @@ import java.util.Comparator;
 /**
  * Something about a database that an operator should know.
  *
- * @param subject what it is about; the same for as long as it lasts, while the reason may change
+ * @param name the server, remote or file concerned, if the code can apply to several; otherwise empty
  * @param health how bad it is; {@link Health#GOOD} when nothing is the matter any more, and somebody should see what is left of it
  * @param reason what is so, in words
  * @param remedy what to do about it, with a command; empty when it needs nobody
  * @param sinceMs since when it is known, in ms since 1970; 0 when it was not remembered
  */
-public record Finding(String subject, Health health, String reason, String remedy, long sinceMs) {
-    public Finding(String subject, Health health, String reason, String remedy) {
-        this(subject, health, reason, remedy, 0);
+public record Finding(FindingCode code, String name, Health health, String reason, String remedy, long sinceMs) {
+    public Finding(FindingCode code, String name, Health health, String reason, String remedy) {
+        this(code, name, health, reason, remedy, 0);
+    }
+
+    public Finding(FindingCode code, Health health, String reason, String remedy) {
+        this(code, "", health, reason, remedy);
+    }
+
+    /** Identifies the finding for as long as it lasts, while the reason and the code may change. */
+    public String subject() {
+        return code.subject(name);
     }
 
     public Finding since(long ms) {
-        return new Finding(subject, health, reason, remedy, ms);
+        return new Finding(code, name, health, reason, remedy, ms);
     }
 
     /** The reason, and since when it is so. */
@@ -32,7 +41,12 @@ public record Finding(String subject, Health health, String reason, String remed
 
     /** For a status: the finding, and below it what to do. */
     public String lines() {
-        return "  " + (health == Health.GOOD ? "note" : health.word()) + ": " + dated() + "\n" + (remedy.isEmpty() ? "" : "    " + remedy + "\n");
+        return "  " + (health == Health.GOOD ? "note" : health.word()) + ": " + dated() + "\n" + (remedy.isEmpty() ? "" : "    " + remedy + "\n") + codeLine();
+    }
+
+    /** The code has its own line, after the others, because scripts match those from start to end. */
+    public String codeLine() {
+        return "    code: " + code + "\n";
     }
 
     public static Health worst(Collection<Finding> findings) {
@@ -44,7 +58,7 @@ public record Finding(String subject, Health health, String reason, String remed
         out.name("findings").beginArray();
         for (Finding finding : findings) {
             out.beginObject().name("health").value(finding.health.word()).name("reason").value(finding.reason).name("remedy").value(finding.remedy)
-                    .name("since_ms").value(finding.sinceMs).endObject();
+                    .name("since_ms").value(finding.sinceMs).name("code").value(finding.code.name()).endObject();
         }
         out.endArray();
     }

@@ -50,7 +50,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
 
     /** The same for a server that drains. It can still take over, but wants no clients. */
     public HealthJudgement drained() {
-        Finding drain = new Finding("drain", Health.DEGRADED, "this server is drained", "restart it, or run: understudy drain --cancel");
+        Finding drain = new Finding(FindingCode.DRAINED, Health.DEGRADED, "this server is drained",
+                "to serve clients again, restart it or run: understudy drain --cancel");
         List<Finding> all = Stream.concat(findings.stream(), Stream.of(drain)).sorted(Comparator.comparing(Finding::health).reversed()).toList();
         return new HealthJudgement(false, isFit, backups, all, Resilience.NONE, archive);
     }
@@ -101,6 +102,10 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
 
     /** Collects what there is to say of one database. */
     private static final class Judge {
+        private static final String APPCTL = "understudy appctl -t INSTANCE ";
+        private static final String COMPACT = APPCTL + "ovsdb-server/compact ";
+        private static final String CLUSTER_STATUS = APPCTL + "cluster/status ";
+
         private final String database;
         private final List<Finding> findings = new ArrayList<>();
         private long backups = UNKNOWN;
@@ -109,20 +114,24 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             this.database = database;
         }
 
-        private void add(String subject, Health health, String reason, String remedy) {
-            findings.add(new Finding(subject, health, reason, remedy));
+        private void add(FindingCode code, Health health, String reason, String remedy) {
+            add(code, "", health, reason, remedy);
+        }
+
+        private void add(FindingCode code, String name, Health health, String reason, String remedy) {
+            findings.add(new Finding(code, name, health, reason, remedy));
         }
 
         void disk(HealthFacts.Disk disk, HealthFacts.Part part) {
             if (disk.stall() != null) {
-                add("disk", Health.BROKEN, disk.stall(), promotion(part) + "check the disk: dmesg; iostat -x 1");
+                add(FindingCode.DISK_STALLED, Health.BROKEN, disk.stall(), promotion(part) + "check the disk: dmesg; iostat -x 1");
             } else if (disk.wasStalled()) {
                 // Else a disk whose every sync takes seconds would look healthy at the start of each.
-                add("disk", Health.DEGRADED, "the disk was stalled a moment ago", "check the disk: dmesg; iostat -x 1");
+                add(FindingCode.DISK_STALLED, Health.DEGRADED, "the disk was stalled a moment ago", "check the disk: dmesg; iostat -x 1");
             }
             if (!disk.quarantined().isEmpty()) {
                 String files = disk.quarantined().stream().map(Path::toString).collect(Collectors.joining(" "));
-                add("repair", Health.GOOD, "this server has repaired itself, and has kept its damaged files",
+                add(FindingCode.SELF_REPAIRED, Health.GOOD, "this server has repaired itself, and has kept its damaged files",
                         "find the cause, then remove them: rm -r " + files);
             }
         }
@@ -133,7 +142,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 return "";
             }
             return copy.status().peers().stream().filter(peer -> !isOther(peer) && peer.inSync()).findFirst()
-                    .map(peer -> "make " + peer.id() + " the active server, there: understudy promote " + database + "; ").orElse("");
+                    .map(peer -> "to fail over, run on " + peer.id() + ": understudy promote " + database + "; ").orElse("");
         }
 
         // ---- a copy in a file ----
@@ -156,28 +165,31 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     .map(peer -> peer.id().name()).filter(copy.voters()::contains).toList();
             if (!missing.isEmpty()) {
                 String names = String.join(", ", missing);
-                add("voters", Health.DEGRADED, "no word from " + names + ", and a failover needs a majority of the voters", "start " + names);
+                add(FindingCode.VOTER_UNREACHABLE, Health.DEGRADED, "no response from " + names + ", and a failover needs a majority of the voters",
+                        "start " + names);
             }
             if (copy.voter() != null) {
-                add("voter", Health.DEGRADED, copy.voter().reason(), copy.voter().remedy());
+                add(FindingCode.VOTER_FAULT, Health.DEGRADED, copy.voter().reason(), copy.voter().remedy());
             }
         }
 
         private void storage(HealthFacts.Storage storage, String promotion) {
-            String rewrite = "write it anew: ovs-appctl ovsdb-server/compact " + database;
+            String rewrite = "rewrite the file: " + COMPACT + database;
             if (storage.failure() != null) {
-                add("file", Health.BROKEN, storage.failure(), promotion + (storage.needsRewriting()
+                add(FindingCode.FILE_UNWRITABLE, Health.BROKEN, storage.failure(), promotion + (storage.needsRewriting()
                         ? "the server rewrites the file as soon as the disk works; check the disk: dmesg"
-                        : "see whether the disk is full or read-only: df -h " + storage.path().getParent()));
+                        : "check whether the disk is full or read-only: df -h " + storage.path().getParent()));
             }
             if (storage.isGone()) {
                 // Not broken: nobody shall be led to end this server, which has the only copy.
-                add("place", Health.DEGRADED, storage.path() + " was removed or replaced, and this server's database is lost when it ends", rewrite);
+                add(FindingCode.FILE_REMOVED, Health.DEGRADED,
+                        storage.path() + " was removed or replaced, so this server's copy of the database will be lost if it stops", rewrite);
             }
             if (!storage.discarded().isEmpty()) {
                 Path last = storage.discarded().getLast();
-                add("discarded", Health.GOOD, "what this server had to put aside is kept in " + (storage.discarded().size() == 1 ? last
-                        : storage.discarded().size() + " files, the last of them " + last), "see what it is, and remove it: understudy replay " + last);
+                add(FindingCode.WRITES_DISCARDED, Health.GOOD, "this server discarded writes that the active server lacked, and saved them in "
+                        + (storage.discarded().size() == 1 ? last : storage.discarded().size() + " files, most recently " + last),
+                        "review the writes before you delete the file: understudy replay " + last);
             }
         }
 
@@ -189,20 +201,20 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             this.backups = isPair ? ready : UNKNOWN;
             CutTail damage = copy.storage().damage();
             if (damage != null && !isPair) { // Otherwise the other server has these records.
-                add("damage", Health.DEGRADED, "the database lacks the last " + damage.lengthBytes() + " bytes of its file: " + damage.reason().getMessage(),
-                        "restore a backup, or go on without them: ovs-appctl ovsdb-server/compact " + database + "; rm "
-                                + damage.copyOf(copy.storage().path()));
+                add(FindingCode.FILE_DAMAGED, Health.DEGRADED,
+                        "the database lacks the last " + damage.lengthBytes() + " bytes of its file: " + damage.reason().getMessage(),
+                        "restore a backup, or accept the loss of those records: " + COMPACT + database + "; rm " + damage.copyOf(copy.storage().path()));
             }
             String missing = ready >= wanted ? "" : ready + " of " + wanted + " backups in sync: " + missing(copy, backups);
             String remedy = ready >= wanted ? "" : remedy(copy, backups);
             switch (roleStatus.condition()) {
                 case WORKING -> {
                     if (ready < wanted) {
-                        add("backups", Health.DEGRADED, missing, remedy);
+                        add(FindingCode.TOO_FEW_BACKUPS, Health.DEGRADED, missing, remedy);
                     }
                 }
-                case WAITING -> add("role", Health.DEGRADED, roleStatus.state(), "");
-                case REFUSING, BROKEN -> add("writes", Health.BROKEN, roleStatus.state() + (missing.isEmpty() ? "" : "; " + missing),
+                case WAITING -> add(FindingCode.ROLE_CHANGING, Health.DEGRADED, roleStatus.state(), "");
+                case REFUSING, BROKEN -> add(FindingCode.WRITES_REFUSED, Health.BROKEN, roleStatus.state() + (missing.isEmpty() ? "" : "; " + missing),
                         remedy.isEmpty() ? decider(copy.mode()) : remedy);
             }
         }
@@ -228,7 +240,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         private static String missing(HealthFacts.Copy copy, List<PeerStatus> backups) {
             String known = backups.stream().filter(peer -> !isReady(peer)).map(Judge::why).collect(Collectors.joining(", "));
             return !known.isEmpty() ? known : copy.partner() == null ? "no backup is connected"
-                    : copy.partner() + " does not follow" + (copy.obstacle() == null ? "" : ", and cannot be reached: " + copy.obstacle());
+                    : copy.partner() + " is not replicating" + (copy.obstacle() == null ? "" : ", and cannot be reached: " + copy.obstacle());
         }
 
         private static String why(PeerStatus peer) {
@@ -242,16 +254,16 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             if (!late.isEmpty() && late.stream().allMatch(peer -> peer.trouble() == null && peer.address() != null)) {
                 return "";
             }
-            return late.stream().anyMatch(peer -> peer.trouble() != null) ? "there, " + rejoin()
-                    : copy.partner() != null && copy.obstacle() != null ? "start it, and see whether it answers: ovsdb-client list-dbs " + copy.partner()
-                    : "start the backup, and see there how it fares: understudy status " + database;
+            return late.stream().anyMatch(peer -> peer.trouble() != null) ? "on that server, " + rejoin()
+                    : copy.partner() != null && copy.obstacle() != null ? "start it, then test the connection: ovsdb-client list-dbs " + copy.partner()
+                    : "start the backup, then run on its host: understudy status " + database;
         }
 
         private static String decider(FailoverMode mode) {
             return switch (mode) {
-                case MANUAL -> "see what became of this server: understudy history";
-                case VOTE -> "see why the voters do not decide: understudy check";
-                case EXTERNAL -> "see what the cluster's manager says: crm_mon -1Arf";
+                case MANUAL -> "review this server's role changes: understudy history";
+                case VOTE -> "check that a majority of the voters is reachable: understudy check";
+                case EXTERNAL -> "check Pacemaker's status: crm_mon -1Arf";
             };
         }
 
@@ -264,46 +276,51 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             boolean isKnown = roleStatus.epoch().number() > 0 && !roleStatus.epoch().active().equals(copy.self());
             String from = isKnown ? roleStatus.epoch().active().name() : copy.partner() == null ? "the active server" : copy.partner();
             switch (roleStatus.condition()) {
-                case BROKEN, REFUSING -> add("role", Health.BROKEN, roleStatus.state(), roleStatus.state().startsWith(IO_FAILURE)
-                        ? "the server tries again by itself; see whether the disk is full or read-only: df -h " + copy.storage().path().getParent()
-                        : rejoin());
+                case BROKEN, REFUSING -> {
+                    if (roleStatus.state().startsWith(IO_FAILURE)) {
+                        add(FindingCode.REPLICATION_IO_ERROR, Health.BROKEN, roleStatus.state(),
+                                "the server retries automatically; check whether the disk is full or read-only: df -h " + copy.storage().path().getParent());
+                    } else {
+                        add(FindingCode.REPLICATION_STOPPED, Health.BROKEN, roleStatus.state(), rejoin());
+                    }
+                }
                 case WORKING -> {
                     if (isBackup && roleStatus.register().version() > 0 && !isInSync) {
-                        add("sync", Health.DEGRADED, roleStatus.state() + ", and not in sync yet", "");
+                        add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state() + ", and not in sync yet", "");
                     }
                     if (source != null && source.refusal() != null) {
                         boolean isHeir = copy.mode() == FailoverMode.MANUAL && isBackup && isInSync;
-                        add("source", Health.DEGRADED, source.id() + " takes no writes: " + source.refusal(), isHeir
-                                ? "mend that there, or make this server the active one: understudy promote " + database
-                                : "see there what to do: understudy status " + database);
+                        add(FindingCode.SOURCE_REFUSES_WRITES, Health.DEGRADED, source.id() + " takes no writes: " + source.refusal(), isHeir
+                                ? "fix the fault on that server, or promote this server: understudy promote " + database
+                                : "for advice, run on that server: understudy status " + database);
                     }
                 }
                 case WAITING -> {
                     if (isBackup && source != null && source.role().equals(PeerStatus.BACKUP) && copy.mode() == FailoverMode.MANUAL) {
-                        add("source", Health.DEGRADED, "no server is active: " + source.id() + " is a backup too", isInSync
-                                ? "make this server the active one: understudy promote " + database
-                                : "make the one active that has everything, there: understudy promote " + database);
+                        add(FindingCode.NO_ACTIVE_SERVER, Health.DEGRADED, "no server is active: " + source.id() + " is a backup too", isInSync
+                                ? "promote this server: understudy promote " + database
+                                : "promote the most up-to-date server; on its host, run: understudy promote " + database);
                     } else if (source != null || roleStatus.role() == RoleStatus.Role.PROMOTING) {
-                        add("sync", Health.DEGRADED, roleStatus.state(), "");
+                        add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state(), "");
                     } else {
-                        add("source", Health.DEGRADED, roleStatus.state() + (copy.obstacle() == null ? "" : " (" + copy.obstacle() + ")")
-                                + (isInSync ? "; everything acknowledged is here, as far as this server heard" : ""),
+                        add(FindingCode.SOURCE_UNREACHABLE, Health.DEGRADED, roleStatus.state() + (copy.obstacle() == null ? "" : " (" + copy.obstacle() + ")")
+                                + (isInSync ? "; this server had every acknowledged write at the last contact" : ""),
                                 succession(copy.mode(), from, isBackup && isInSync));
                     }
                 }
             }
             copy.status().peers().stream().filter(peer -> peer.trouble() != null && !roleStatus.isBroken())
-                    .forEach(peer -> add("trouble " + peer.id(), Health.DEGRADED, why(peer), rejoin()));
+                    .forEach(peer -> add(FindingCode.DATABASE_NOT_SHARED, peer.id().name(), Health.DEGRADED, why(peer), rejoin()));
         }
 
         private String rejoin() {
-            return "see what would be put aside, then leave --dry-run out: understudy rejoin --dry-run " + database;
+            return "preview the writes that a rejoin would discard, then repeat without --dry-run: understudy rejoin --dry-run " + database;
         }
 
         private String succession(FailoverMode mode, String active, boolean isHeir) {
             return mode != FailoverMode.MANUAL ? decider(mode)
-                    : isHeir ? "if " + active + " is dead, make this server the active one: understudy promote " + database
-                    : "start " + active + ", which may have what is missing here, and see there how it fares: understudy status " + database;
+                    : isHeir ? "if " + active + " is dead, promote this server: understudy promote " + database
+                    : "start " + active + ", which may have writes that this server lacks, then run on its host: understudy status " + database;
         }
 
         // ---- a member of a cluster ----
@@ -312,40 +329,43 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             RoleStatus roleStatus = member.status().roleStatus();
             List<PeerStatus> peers = member.status().peers();
             List<String> silent = peers.stream().filter(peer -> peer.address() == null).map(peer -> peer.id().name()).toList();
-            String look = "see who answers, and start the others: ovs-appctl cluster/status " + database;
+            String look = "find the unreachable members, and start them: " + CLUSTER_STATUS + database;
             switch (member.condition()) {
-                case FAILED -> add("role", Health.BROKEN, "this server cannot go on as a member: " + member.failure(),
-                        "see where it stands: ovs-appctl cluster/status " + database);
-                case JOINING -> add("role", Health.BROKEN, "this server has not finished joining the cluster of " + String.join(" ", member.remotes()),
-                        "if this lasts, check that one of them runs, and see there who leads: ovs-appctl cluster/status " + database);
-                case LEAVING -> add("role", Health.DEGRADED, "leaving the cluster" + (silent.isEmpty() ? "" : ": no word from " + String.join(", ", silent)),
-                        silent.isEmpty() ? "" : look);
-                case DISCONNECTED -> add("role", Health.BROKEN, "no leader, so nothing can be written"
-                        + (silent.isEmpty() ? "" : ": no word from " + String.join(", ", silent)), look);
+                case FAILED -> add(FindingCode.MEMBER_STOPPED, Health.BROKEN, "this server cannot continue as a member: " + member.failure(),
+                        "check the server's log and its cluster state: " + CLUSTER_STATUS + database);
+                case JOINING -> add(FindingCode.MEMBER_JOINING, Health.BROKEN,
+                        "this server has not finished joining the cluster of " + String.join(" ", member.remotes()),
+                        "if this persists, check on one of those members that the cluster has a leader: " + CLUSTER_STATUS + database);
+                case LEAVING -> add(FindingCode.MEMBER_LEAVING, Health.DEGRADED,
+                        "leaving the cluster" + (silent.isEmpty() ? "" : ": no response from " + String.join(", ", silent)), silent.isEmpty() ? "" : look);
+                case DISCONNECTED -> add(FindingCode.NO_LEADER, Health.BROKEN, "no leader, so nothing can be written"
+                        + (silent.isEmpty() ? "" : ": no response from " + String.join(", ", silent)), look);
                 case MEMBER -> {
                     backups = roleStatus.isActive() ? peers.stream().filter(PeerStatus::inSync).count() : UNKNOWN;
                     List<String> late = !roleStatus.isActive() ? List.of()
                             : peers.stream().filter(peer -> !peer.inSync()).map(peer -> peer.id().name()).toList();
                     if (!member.isAvailable()) {
-                        add("role", Health.BROKEN, "clients are refused until a leader has said what is committed", look);
+                        add(FindingCode.NO_LEADER, Health.BROKEN, "clients are refused until a leader confirms which transactions are committed", look);
                     } else if (roleStatus.condition() != RoleStatus.Condition.WORKING) {
-                        add("role", Health.DEGRADED, roleStatus.state(), "");
+                        add(FindingCode.ROLE_CHANGING, Health.DEGRADED, roleStatus.state(), "");
                     } else if (!late.isEmpty()) {
-                        add("members", Health.DEGRADED, String.join(", ", late) + (late.size() == 1 ? " does" : " do") + " not keep up, or not answer", look);
+                        add(FindingCode.MEMBER_UNRESPONSIVE, Health.DEGRADED,
+                                String.join(", ", late) + (late.size() == 1 ? " is" : " are") + " lagging or unreachable", look);
                     } else if (!roleStatus.register().inSync().contains(member.status().self(null))) {
-                        add("sync", Health.DEGRADED, roleStatus.state() + ", and not up to date yet", "");
+                        add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state() + ", and not up to date yet", "");
                     } else if (!silent.isEmpty()) {
                         // Of a link between two followers the leader knows nothing, and they need it when the leader fails.
-                        add("members", Health.DEGRADED, "no word from " + String.join(", ", silent), look);
+                        add(FindingCode.MEMBER_UNRESPONSIVE, Health.DEGRADED, "no response from " + String.join(", ", silent), look);
                     }
                 }
             }
             if (member.obstacle() != null) {
-                add("progress", Health.DEGRADED, member.obstacle(), "check the network and the disks of both servers: ovs-appctl cluster/status " + database);
+                add(FindingCode.CATCH_UP_STALLED, Health.DEGRADED, member.obstacle(),
+                        "check the network and the disks of both servers: " + CLUSTER_STATUS + database);
             }
             if (member.gone() != null) {
-                add("place", Health.DEGRADED, member.gone() + " was removed or replaced, and this server cannot be a member again when it ends",
-                        "put it back, or have the server write it again: ovs-appctl ovsdb-server/compact " + database);
+                add(FindingCode.FILE_REMOVED, Health.DEGRADED, member.gone() + " was removed or replaced, so this member cannot restart if it stops",
+                        "move it back, or rewrite it: " + COMPACT + database);
             }
             return roleStatus.isActive() || roleStatus.isFollowing();
         }
@@ -353,11 +373,12 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         // ---- a relay ----
 
         boolean relay(HealthFacts.Relay relay) {
-            String remedy = "see whether it answers: ovsdb-client list-dbs " + relay.source();
+            String remedy = "the relay keeps retrying; test the connection: ovsdb-client list-dbs " + relay.source();
             if (!relay.isAvailable()) {
-                add("source", Health.BROKEN, "nothing has come yet from " + relay.source(), remedy);
+                add(FindingCode.RELAY_DISCONNECTED, Health.BROKEN, "this relay has not received the database yet from " + relay.source(), remedy);
             } else if (!relay.isConnected()) {
-                add("source", Health.DEGRADED, "not connected to " + relay.source() + ": what clients read may be old, and they cannot write", remedy);
+                add(FindingCode.RELAY_DISCONNECTED, Health.DEGRADED, "not connected to " + relay.source() + ": clients may read stale data, and cannot write",
+                        remedy);
             }
             return relay.isConnected();
         }
@@ -367,30 +388,35 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         void audit(HealthFacts.Audit audit, HealthFacts.Part part) {
             Verifier.Findings found = audit.findings();
             if (audit.archive() != null) {
-                add("archive", Health.DEGRADED, audit.archive(), "writes go on; see to the directory, its permissions and its free space: df -h");
+                add(FindingCode.ARCHIVE_LAGGING, Health.DEGRADED, audit.archive(),
+                        "writes continue; check the archive directory's permissions and free space: df -h");
             }
             if (!audit.damage().isEmpty()) {
-                add("archive damage", Health.DEGRADED, "the archive is damaged: " + audit.damage().getLast(), "a later snapshot protects new transactions; "
+                add(FindingCode.ARCHIVE_DAMAGED, Health.DEGRADED, "the archive is damaged: " + audit.damage().getLast(),
+                        "a later snapshot protects new transactions; "
                         + "copy the file from a backup, or move away all files older than that snapshot, then run: understudy verify");
             }
             if (audit.window() != null && audit.window().isCramped()) {
-                add("archive size", Health.DEGRADED, "the archive has reached --archive-max-size, and goes back only to "
+                add(FindingCode.ARCHIVE_FULL, Health.DEGRADED, "the archive has reached --archive-max-size, and goes back only to "
                         + Instant.ofEpochMilli(audit.window().fromMs()), "raise --archive-max-size, or lower --archive-max-age");
             }
             if (audit.window() != null && audit.window().isAhead()) {
-                add("archive dates", Health.GOOD, "archived transactions are dated in the future, so undo and restore need ids instead of times",
+                add(FindingCode.ARCHIVE_FUTURE_DATES, Health.GOOD,
+                        "archived transactions are dated in the future, so undo and restore need ids instead of times",
                         "check the clock on each server: timedatectl");
             }
             if (found.file() != null) {
-                add("file contents", Health.DEGRADED, "the file " + found.file().text(), "compare with the other servers or a backup (understudy verify); "
-                        + "if the memory is right, write the file again: ovs-appctl ovsdb-server/compact " + database);
+                add(FindingCode.FILE_DIFFERS, Health.DEGRADED, "the file " + found.file().text(),
+                        "compare with the other servers or a backup (understudy verify); "
+                        + "if the data in memory is correct, rewrite the file: " + COMPACT + database);
             }
             for (Check other : found.copies()) {
-                String reason = other.subject() + " " + other.text() + (found.isOutvoted() ? ", and this server is wrong" : "");
-                add("contents " + other.subject(), Health.DEGRADED, reason, switch (part) {
-                    case HealthFacts.Copy _ -> "on the server that is wrong, after a switchover if it is active: understudy rejoin --replace " + database;
-                    case HealthFacts.Member _ -> "a member that a majority contradicts replaces itself; otherwise remove the wrong one and join it "
-                            + "again: ovs-appctl cluster/kick " + database + " SERVER";
+                String reason = other.subject() + " " + other.text() + (found.isOutvoted() ? ", and this server has the incorrect copy" : "");
+                add(FindingCode.COPY_DIFFERS, other.subject(), Health.DEGRADED, reason, switch (part) {
+                    case HealthFacts.Copy _ -> "on the server with the incorrect copy (switch over first if it is active), run: understudy rejoin --replace "
+                            + database;
+                    case HealthFacts.Member _ -> "a member that differs from the majority repairs itself; otherwise remove the faulty member and join it "
+                            + "again: " + APPCTL + "cluster/kick " + database + " SERVER";
                     case HealthFacts.Relay _ -> "";
                 });
             }
@@ -402,18 +428,18 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             String raise = "a larger heap: -J-Xmx in its instance file, or -Xmx in UNDERSTUDY_JVM_OPTIONS";
             String size = "the databases take " + (memory.dataBytes() >> 20) + " MiB";
             if (MemoryBudget.isNearlyFull(memory.dataBytes(), memory.dataLimitBytes())) {
-                add("memory", Health.DEGRADED, size + " of memory, and cannot grow beyond " + (memory.dataLimitBytes() >> 20) + " MiB",
+                add(FindingCode.MEMORY_LOW, Health.DEGRADED, size + " of memory, and cannot grow beyond " + (memory.dataLimitBytes() >> 20) + " MiB",
                         "delete rows, or restart the server with " + raise);
             }
             memory.othersLimits().forEach((server, limitBytes) -> {
                 if (limitBytes < memory.dataLimitBytes() && MemoryBudget.isNearlyFull(memory.dataBytes(), limitBytes)) {
-                    add("memory " + server, Health.DEGRADED, size + ", and " + server + " has memory for only " + (limitBytes >> 20) + " MiB",
+                    add(FindingCode.PEER_MEMORY_LOW, server, Health.DEGRADED, size + ", and " + server + " has memory for only " + (limitBytes >> 20) + " MiB",
                             "restart that server with " + raise);
                 }
             });
             if (memory.isUnderPressure()) {
-                add("budget", Health.DEGRADED, "the memory budget is nearly exhausted, so clients are throttled",
-                        "see which clients hold it: understudy clients --sort=memory");
+                add(FindingCode.CLIENTS_THROTTLED, Health.DEGRADED, "the memory budget is nearly exhausted, so clients are throttled",
+                        "find the clients that use the most: understudy clients --sort=memory");
             }
         }
 
@@ -421,16 +447,16 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
 
         void remotes(List<DeafRemote> deaf, boolean isReachable) {
             for (DeafRemote remote : deaf) {
-                add("remote " + remote.remote(), isReachable ? Health.DEGRADED : Health.BROKEN,
-                        "nobody can connect to " + remote.remote() + ": " + remote.reason(), switch (remote.cause()) {
-                            case ADDRESS -> "see who has the port, and which addresses there are: ss -ltnp; ip address";
-                            case SOCKET -> "make the directory, or give this server the right to write there: ls -ld " + place(remote.remote());
-                            case REMOVED -> "open it anew: ovs-appctl ovsdb-server/remove-remote " + remote.remote() + " && ovs-appctl ovsdb-server/add-remote "
-                                    + remote.remote();
-                            case KEYS -> "put the right files in place, which are read at the next connection: openssl x509 -noout -text -in CERTIFICATE";
-                            case EXPIRED -> "put a new certificate in its place, without a restart: it is read at the next connection";
-                            case FULL -> "see who has them, and whether the limit on open files is too low: ss -p; prlimit --nofile --pid PID";
-                            case NAME -> "remove it: ovs-appctl ovsdb-server/remove-remote " + remote.remote();
+                add(FindingCode.REMOTE_UNAVAILABLE, remote.remote(), isReachable ? Health.DEGRADED : Health.BROKEN,
+                        "clients cannot connect to " + remote.remote() + ": " + remote.reason(), switch (remote.cause()) {
+                            case ADDRESS -> "check that the port is free and that this host has the address: ss -ltnp; ip address";
+                            case SOCKET -> "create the directory, or let the server's user write to it: ls -ld " + place(remote.remote());
+                            case REMOVED -> "recreate the socket: " + APPCTL + "ovsdb-server/remove-remote " + remote.remote() + " && " + APPCTL
+                                    + "ovsdb-server/add-remote " + remote.remote();
+                            case KEYS -> "install valid TLS files (no restart is needed); to inspect one: openssl x509 -noout -text -in CERTIFICATE";
+                            case EXPIRED -> "renew the certificate; the server rereads it without a restart";
+                            case FULL -> "check the open connections and the limit on open files: ss -p; prlimit --nofile --pid PID";
+                            case NAME -> "remove the remote: " + APPCTL + "ovsdb-server/remove-remote " + remote.remote();
                         });
             }
         }

@@ -2,6 +2,7 @@ package dev.understudy.serve.readiness;
 
 import dev.understudy.net.group.Group;
 import dev.understudy.net.group.MemberAddress;
+import dev.understudy.serve.health.FindingCode;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class GroupProbes {
     private GroupProbes() {}
 
     public static List<Probe> local(Group group) {
-        return List.of(HostProbes.secret(SECRET, group.secretFiles()), Probe.local(Probe.ALL, "address",
+        return List.of(HostProbes.secret(SECRET, group.secretFiles()), Probe.local(Probe.ALL, FindingCode.ADDRESS_PROBE, "",
                 "compare --group with: getent hosts " + group.settings().own().host() + "; ip address", () -> {
                     String obstacle = group.obstacle();
                     if (obstacle != null) {

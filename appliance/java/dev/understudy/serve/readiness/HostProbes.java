@@ -7,6 +7,7 @@ import dev.understudy.net.socket.IpText;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsContext;
 import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.health.FindingCode;
 import dev.understudy.store.disk.DiskWatch;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ public final class HostProbes {
 
     /** @param fileBytes the size of the database's file */
     public static Probe disk(String database, Path directory, LongSupplier fileBytes) {
-        return Probe.local(database, "space", "check the disk: df -h " + directory + "; dmesg", () -> {
+        return Probe.local(database, FindingCode.DISK_PROBE, "", "check the disk: df -h " + directory + "; dmesg", () -> {
             long neededBytes = fileBytes.getAsLong() + SPARE_BYTES;
             if (Files.isDirectory(directory) && directory.toFile().getUsableSpace() < neededBytes) {
                 throw new IOException(directory + " has less than the " + (neededBytes >> 20) + " MiB of free space that an active server needs");
@@ -65,11 +66,12 @@ public final class HostProbes {
 
     /** As {@link #requireOwnName}, for a cluster's member. */
     public static Probe memberName(String database, String host, List<String> others, boolean handlesPlaceholder) {
-        return Probe.local(database, "address", "check the name service: getent hosts " + host, () -> requireOwnName(host, others, handlesPlaceholder));
+        return Probe.local(database, FindingCode.ADDRESS_PROBE, "", "check the name service: getent hosts " + host,
+                () -> requireOwnName(host, others, handlesPlaceholder));
     }
 
     public static Probe secret(String option, SecretFiles files) {
-        return Probe.local(Probe.ALL, "secret " + option, "correct the file, and let the server's user read it", () -> {
+        return Probe.local(Probe.ALL, FindingCode.SECRET_PROBE, option, "correct the file, and let the server's user read it", () -> {
             files.reload();
             String fault = files.state().fault();
             if (fault != null) {
@@ -79,23 +81,23 @@ public final class HostProbes {
     }
 
     public static List<Finding> rotation(SecretFiles files) {
-        return files.state().extras().stream().map(file -> new Finding("rotation " + file, Health.GOOD, "the secret in " + file + " is accepted too",
-                "finish the rotation on all members")).toList();
+        return files.state().extras().stream().map(file -> new Finding(FindingCode.SECRET_ROTATION, file.toString(), Health.GOOD,
+                "the secret in " + file + " is accepted too, because a secret rotation is in progress", "finish the rotation on all members")).toList();
     }
 
     public static List<Finding> certificates(Tls tls, Instant now) {
         List<Finding> findings = new ArrayList<>();
-        Optional.ofNullable(tls.staleFiles()).ifPresent(fault -> findings.add(new Finding("keys", Health.DEGRADED,
+        Optional.ofNullable(tls.staleFiles()).ifPresent(fault -> findings.add(new Finding(FindingCode.TLS_FILES_UNUSABLE, Health.DEGRADED,
                 fault + "; the earlier files stay in use until this server restarts", "correct the file, and let the server's user read it")));
-        Optional.ofNullable(tls.loaded()).map(TlsContext::chainFault).ifPresent(fault -> findings.add(new Finding("keys chain", Health.DEGRADED,
-                "peers will refuse this server: " + fault, "replace it; the server rereads the files without a restart")));
+        Optional.ofNullable(tls.loaded()).map(TlsContext::chainFault).ifPresent(fault -> findings.add(new Finding(FindingCode.CERTIFICATE_CHAIN,
+                Health.DEGRADED, "peers will refuse this server: " + fault, "replace the certificate; the server rereads the files without a restart")));
         for (X509Certificate certificate : Optional.ofNullable(tls.loaded()).map(TlsContext::vitalCertificates).orElse(List.of())) {
             Instant end = certificate.getNotAfter().toInstant();
             Duration left = Duration.between(now, end);
             if (left.toDays() < EXPIRY_WARNING_DAYS) {
                 String name = certificate.getSubjectX500Principal().getName();
                 boolean isOverdue = 100 * left.toSeconds() < OVERDUE_PERCENT * Duration.between(certificate.getNotBefore().toInstant(), end).toSeconds();
-                findings.add(new Finding("expiry " + name, isOverdue || left.isNegative() ? Health.DEGRADED : Health.GOOD,
+                findings.add(new Finding(FindingCode.CERTIFICATE_EXPIRY, name, isOverdue || left.isNegative() ? Health.DEGRADED : Health.GOOD,
                         "the certificate of " + name + (left.isNegative() ? " expired at " : " expires at ") + end,
                         "renew it; the server rereads the files without a restart"));
             }

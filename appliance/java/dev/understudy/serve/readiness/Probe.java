@@ -2,6 +2,7 @@ package dev.understudy.serve.readiness;
 
 import dev.understudy.net.socket.SystemErrors;
 import dev.understudy.net.tls.TlsErrors;
+import dev.understudy.serve.health.FindingCode;
 import java.io.EOFException;
 import java.io.IOException;
 import javax.net.ssl.SSLException;
@@ -10,14 +11,12 @@ import javax.net.ssl.SSLException;
  * One test of something that a failover needs.
  *
  * @param database the database that needs it; {@link #ALL} if every one does
- * @param subject that of its finding
+ * @param name with the code, identifies its finding
  * @param remedy what to do if it fails, unless a {@link Failure} says so
  * @param mayPass false while a failure is expected, as during a start or a failover. The probe is then not retried early, which leaves the CPU to that work
  */
-public record Probe(String database, String subject, String remedy, Action action, boolean mayPass) {
+public record Probe(String database, FindingCode code, String name, String remedy, Action action, boolean mayPass) {
     public static final String ALL = "";
-
-    private static final String PEER = "peer ";
 
     /** Blocks, and may be interrupted. */
     public interface Action {
@@ -47,24 +46,33 @@ public record Probe(String database, String subject, String remedy, Action actio
     }
 
     /** A probe of this server. The other servers report its failure too. */
-    public static Probe local(String database, String subject, String remedy, Test test) {
-        return new Probe(database, subject, remedy, () -> {
+    public static Probe local(String database, FindingCode code, String name, String remedy, Test test) {
+        return new Probe(database, code, name, remedy, () -> {
             test.run();
             return null;
         }, true);
     }
 
+    /** A probe of the register. */
+    public static Probe local(String database, String subject, String remedy, Test test) {
+        return local(database, FindingCode.valueOf(subject.toUpperCase(java.util.Locale.ROOT) + "_PROBE"), "", remedy, test);
+    }
+
     public static Probe ofPeer(String database, String peer, Action action) {
-        return new Probe(database, PEER + peer, "on " + peer + " run: understudy check", action, true);
+        return new Probe(database, FindingCode.PEER_PROBE, peer, "on " + peer + " run: understudy check", action, true);
     }
 
     public Probe expectingPass(boolean isExpected) {
-        return new Probe(database, subject, remedy, action, isExpected);
+        return new Probe(database, code, name, remedy, action, isExpected);
     }
 
     /** The server that is probed; null for this one. */
     public String peer() {
-        return subject.startsWith(PEER) ? subject.substring(PEER.length()) : null;
+        return code == FindingCode.PEER_PROBE ? name : null;
+    }
+
+    String subject() {
+        return code.subject(name);
     }
 
     /** Says which connection has failed. */

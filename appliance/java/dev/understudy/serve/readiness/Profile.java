@@ -4,6 +4,7 @@ import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.group.Health;
 import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.health.FindingCode;
 import dev.understudy.serve.role.VoterTrouble;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -69,6 +70,7 @@ public record Profile(SortedMap<String, String> settings, String fault) {
     Optional<Finding> difference(String setting, String peer, Profile other) {
         String own = settings.get(setting);
         return Optional.ofNullable(other.settings.get(setting)).filter(theirs -> own != null && !own.equals(theirs)).map(theirs -> new Finding(
-                "setting " + peer, Health.DEGRADED, setting + " is " + own + " here, and " + theirs + " on " + peer, "finish the change on all members"));
+                FindingCode.SETTING_DIFFERS, peer, Health.DEGRADED, setting + " is " + own + " here, and " + theirs + " on " + peer,
+                "use the same value on all members"));
     }
 }

@@ -68,7 +68,7 @@ public final class ReadinessWatch implements AutoCloseable {
     /** From now on the process is degraded until its probes have passed. */
     public void start() {
         for (Probe probe : plan.probes()) {
-            schedule(probe).finding = new Finding(probe.subject(), Health.DEGRADED, "the first probe of " + probe.subject() + " is pending", "");
+            schedule(probe).finding = new Finding(probe.code(), probe.name(), Health.DEGRADED, "the first probe of " + probe.subject() + " is pending", "");
         }
         timer.scheduleWithFixedDelay(() -> Writer.guarded(() -> {
             run(false);
@@ -218,7 +218,7 @@ public final class ReadinessWatch implements AutoCloseable {
         }
 
         private Finding degraded(String reason, String remedy) {
-            return new Finding(probe.subject(), Health.DEGRADED, reason, remedy);
+            return new Finding(probe.code(), probe.name(), Health.DEGRADED, reason, remedy);
         }
     }
 }

@@ -34,8 +34,8 @@ record Comparison(Check check, long delta, boolean isMajority) {
     private static final int ROWS_LIMIT_SECONDS = 60;
     private static final int LAG_LIMIT_MS = 1_000;
     private static final int LAG_POLL_MS = 10;
-    static final String NOT_READY = "has not computed its digest yet";
-    static final String APART = "is not at a position that both servers know";
+    static final String NOT_READY = "has not computed its digest yet; try again later";
+    static final String APART = "has no recent transaction in common with this server; try again when both are in sync";
 
     private static Comparison unknown(String server, String reason) {
         return new Comparison(new Check(server, Check.Outcome.UNKNOWN, reason), 0, false);
@@ -74,7 +74,7 @@ record Comparison(Check check, long delta, boolean isMajority) {
             Comparison ofRows = delta != 0 || isThorough ? compareRows(server, channel, digest) : null;
             return ofRows != null ? ofRows : delta != 0 ? unknown(server, APART) : same(server, answer.totalThere() != null ? own.id() : answer.mark().id());
         } catch (CompletionException e) {
-            return unknown(server, e.getCause() instanceof TimeoutException ? "does not answer" : "cannot be asked: " + e.getCause().getMessage());
+            return unknown(server, e.getCause() instanceof TimeoutException ? "does not answer" : "cannot be queried: " + e.getCause().getMessage());
         } catch (JsonException e) {
             return unknown(server, "runs a release that cannot compare contents");
         }

@@ -60,7 +60,7 @@ public final class Audits implements AutoCloseable {
     public Archiver choose(String database) {
         if (archivers.isEmpty()) {
             throw new AdministrationException(settings == null ? "this server keeps no archive; start it with --archive"
-                    : "this server has no database in a file, and so no archive");
+                    : "this server has no archive, because it serves no database file");
         }
         Archiver chosen = database != null ? archivers.get(database) : archivers.size() == 1 ? archivers.values().iterator().next() : null;
         if (chosen == null) {
@@ -76,7 +76,7 @@ public final class Audits implements AutoCloseable {
      */
     public SortedMap<String, List<Check>> verify(String database) {
         if (database != null && !verifiers.containsKey(database)) {
-            throw new AdministrationException(database + ": there is no such database here");
+            throw new AdministrationException(database + ": no such database on this server");
         }
         SortedMap<String, List<Check>> checks = new TreeMap<>();
         verifiers.forEach((name, verifier) -> {
@@ -93,7 +93,7 @@ public final class Audits implements AutoCloseable {
         }
         String lag = archiver.flush();
         List<String> faults = archiver.check();
-        return !faults.isEmpty() ? faults.stream().map(fault -> new Check("archive", Check.Outcome.DIFFERENT, "is not whole: " + fault))
+        return !faults.isEmpty() ? faults.stream().map(fault -> new Check("archive", Check.Outcome.DIFFERENT, "is damaged or incomplete: " + fault))
                 : Stream.of(new Check("archive", lag == null ? Check.Outcome.SAME : Check.Outcome.UNKNOWN, lag == null ? "is intact" : "lags: " + lag));
     }
 

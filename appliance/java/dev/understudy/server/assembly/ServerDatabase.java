@@ -95,7 +95,7 @@ final class ServerDatabase {
             case "cid" -> optional(database.model().clusterId());
             case "sid" -> optional(database.model().serverId());
             case "index" -> database.model().index() == 0 ? AtomSet.EMPTY : IntegerAtom.of(database.model().index());
-            default -> throw new IllegalStateException("nobody knows what column " + column.name() + " says");
+            default -> throw new IllegalStateException("unknown column " + column.name() + " in the _Server database");
         }).toArray(Datum[]::new);
     }
 

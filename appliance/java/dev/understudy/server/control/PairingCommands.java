@@ -35,7 +35,8 @@ public final class PairingCommands {
     private static final String CHECK = "--check";
     private static final String REASON = "operator";
     /** What is said of a database that is still being promoted when another one is refused: who asks for all, as Pacemaker does, knows enough then. */
-    private static final RequestOutcome UNFINISHED = new RequestOutcome(false, "not waited for, as another database was refused; see understudy/status");
+    private static final RequestOutcome UNFINISHED = new RequestOutcome(false,
+    "result unknown, because another database's promotion was refused; run: understudy status");
 
     private final Supplier<PairAdministration> pairing;
     private final Supplier<List<DatabaseStatus>> clusters;
@@ -105,7 +106,7 @@ public final class PairingCommands {
     private CommandReply health(ReplyOptions options, List<String> arguments) {
         SortedMap<String, HealthJudgement> judgements = judgements(arguments.isEmpty() ? null : arguments.getFirst());
         if (judgements.isEmpty() && !arguments.isEmpty()) {
-            throw new CommandException(arguments.getFirst() + ": there is no such database here");
+            throw new CommandException(arguments.getFirst() + ": no such database on this server");
         }
         StringBuilder out = new StringBuilder(worst(judgements));
         judgements.forEach((database, judgement) -> judgement.findings().forEach(finding -> out.append('\n').append(database).append(": ").append(finding)));
@@ -164,7 +165,7 @@ public final class PairingCommands {
     private CommandReply rejoin(ReplyOptions options, List<String> arguments) {
         Words words = new Words(arguments, List.of("--dry-run", "--replace"));
         if (words.has("--dry-run") && words.has("--replace")) {
-            throw new CommandException("not together: --dry-run and --replace");
+            throw new CommandException("--dry-run and --replace cannot be used together");
         }
         PairAdministration.Rejoin how = words.has("--dry-run") ? PairAdministration.Rejoin.DRY_RUN : words.has("--replace") ? PairAdministration.Rejoin.REPLACE
                 : PairAdministration.Rejoin.KEEP;
@@ -178,7 +179,7 @@ public final class PairingCommands {
         }
         List<DatabaseStatus> meant = all.stream().filter(status -> status.database().equals(name)).toList();
         if (meant.isEmpty()) {
-            throw new CommandException(name + ": there is no such database here, or no other server has to do with it");
+            throw new CommandException(name + ": no such database on this server, or it is not replicated");
         }
         return meant;
     }
@@ -187,7 +188,7 @@ public final class PairingCommands {
         PairAdministration group = pairing.get();
         List<String> databases = name != null ? List.of(name) : group.status().stream().map(DatabaseStatus::database).toList();
         if (databases.isEmpty()) {
-            throw new CommandException("no other server has a copy of a database of this one");
+            throw new CommandException("this command needs a pair or group, and no database on this server belongs to one");
         }
         List<CompletableFuture<RequestOutcome>> futures = databases.stream().map(database -> order.apply(group, database)).toList();
         List<String> lines = new ArrayList<>();
@@ -209,12 +210,12 @@ public final class PairingCommands {
         try {
             return future.get(Math.max(0, limitNs), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            return new RequestOutcome(false, "not done within " + ANSWER_LIMIT_MS / 1_000 + " s; it may still be: see understudy/status");
+            return new RequestOutcome(false, "not done within " + ANSWER_LIMIT_MS / 1_000 + " s, but it may still complete; run: understudy status");
         } catch (ExecutionException e) {
             return new RequestOutcome(false, String.valueOf(e.getCause().getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new RequestOutcome(false, "interrupted");
+            return new RequestOutcome(false, "interrupted while waiting for the result; run: understudy status");
         }
     }
 

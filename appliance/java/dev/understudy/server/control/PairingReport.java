@@ -62,7 +62,7 @@ final class PairingReport {
 
     String text() {
         if (databases.isEmpty() && health.isEmpty()) {
-            return "no databases in files\n";
+            return "this server serves no databases\n";
         }
         StringBuilder out = new StringBuilder();
         for (DatabaseStatus status : databases) {

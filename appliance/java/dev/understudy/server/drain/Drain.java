@@ -47,7 +47,7 @@ public final class Drain {
      */
     public String run(boolean isForced) {
         if (mover.siblings().isEmpty() && !mover.isRelay()) {
-            throw new AdministrationException("this server is standalone, so its clients have nowhere to go");
+            throw new AdministrationException("this server is standalone, so no other server can take its clients");
         }
         for (Siblings others : mover.siblings()) {
             Set<String> ready = names(others, Load::isReady);
@@ -91,7 +91,7 @@ public final class Drain {
     private void watch(CompletableFuture<String> current) {
         for (long relievedMs = ClientMover.nowMs(); !current.isDone(); ClientMover.pause(WATCH_PERIOD_MS)) {
             if (!moving.isLocked() && mover.siblings().stream().anyMatch(Siblings::leads)) {
-                current.complete("this server leads again");
+                current.complete("this server is the leader or active server again");
             } else if (hasTakers()) {
                 relievedMs = ClientMover.nowMs();
             } else if (ClientMover.nowMs() - relievedMs >= ALONE_LIMIT_MS) {

@@ -98,14 +98,14 @@ final class Authorization {
             byte[] wanted = Files.readString(token).strip().getBytes(StandardCharsets.UTF_8);
             return wanted.length >= TOKEN_MIN_BYTES && MessageDigest.isEqual(wanted, shown);
         } catch (IOException e) {
-            LOG.warn("nobody can show the token, since its file cannot be read: {}", e.toString());
+            LOG.warn("cannot read the --http-token file, so every token is rejected: {}", e.toString());
             return false;
         }
     }
 
     /** The answer for whom an answer is not meant. */
     HttpAnswer refusal() {
-        return token != null ? HttpAnswer.text(HttpAnswer.UNAUTHORIZED, "this needs the token")
-                : HttpAnswer.text(HttpAnswer.FORBIDDEN, "this needs authorization: a certificate that --http-reader names, or the token of --http-token");
+        return token != null ? HttpAnswer.text(HttpAnswer.UNAUTHORIZED, "authorization required: send the token from the server's --http-token file")
+                : HttpAnswer.text(HttpAnswer.FORBIDDEN, "authorization required: use a certificate that --http-reader names, or set --http-token");
     }
 }

@@ -34,7 +34,7 @@ final class ContentPages {
         String database = question.get("db");
         DatabaseSnapshot contents = contents(database);
         if (contents == null) {
-            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such database, or it has no time now");
+            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such database, or it is busy; check the name, or try again");
         }
         return PageLayout.page(database, question, (asked, to) -> {
             writePath(database, "", to);
@@ -67,7 +67,7 @@ final class ContentPages {
         DatabaseSnapshot contents = contents(question.get("db"));
         TableSchema schema = contents == null || question.get("table") == null ? null : contents.schema().table(question.get("table"));
         if (schema == null) {
-            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such table, or its database has no time now");
+            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such table, or its database is busy; check the name, or try again");
         }
         TableSnapshot table = contents.tables().get(schema.index());
         if (question.get("row") == null) {
@@ -77,7 +77,7 @@ final class ContentPages {
         String database = contents.schema().name();
         UuidAtom uuid = UuidAtom.parse(question.get("row"));
         if (row == null && (uuid == null || !history.hasArchive(database))) {
-            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such row, or no more");
+            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such row; it may have been deleted");
         }
         return PageLayout.page(row == null ? RowNames.brief(uuid) : RowNames.of(schema, row), question, (asked, to) -> {
             if (row == null) {

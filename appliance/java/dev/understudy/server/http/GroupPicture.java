@@ -48,7 +48,7 @@ final class GroupPicture {
     /** Draws a server that has a database by itself. */
     static void drawAlone(CopyStatus copy, String name, Html to) {
         GroupPicture picture = new GroupPicture();
-        picture.add(new Node(name, copy.role(), !copy.trouble().isEmpty() ? copy.trouble() : copy.isActive() ? "nobody follows" : "", true, true, null, ""));
+        picture.add(new Node(name, copy.role(), !copy.trouble().isEmpty() ? copy.trouble() : copy.isActive() ? "no followers" : "", true, true, null, ""));
         picture.draw(to);
     }
 
@@ -89,7 +89,7 @@ final class GroupPicture {
     }
 
     private void draw(Html to) {
-        to.add("<div class=\"group\" role=\"group\" aria-label=\"who is active and who follows whom\">");
+        to.add("<div class=\"group\" role=\"group\" aria-label=\"replication topology\">");
         drawFloor(nodes.values().stream().filter(GroupPicture::isAbove).toList(), to);
         drawFloor(nodes.values().stream().filter(node -> !isAbove(node)).toList(), to);
         to.add("</div>");

@@ -126,7 +126,7 @@ final class HistorySection {
                 }
             }
         }
-        throw new ArchiveException("The archive is busy. \"understudy log\" waits for it.");
+        throw new ArchiveException("The archive is busy. Reload this page, or run \"understudy log\".");
     }
 
     /** @param query that of the timeline; null on the page of a row or a transaction */

@@ -121,9 +121,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         if (request.decoderResult().isFailure()) {
             send(HttpAnswer.text(HttpAnswer.BAD_REQUEST, "bad request"), false);
         } else if (!METHODS.contains(request.method())) {
-            send(HttpAnswer.text(HttpAnswer.METHOD_NOT_ALLOWED, "nothing can be changed here: GET, HEAD and OPTIONS are understood"), false);
+            send(HttpAnswer.text(HttpAnswer.METHOD_NOT_ALLOWED, "this endpoint is read-only; use GET, HEAD or OPTIONS"), false);
         } else if (HttpUtil.isTransferEncodingChunked(request) || HttpUtil.isContentLengthSet(request) && HttpUtil.getContentLength(request) > 0) {
-            send(HttpAnswer.text(HttpAnswer.TOO_LARGE, "a request has no contents here"), false);
+            send(HttpAnswer.text(HttpAnswer.TOO_LARGE, "a request must not have a body"), false);
         } else {
             answer(request);
         }

@@ -27,7 +27,7 @@ public record HttpSettings(InetSocketAddress address, Path token, Set<String> re
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
         } else if (host.contains(":")) {
-            throw new AdministrationException("an IPv6 address must stand in brackets");
+            throw new AdministrationException("an IPv6 address must be in square brackets");
         }
         return new InetSocketAddress(colon < 0 ? InetAddress.getLoopbackAddress() : ip(host), port(text.substring(colon + 1)));
     }
@@ -36,7 +36,7 @@ public record HttpSettings(InetSocketAddress address, Path token, Set<String> re
         try {
             return InetAddress.ofLiteral(host);
         } catch (IllegalArgumentException e) {
-            throw new AdministrationException("\"" + host + "\" is no IP address");
+            throw new AdministrationException("\"" + host + "\" is not an IP address");
         }
     }
 
@@ -49,7 +49,7 @@ public record HttpSettings(InetSocketAddress address, Path token, Set<String> re
         } catch (NumberFormatException e) {
             // Said below.
         }
-        throw new AdministrationException("\"" + text + "\" is no port");
+        throw new AdministrationException("\"" + text + "\" is not a valid port number");
     }
 
     /** Whether only programs on this host can connect. */

@@ -3,6 +3,8 @@ package dev.understudy.server.http;
 import dev.understudy.base.vlog.Durations;
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.role.DatabaseStatus;
 import dev.understudy.serve.role.FollowerStatus;
 import dev.understudy.server.assembly.Administration;
@@ -28,11 +30,12 @@ public final class OverviewJson {
     public static String json(Administration server) {
         Map<String, DatabaseStatus> together = server.shared().stream().collect(Collectors.toMap(DatabaseStatus::database, Function.identity()));
         Map<String, CopyStatus> copies = CopyStatus.all(server).stream().collect(Collectors.toMap(CopyStatus::database, Function.identity()));
+        Map<String, HealthJudgement> health = server.health();
         JsonWriter out = new JsonWriter().beginObject().name("server").value(server.pairing().server().name()).name("databases").beginArray();
         for (ObservedDatabase database : server.observation().databases()) {
             CopyStatus copy = copies.get(database.name());
             if (copy != null) {
-                write(database, copy, together.get(database.name()), out);
+                write(database, copy, together.get(database.name()), health.getOrDefault(database.name(), HealthJudgement.NOTHING_KNOWN), out);
             }
         }
         List<ObservedSession> sessions = server.observation().sessions();
@@ -44,7 +47,7 @@ public final class OverviewJson {
         return out.endArray().endObject().toString();
     }
 
-    private static void write(ObservedDatabase database, CopyStatus copy, DatabaseStatus status, JsonWriter out) {
+    private static void write(ObservedDatabase database, CopyStatus copy, DatabaseStatus status, HealthJudgement judgement, JsonWriter out) {
         out.beginObject().name("database").value(database.name()).name("role").value(copy.role()).name("ready").value(copy.isReady())
                 .name("state").value(status != null ? status.roleStatus().state() : copy.trouble())
                 .name("health").value(copy.health().word()).name("trouble").value(copy.trouble())
@@ -59,6 +62,7 @@ public final class OverviewJson {
                     .name("streaming").value(follower.isStreaming()).name("lag_records").value(follower.lagRecords()).name("lag_ms").value(follower.lagMs())
                     .endObject();
         }
-        out.endArray().endObject();
+        Finding.write(out.endArray(), judgement.findings());
+        out.endObject();
     }
 }

@@ -46,10 +46,10 @@ final class OverviewPage {
         Map<String, HealthJudgement> judgements = server.health();
         Health worst = copies.values().stream().map(CopyStatus::health).max(Comparator.naturalOrder()).orElse(Health.GOOD);
         to.add("<header id=\"top\"><h1>Understudy <small>on %s</small></h1><p class=\"verdict %s\">%s</p></header>", host, classOf(worst),
-                copies.isEmpty() ? "no databases" : worst == Health.GOOD ? "all is well" : worst.word());
+                copies.isEmpty() ? "no databases" : worst == Health.GOOD ? "healthy" : worst.word());
         List<LongWork.Progress> works = LongWork.all();
         if (!works.isEmpty()) {
-            to.add("<section id=\"work\"><h2>Under way</h2>");
+            to.add("<section id=\"work\"><h2>In progress</h2>");
             works.forEach(work -> to.add("<p><progress max=\"100\" value=\"%s\"></progress> %s</p>", work.percent(), work));
             to.add("</section>");
         }
@@ -85,7 +85,7 @@ final class OverviewPage {
         writeFacts(database, status, to);
         List<Trend.Point> trend = samples.trend(database.name());
         to.add("<div class=\"charts\">");
-        Chart.draw("Changes a second", List.of(new Chart.Curve("one", "", trend.stream().map(Trend.Point::commits).toList())), NumberText::number, to);
+        Chart.draw("Commits per second", List.of(new Chart.Curve("one", "", trend.stream().map(Trend.Point::commits).toList())), NumberText::number, to);
         Chart.draw("Latency", List.of(new Chart.Curve("one", "p50 ", trend.stream().map(Trend.Point::medianSeconds).toList()),
                 new Chart.Curve("two", "p99 ", trend.stream().map(Trend.Point::slowSeconds).toList())),
                 seconds -> seconds == 0 ? "–" : NumberText.seconds(seconds), to);
@@ -100,6 +100,7 @@ final class OverviewPage {
         if (finding.sinceMs() != 0) {
             to.add(" <small>since %s, for %s</small>", NumberText.time(finding.sinceMs()), NumberText.age(System.currentTimeMillis() - finding.sinceMs()));
         }
+        to.add(" <small>%s</small>", finding.code());
         int command = finding.remedy().indexOf(": ") + 1;
         if (command > 0) {
             to.add("<span class=\"remedy\">%s <code>%s</code></span>", finding.remedy().substring(0, command), finding.remedy().substring(command + 1));
@@ -123,7 +124,7 @@ final class OverviewPage {
                 fact("backups in sync", Integer.toString(Math.max(0, status.roleStatus().register().inSync().size() - 1)), to);
             }
         }
-        fact("views watched", Integer.toString(database.monitors()), to);
+        fact("distinct monitors", Integer.toString(database.monitors()), to);
         to.add("<div><dt>contents</dt><dd><a href=\"/tables?db=%s\">browse</a>, <a href=\"/history?db=%s\">changes</a></dd></div></dl>", database.name(),
                 database.name());
     }

@@ -38,10 +38,10 @@ final class PageLayout {
         Html html = new Html().add(HEAD, "Understudy").add("</head><body><main><header id=\"top\"><h1><a href=\"/\">Understudy</a></h1></header><section>");
         if (refusal.status() == HttpAnswer.UNAUTHORIZED) {
             html.add("<h2>This page needs the token</h2><p>It is in the file that the server's option <code>--http-token</code> names. "
-                    + "The browser asks for it as a password, and any user name will do.</p><p><a href=\"\">Ask me again</a></p>");
+                    + "The browser asks for it as a password, and any user name will do.</p><p><a href=\"\">Try again</a></p>");
         } else {
-            html.add("<h2>This page needs a token, and the server has none</h2><p>What databases contain is shown only to who has a token, or a client "
-                    + "certificate that <code>--http-reader</code> names. Make a token, and start the server with one more option:</p>"
+            html.add("<h2>This page needs a token, and the server has none</h2><p>Viewing database contents requires a token, or a client "
+                    + "certificate that <code>--http-reader</code> names. Create a token, and restart the server with this option:</p>"
                     + "<pre>(umask 077; openssl rand -hex 32 &gt; /etc/openvswitch/http-token)\novsdb-server … --http-token=/etc/openvswitch/http-token</pre>"
                     + "<p>The browser then asks for the token as a password, and any user name will do.</p>");
         }
@@ -53,7 +53,7 @@ final class PageLayout {
         Html html = new Html();
         if (question.get("part") == null) {
             html.add(HEAD, title).add("<script src=\"/page.js\" defer></script></head><body>"
-                    + "<p id=\"lost\" hidden><span></span> since <b></b>. What you see is from before.</p><main>");
+                    + "<p id=\"lost\" hidden><span></span> since <b></b>. This page is out of date.</p><main>");
             body.accept(question, html);
             html.add("</main></body></html>");
         } else {

@@ -64,7 +64,7 @@ final class Router implements AutoCloseable {
         try {
             (probe == null ? worker : prober).execute(() -> taker.accept(probe == null ? authorize(request) : make(probe, request, false)));
         } catch (RejectedExecutionException full) {
-            taker.accept(HttpAnswer.text(HttpAnswer.UNAVAILABLE, "too many requests are waiting"));
+            taker.accept(HttpAnswer.text(HttpAnswer.UNAVAILABLE, "too many requests are waiting; try again later"));
         }
     }
 
@@ -85,8 +85,8 @@ final class Router implements AutoCloseable {
         try {
             return page.apply(new PageQuery(request.parameters(), isAuthorized));
         } catch (RuntimeException | Error bug) {
-            LOG.error("internal error in the answer to {}", request.path(), bug);
-            return HttpAnswer.text(HttpAnswer.FAILED, "internal error; the log of the server has more");
+            LOG.error("internal error while serving the HTTP request for {}; please report this bug", request.path(), bug);
+            return HttpAnswer.text(HttpAnswer.FAILED, "internal error; see the server's log");
         }
     }
 

@@ -41,7 +41,7 @@ final class RowsPage {
         shown = find();
     }
 
-    /** The rows that hold the text as it is or as the peer's programs write it: there, a quotation mark in a string follows a backslash. */
+    /** The search rows the text as it is or as the peer's programs write it: there, a quotation mark in a string follows a backslash. */
     private List<Row> find() {
         String string = StringAtom.of(text).toString();
         String written = string.startsWith("\"") ? string.substring(1, string.length() - 1) : string;
@@ -108,7 +108,7 @@ final class RowsPage {
 
     private void writeForm(String database, List<ColumnSchema> chosen, Html to) {
         to.add("<form id=\"search\" action=\"/rows\"><input type=\"hidden\" name=\"db\" value=\"%s\"><input type=\"hidden\" name=\"table\" value=\"%s\">"
-                + "<input type=\"search\" name=\"find\" placeholder=\"rows that hold\" aria-label=\"rows that hold\" value=\"%s\">"
+                + "<input type=\"search\" name=\"find\" placeholder=\"search rows\" aria-label=\"search rows\" value=\"%s\">"
                 + "<select name=\"in\" aria-label=\"where\"><option value=\"\">in any column", database, table.schema().name(), text);
         for (ColumnSchema column : columns) {
             to.add(searched.equals(List.of(column)) ? "<option value=\"%s\" selected>in %s" : "<option value=\"%s\">in %s", column.name(), column.name());

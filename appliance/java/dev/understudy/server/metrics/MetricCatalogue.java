@@ -45,7 +45,7 @@ final class MetricCatalogue {
     static Entry entry(String name) {
         Entry entry = ENTRIES.get(name);
         if (entry == null) {
-            throw new IllegalArgumentException("metric " + name + " is not in the list");
+            throw new IllegalArgumentException("metric " + name + " is not in metrics.txt");
         }
         return entry;
     }

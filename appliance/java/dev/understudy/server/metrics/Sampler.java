@@ -54,7 +54,7 @@ public final class Sampler implements AutoCloseable {
         try {
             look.run();
         } catch (RuntimeException e) {
-            LOG.debug("cannot look at the databases", e);
+            LOG.debug("cannot sample the databases for the status page's charts", e);
         }
     }
 

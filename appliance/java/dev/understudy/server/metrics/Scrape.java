@@ -72,7 +72,7 @@ final class Scrape {
                 points.forEach((labels, value) -> counter.dataPoint(new CounterSnapshot.CounterDataPointSnapshot(value, labels, null, 0)));
                 yield counter.build();
             }
-            case HISTOGRAM -> throw new IllegalArgumentException(name + " is no single value");
+            case HISTOGRAM -> throw new IllegalArgumentException(name + " is a histogram, not a single value");
         };
     }
 }

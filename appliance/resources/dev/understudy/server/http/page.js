@@ -81,10 +81,10 @@ async function ask() {
             seen = asked;
             answered = new Date();
         } else {
-            trouble = `This server answers “${text.trim()}”`;
+            trouble = `This server has returned “${text.trim()}”`;
         }
     } catch (unreachable) {
-        trouble = "No answer from this server";
+        trouble = "No response from this server";
     }
     lost.querySelector("span").textContent = trouble;
     lost.querySelector("b").textContent = answered.toISOString().slice(11, 19) + " UTC";

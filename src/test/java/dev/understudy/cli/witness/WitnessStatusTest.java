@@ -84,6 +84,7 @@ class WitnessStatusTest {
     @Test
     void whoDoesNotVoteIsNotMissed() {
         assertTrue(ask(VoteStatus.State.VOTING, Presence.SUSPECTED, List.of("a", "w", "x"), "--check").startsWith("ok\n"));
-        assertTrue(ask(VoteStatus.State.VOTING, Presence.SUSPECTED, List.of("a", "b", "w")).contains("\nhealth: degraded, without the vote of b\n"));
+        assertTrue(ask(VoteStatus.State.VOTING, Presence.SUSPECTED, List.of("a", "b", "w"))
+                .contains("\nhealth: degraded, without the vote of b\n    code: VOTER_UNREACHABLE\n"));
     }
 }

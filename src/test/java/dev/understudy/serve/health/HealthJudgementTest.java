@@ -102,7 +102,7 @@ class HealthJudgementTest {
         partner = "tcp:nowhere.invalid:6641";
         obstacle = "host not found";
         HealthJudgement judgement = active();
-        assertIs(Health.DEGRADED, true, "tcp:nowhere.invalid:6641 does not follow, and cannot be reached: host not found", judgement);
+        assertIs(Health.DEGRADED, true, "tcp:nowhere.invalid:6641 is not replicating, and cannot be reached: host not found", judgement);
         assertTrue(judgement.trouble().contains("ovsdb-client list-dbs tcp:nowhere.invalid:6641"), judgement::toString);
         assertEquals(0, judgement.backups());
         policy = new CommitPolicy.Async(100);
@@ -120,9 +120,9 @@ class HealthJudgementTest {
     void whenNobodyIsActiveItIsSaidWhoShallBe() {
         peers.add(peer(A, "backup", true, true));
         assertIs(Health.DEGRADED, false, "no server is active: a is a backup too", judge(B, Role.BACKUP, Condition.WAITING, "comparing with a", A, B));
-        assertIs(Health.DEGRADED, false, "make this server the active one: understudy promote T",
+        assertIs(Health.DEGRADED, false, "promote this server: understudy promote T",
                 judge(B, Role.BACKUP, Condition.WAITING, "comparing with a", A, B));
-        assertIs(Health.DEGRADED, false, "make the one active that has everything", judge(B, Role.BACKUP, Condition.WAITING, "comparing with a", A));
+        assertIs(Health.DEGRADED, false, "promote the most up-to-date server", judge(B, Role.BACKUP, Condition.WAITING, "comparing with a", A));
         mode = FailoverMode.VOTE;
         assertIs(Health.DEGRADED, false, "comparing with a", judge(B, Role.BACKUP, Condition.WAITING, "comparing with a", A, B));
     }
@@ -131,9 +131,9 @@ class HealthJudgementTest {
     void aBackupIsNotWellWhileTheActiveServerTakesNoWrites() {
         peers.add(new PeerStatus(A, "tcp:192.0.2.1:1", "active", "disk full", true, null, null, null));
         assertIs(Health.DEGRADED, true, "a takes no writes: disk full", judge(B, Role.BACKUP, Condition.WORKING, "following a", A, B));
-        assertIs(Health.DEGRADED, true, "or make this server the active one: understudy promote T",
+        assertIs(Health.DEGRADED, true, "or promote this server: understudy promote T",
                 judge(B, Role.BACKUP, Condition.WORKING, "following a", A, B));
-        assertIs(Health.DEGRADED, true, "see there what to do", judge(B, Role.REPLICA, Condition.WORKING, "following a", A));
+        assertIs(Health.DEGRADED, true, "for advice, run on that server", judge(B, Role.REPLICA, Condition.WORKING, "following a", A));
     }
 
     @Test
@@ -145,7 +145,7 @@ class HealthJudgementTest {
     @Test
     void aFullDiskIsAFailure() {
         storage = new HealthFacts.Storage(FILE, "T.db: write failed (No space left on device)", false, false, true, List.of(), null);
-        assertIs(Health.BROKEN, false, "No space left on device); see whether the disk is full or read-only: df -h /data", active());
+        assertIs(Health.BROKEN, false, "No space left on device); check whether the disk is full or read-only: df -h /data", active());
         storage = new HealthFacts.Storage(FILE, "T.db: sync failed", true, false, true, List.of(), null);
         assertIs(Health.BROKEN, false, "the server rewrites the file as soon as the disk works", active());
     }
@@ -154,7 +154,7 @@ class HealthJudgementTest {
     void aStalledDiskIsAFailureThatNamesTheBackupToPromote() {
         disk = new HealthFacts.Disk("the disk is stalled: fsync of T.db", true, true, List.of());
         peers.add(peer(B, "backup", true, true));
-        assertIs(Health.BROKEN, false, "fsync of T.db; make b the active server, there: understudy promote T", active(A, B));
+        assertIs(Health.BROKEN, false, "fsync of T.db; to fail over, run on b: understudy promote T", active(A, B));
         assertFalse(active().isFit());
     }
 
@@ -196,14 +196,15 @@ class HealthJudgementTest {
                 Path.of("/data/T.db.discarded-2.json")), null);
         HealthJudgement judgement = active();
         assertIs(Health.GOOD, true, "", judgement);
-        assertEquals("see what it is, and remove it: understudy replay /data/T.db.discarded-2.json", judgement.findings().getFirst().remedy());
+        assertEquals("review the writes before you delete the file: understudy replay /data/T.db.discarded-2.json", judgement.findings().getFirst().remedy());
     }
 
     @Test
     void aBackupInSyncWhoseActiveServerIsGoneCanBePromoted() {
-        assertIs(Health.DEGRADED, false, "if a is dead, make this server the active one: understudy promote T",
+        assertIs(Health.DEGRADED, false, "if a is dead, promote this server: understudy promote T",
                 judge(B, Role.BACKUP, Condition.WAITING, "not connected to a", A, B));
-        assertIs(Health.DEGRADED, false, "start a, which may have what is missing here", judge(B, Role.BACKUP, Condition.WAITING, "not connected to a", A));
+        assertIs(Health.DEGRADED, false, "start a, which may have writes that this server lacks", judge(B, Role.BACKUP, Condition.WAITING, "not connected to a",
+                A));
         mode = FailoverMode.EXTERNAL;
         assertIs(Health.DEGRADED, false, "crm_mon", judge(B, Role.BACKUP, Condition.WAITING, "not connected to a", A, B));
     }
@@ -220,8 +221,8 @@ class HealthJudgementTest {
         peers.add(new PeerStatus(new ServerId("r"), null, "replica", null, false, null, null, new MemberReport("left", 0, "", null)));
         assertIs(Health.GOOD, true, "", active(A, B));
         peers.add(new PeerStatus(new ServerId("w"), null, "", null, false, null, null, new MemberReport("unseen", 0, "", null)));
-        assertIs(Health.DEGRADED, true, "no word from w,", active(A, B));
-        assertIs(Health.DEGRADED, true, "no word from w,", judge(B, Role.BACKUP, Condition.WORKING, "following a", A, B));
+        assertIs(Health.DEGRADED, true, "no response from w,", active(A, B));
+        assertIs(Health.DEGRADED, true, "no response from w,", judge(B, Role.BACKUP, Condition.WORKING, "following a", A, B));
     }
 
     @Test
@@ -238,7 +239,7 @@ class HealthJudgementTest {
     @Test
     void aRemoteOnWhichNobodyCanConnectIsNamed() {
         deaf.add(new DeafRemote("ptcp:6641", DeafRemote.Cause.ADDRESS, "Address already in use"));
-        assertIs(Health.DEGRADED, true, "nobody can connect to ptcp:6641: Address already in use", active());
+        assertIs(Health.DEGRADED, true, "clients cannot connect to ptcp:6641: Address already in use", active());
         isReachable = false;
         assertIs(Health.BROKEN, false, "ss -ltnp", active());
         deaf.set(0, new DeafRemote("punix:/run/none/sock", DeafRemote.Cause.SOCKET, "No such file or directory"));
@@ -250,6 +251,11 @@ class HealthJudgementTest {
         partner = "tcp:192.0.2.2:6641";
         storage = new HealthFacts.Storage(FILE, "T.db: write failed", false, false, true, List.of(Path.of("/data/T.db.discarded-1.json")), null);
         assertEquals(List.of(Health.BROKEN, Health.DEGRADED, Health.GOOD), active().findings().stream().map(Finding::health).toList());
+        assertEquals(List.of(FindingCode.FILE_UNWRITABLE, FindingCode.TOO_FEW_BACKUPS, FindingCode.WRITES_DISCARDED), codes(active()));
+    }
+
+    private static List<FindingCode> codes(HealthJudgement judgement) {
+        return judgement.findings().stream().map(Finding::code).toList();
     }
 
     private static HealthJudgement member(MemberCondition condition, Condition doing, Role role, boolean isAvailable, ServerId silent) {
@@ -265,19 +271,19 @@ class HealthJudgementTest {
     @Test
     void aClusterIsWellWhileAllItsMembersKeepUp() {
         assertIs(Health.GOOD, true, "", member(MemberCondition.MEMBER, Condition.WORKING, Role.ACTIVE, true, null));
-        assertIs(Health.DEGRADED, true, "b does not keep up", member(MemberCondition.MEMBER, Condition.WORKING, Role.ACTIVE, true, B));
+        assertIs(Health.DEGRADED, true, "b is lagging or unreachable", member(MemberCondition.MEMBER, Condition.WORKING, Role.ACTIVE, true, B));
         assertIs(Health.GOOD, true, "", member(MemberCondition.MEMBER, Condition.WORKING, Role.BACKUP, true, null));
-        assertIs(Health.DEGRADED, true, "no word from b", member(MemberCondition.MEMBER, Condition.WORKING, Role.BACKUP, true, B));
-        assertIs(Health.BROKEN, false, "no leader, so nothing can be written: no word from b",
+        assertIs(Health.DEGRADED, true, "no response from b", member(MemberCondition.MEMBER, Condition.WORKING, Role.BACKUP, true, B));
+        assertIs(Health.BROKEN, false, "no leader, so nothing can be written: no response from b",
                 member(MemberCondition.DISCONNECTED, Condition.BROKEN, Role.BACKUP, true, B));
         assertIs(Health.BROKEN, false, "tcp:192.0.2.9:6643", member(MemberCondition.JOINING, Condition.WAITING, Role.BACKUP, false, null));
-        assertIs(Health.BROKEN, false, "cannot go on as a member: why", member(MemberCondition.FAILED, Condition.BROKEN, Role.BACKUP, true, null));
+        assertIs(Health.BROKEN, false, "cannot continue as a member: why", member(MemberCondition.FAILED, Condition.BROKEN, Role.BACKUP, true, null));
     }
 
     @Test
     void aRelayIsAsWellAsItsConnection() {
         assertIs(Health.GOOD, true, "", relay(true, true));
-        assertIs(Health.DEGRADED, false, "what clients read may be old", relay(true, false));
+        assertIs(Health.DEGRADED, false, "clients may read stale data", relay(true, false));
         assertIs(Health.BROKEN, false, "ovsdb-client list-dbs tcp:192.0.2.1:6642", relay(false, false));
     }
 

@@ -10,6 +10,7 @@ import dev.understudy.net.group.Health;
 import dev.understudy.pair.peering.PairAdministration;
 import dev.understudy.pair.peering.RequestOutcome;
 import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.health.FindingCode;
 import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.health.Resilience;
 import dev.understudy.serve.role.CommitPolicy;
@@ -112,24 +113,26 @@ class PairingCommandsTest {
         databases.addAll(List.of(status("nb", 1, A, B), status("sb", 1, A, B)));
         endless = "nb";
         outcome = new RequestOutcome(false, "not promoted");
-        assertEquals("nb: not waited for, as another database was refused; see understudy/status\nsb: not promoted",
+        assertEquals("nb: result unknown, because another database's promotion was refused; run: understudy status\nsb: not promoted",
                 assertThrows(CommandException.class, () -> run("understudy/promote")).getMessage());
     }
 
     @Test
     void statusIsATable() {
         databases.add(status("nb", 2, A, B));
-        health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding("backups", Health.DEGRADED, "1 of 2 backups in sync", "start it: command",
-                1_000)),
-                Resilience.NONE, null));
+        health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding(FindingCode.TOO_FEW_BACKUPS, "", Health.DEGRADED, "1 of 2 backups in sync",
+                "start it: command", 1_000)), Resilience.NONE, null));
         assertEquals("""
                 database nb: degraded, epoch 2/a, policy sync:2
                   degraded: 1 of 2 backups in sync, since 1970-01-01T00:00:01Z
                     start it: command
+                    code: TOO_FEW_BACKUPS
                   server  role    in sync  position  lag  for    connection  state
                   *a      active  yes      7         -    -      -           read and write; 1 of 2 backups in sync
                   b       backup  yes      5         2    1.3 s  unix#3      following a
                 """, run("understudy/status"));
+        assertTrue(run("understudy/status", "--json").contains("\"since_ms\":1000,\"code\":\"TOO_FEW_BACKUPS\"}"));
+        assertEquals("degraded\nnb: 1 of 2 backups in sync, since 1970-01-01T00:00:01Z; start it: command\n", run("understudy/health"));
     }
 
     @Test
@@ -146,8 +149,8 @@ class PairingCommandsTest {
     @Test
     void statusBeginsWithTheWordOfTheWorstWhereThatIsAskedFor() {
         databases.addAll(List.of(status("nb", 1, A, B), status("sb", 1, A, B)));
-        health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding("backups", Health.DEGRADED, "1 of 2 backups in sync", "", 1_000)),
-                Resilience.NONE, null));
+        health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding(FindingCode.TOO_FEW_BACKUPS, "", Health.DEGRADED, "1 of 2 backups in sync", "",
+                1_000)), Resilience.NONE, null));
         assertEquals("degraded\n" + run("understudy/status"), run("understudy/status", "--check"));
         assertEquals("degraded\n" + run("understudy/status", "--json", "nb"), run("understudy/status", "--check", "--json", "nb"));
         assertEquals("ok\n" + run("understudy/status", "sb"), run("understudy/status", "--check", "sb"));
@@ -164,7 +167,7 @@ class PairingCommandsTest {
 
     @Test
     void aServerWithoutDatabasesSaysSo() {
-        assertEquals("no databases in files\n", run("understudy/status"));
+        assertEquals("this server serves no databases\n", run("understudy/status"));
         assertThrows(CommandException.class, () -> run("understudy/promote"));
         assertThrows(CommandException.class, () -> run("understudy/status", "nb"));
     }

@@ -38,7 +38,8 @@ class ContentPagesTest {
             observed.server.removeDatabase("T");
             browser.await("document.querySelector('main.old') != null");
             String told = browser.ask("document.getElementById('lost').innerText");
-            assertTrue(told.startsWith("This server answers “there is no such table, or its database has no time now” since "), told);
+            assertTrue(told.startsWith("This server has returned “there is no such table, or its database is busy; check the name, or try again” since "),
+                    told);
             observed.server.addDatabase(directory.resolve("T.db").toString());
             browser.await("document.querySelector('main.old') == null && document.getElementById('lost').hidden");
         }
@@ -52,7 +53,7 @@ class ContentPagesTest {
         }
         try (ObservedServer observed = serve()) {
             assertTrue(observed.ask("GET", "/tables?db=T").body().contains("This page needs the token"));
-            assertEquals("this needs the token\n", observed.ask("GET", "/tables?db=T&part=1").body());
+            assertEquals("authorization required: send the token from the server's --http-token file\n", observed.ask("GET", "/tables?db=T&part=1").body());
         }
     }
 

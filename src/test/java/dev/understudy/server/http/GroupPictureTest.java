@@ -62,9 +62,9 @@ class GroupPictureTest {
     @Test
     void itIsSaidWhomAServerFollowsHoweverItFares() {
         assertEquals(2, followers(picture(report(DatabaseReport.Role.BACKUP, Health.GOOD, "following a", "a"))));
-        String broken = picture(report(DatabaseReport.Role.BACKUP, Health.BROKEN, "nobody can connect to ptcp:6641", "a"));
+        String broken = picture(report(DatabaseReport.Role.BACKUP, Health.BROKEN, "clients cannot connect to ptcp:6641", "a"));
         assertEquals(2, followers(broken));
-        assertTrue(broken.contains(">nobody can connect to ptcp:6641</span>"), broken);
+        assertTrue(broken.contains(">clients cannot connect to ptcp:6641</span>"), broken);
         assertEquals(2, followers(picture(report(DatabaseReport.Role.REPLICA, Health.GOOD, "following b", "b"))));
         assertEquals(1, followers(picture(report(DatabaseReport.Role.BACKUP, Health.GOOD, "copying from a", ""))));
     }

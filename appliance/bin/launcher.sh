@@ -65,6 +65,7 @@ find_jar() {
         /*) bin=${self%/*} ;;
         *) bin=$PWD/${self%/*} ;;
     esac
+    bin=${bin%/.}
     build=${bin%/*}
     jar=$build/understudy.jar
     [ ! -r "$jar" ] || return 0

@@ -8,17 +8,17 @@ systemctl enable --now understudy@one
 systemctl enable --now understudy@two
 cat /etc/understudy/one.conf
 if understudy setup one --schema="$schema" --listen=6641 2> /refusal; then exit 1; fi
-grep 'is there already' /refusal
+grep 'already exists' /refusal
 if understudy setup three --schema=/nowhere 2> /refusal; then exit 1; fi
 grep 'no such file' /refusal
 if understudy setup three --schema="$schema" --listen=70000 2> /refusal; then exit 1; fi
-grep 'no port' /refusal
+grep 'not a port' /refusal
 if setpriv --reuid=nobody --regid=nogroup --clear-groups understudy setup three --schema="$schema" 2> /refusal; then exit 1; fi
-grep 'takes root' /refusal
+grep 'as root' /refusal
 touch /certificate /authority
 install -m 600 /dev/null /key
 if understudy setup three --schema="$schema" --listen=6643 --private-key=/key --certificate=/certificate --ca-cert=/authority 2> /refusal; then exit 1; fi
-grep '/key is not there, or the user understudy may not read it' /refusal
+grep '/key does not exist, or the user understudy cannot read it' /refusal
 
 # What the user of the server must read, although root keeps everything to himself; and a partner with an address of IPv6.
 (umask 077 && understudy setup three --schema="$schema" --listen=6643 --partner=2001:db8::1)

@@ -16,7 +16,7 @@ tests:
         alertname: UnderstudyNobodyActive
         exp_alerts:
           - exp_labels: {severity: critical, job: understudy, database: D}
-            exp_annotations: {summary: "D cannot be written: no server is active"}
+            exp_annotations: {summary: "D cannot be written: no server is active; run understudy status on each host"}
       - {eval_time: 9m, alertname: UnderstudyNobodyActive}
       - {eval_time: 9m, alertname: UnderstudyTwoActive}
   - interval: 30s
@@ -38,7 +38,7 @@ tests:
         alertname: UnderstudyNoBackupInSync
         exp_alerts:
           - exp_labels: {severity: warning, job: understudy, instance: a, database: D}
-            exp_annotations: {summary: "Losing a now would lose writes to D, or stop them"}
+            exp_annotations: {summary: "Losing a now would lose or stop writes to D: no backup is in sync; run understudy status"}
   - interval: 30s
     input_series:
       - {series: 'understudy_finding{job="understudy",instance="a",database="D",subject="file"}', values: '2x20'}
@@ -52,14 +52,14 @@ tests:
         alertname: UnderstudyFailed
         exp_alerts:
           - exp_labels: {severity: critical, job: understudy, instance: a, database: D, subject: file}
-            exp_annotations: {summary: "D has failed on a (file): understudy status there says why, and what helps"}
+            exp_annotations: {summary: "D has failed on a (file): run understudy status on that host"}
       - eval_time: 8m
         alertname: UnderstudyDegraded
         exp_alerts:
           - exp_labels: {severity: warning, job: understudy, instance: a, database: D, subject: "remote ptcp:6641"}
-            exp_annotations: {summary: "D is degraded on a (remote ptcp:6641): understudy status there says why, and what helps"}
+            exp_annotations: {summary: "D is degraded on a (remote ptcp:6641): run understudy status on that host"}
       - eval_time: 1m
         alertname: UnderstudyWritesPutAside
         exp_alerts:
           - exp_labels: {severity: warning, job: understudy, instance: b, database: D}
-            exp_annotations: {summary: "b has put writes to D aside: see which with understudy replay, then remove the file"}
+            exp_annotations: {summary: "b has discarded writes to D: review them with understudy replay, then remove the file"}

@@ -23,7 +23,7 @@ public record MemberRecords(ClusterFile file, UuidAtom last) implements StoredRe
     public boolean read(TransactionVisitor visitor, Runnable afterRecord) throws IOException {
         MemberLogFile log = file.log();
         try (FileChannel channel = LocalDisk.channel(file.path(), StandardOpenOption.READ);
-                RecordFile records = RecordFile.open(file.path(), EnumSet.of(FileKind.CLUSTERED))) {
+                RecordFile records = RecordFile.openChecked(file.path(), EnumSet.of(FileKind.CLUSTERED))) {
             if (log == null || file.log() != log || !log.isInPlace() || !records.next()) {
                 return false;
             }

@@ -22,6 +22,10 @@ final class CopyRecovery {
     private long retryAtMs;
     private volatile int delayMs = FIRST_RETRY_MS;
 
+    synchronized boolean isPending() {
+        return isStopped;
+    }
+
     synchronized void failed(FileState file, long nowMs) {
         isOfFile = file != FileState.SOUND;
         if (!isStopped) {

@@ -503,7 +503,7 @@ public final class DatabaseHost implements AutoCloseable {
     public HealthFacts.Storage storage() {
         OvsdbException failure = failure();
         return new HealthFacts.Storage(path, failure == null ? saveFailure : failure.getMessage(), file.needsRewriting(), isGone, hasRoom,
-                discarded, damage);
+                discarded, damage, copy.awaitsRetry());
     }
 
     /** Executes nothing more and closes the file. Waits. */

@@ -12,6 +12,7 @@ import dev.understudy.serve.configuration.CommitPolicies;
 import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.configuration.PairModel;
 import dev.understudy.serve.configuration.PairSettings;
+import dev.understudy.serve.health.FindingCode;
 import dev.understudy.serve.readiness.GroupProbes;
 import dev.understudy.serve.readiness.HostProbes;
 import dev.understudy.serve.readiness.Probe;
@@ -80,7 +81,7 @@ public final class PairProbes {
                     .forEach(member -> probes.add(Probe.ofPeer(Probe.ALL, member.name(), () -> probe(group, member))
                             .expectingPass(isSettled && member.presence() == Presence.PRESENT && member.publishedMs() > 0)));
         }
-        participations.registers().ifPresent(registers -> probes.add(Probe.local(Probe.ALL, "register",
+        participations.registers().ifPresent(registers -> probes.add(Probe.local(Probe.ALL, FindingCode.REGISTER_PROBE, "",
                 registers.voters().isPresent() ? "on each voter run: understudy check" : "check the cluster manager: crm_mon -1Arf",
                 () -> probe(registers)).expectingPass(isSettled)));
         return probes;

@@ -212,6 +212,10 @@ final class ServedCopy implements LocalCopy {
         return recovery.isDue(fileState(), nowMs());
     }
 
+    boolean awaitsRetry() {
+        return recovery.isPending();
+    }
+
     private CopyRecovery.FileState fileState() {
         if (file.failure() == null) {
             return CopyRecovery.FileState.SOUND;

@@ -103,8 +103,10 @@ public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote
      * @param hasRoom whether its disk can take more than a few transactions
      * @param discarded the files beside it that keep what this server had and the active one had not
      * @param damage the records that could not be read when it was opened, until a person has seen to that; or null
+     * @param awaitsRetry whether an I/O error has stopped replication, which the server will retry
      */
-    public record Storage(Path path, String failure, boolean needsRewriting, boolean isGone, boolean hasRoom, List<Path> discarded, CutTail damage) {
+    public record Storage(Path path, String failure, boolean needsRewriting, boolean isGone, boolean hasRoom, List<Path> discarded, CutTail damage,
+            boolean awaitsRetry) {
         /** What is wrong with the file, in one line; or null. */
         public String trouble() {
             return failure != null ? failure : isGone ? path + ": removed or replaced while it is served" : null;

@@ -1,7 +1,6 @@
 package dev.understudy.serve.health;
 
 import dev.understudy.base.memory.MemoryBudget;
-import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.net.group.Health;
 import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.health.HealthFacts.DeafRemote;
@@ -35,8 +34,6 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
     public static final long UNKNOWN = -1;
     /** Of a database that has come since the judgements were made. */
     public static final HealthJudgement NOTHING_KNOWN = new HealthJudgement(false, false, UNKNOWN, List.of(), Resilience.NONE, null);
-    /** How the state of a copy begins when an I/O error has stopped it. */
-    private static final String IO_FAILURE = "broken: " + ErrorTag.IO_ERROR.word();
 
     public HealthJudgement {
         findings = List.copyOf(findings);
@@ -277,7 +274,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             String from = isKnown ? roleStatus.epoch().active().name() : copy.partner() == null ? "the active server" : copy.partner();
             switch (roleStatus.condition()) {
                 case BROKEN, REFUSING -> {
-                    if (roleStatus.state().startsWith(IO_FAILURE)) {
+                    if (copy.storage().awaitsRetry()) {
                         add(FindingCode.REPLICATION_IO_ERROR, Health.BROKEN, roleStatus.state(),
                                 "the server retries automatically; check whether the disk is full or read-only: df -h " + copy.storage().path().getParent());
                     } else {

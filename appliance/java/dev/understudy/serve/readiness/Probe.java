@@ -53,11 +53,6 @@ public record Probe(String database, FindingCode code, String name, String remed
         }, true);
     }
 
-    /** A probe of the register. */
-    public static Probe local(String database, String subject, String remedy, Test test) {
-        return local(database, FindingCode.valueOf(subject.toUpperCase(java.util.Locale.ROOT) + "_PROBE"), "", remedy, test);
-    }
-
     public static Probe ofPeer(String database, String peer, Action action) {
         return new Probe(database, FindingCode.PEER_PROBE, peer, "on " + peer + " run: understudy check", action, true);
     }

@@ -94,9 +94,7 @@ final class FileCheck implements TransactionVisitor {
         } catch (IOException e) {
             return new Check(SUBJECT, Check.Outcome.UNKNOWN, "cannot be read: " + IoErrors.reason(e));
         } catch (OvsdbException | JsonException e) {
-            boolean isUnreadable = e.getMessage().contains("open failed");
-            return new Check(SUBJECT, isUnreadable ? Check.Outcome.UNKNOWN : Check.Outcome.DIFFERENT,
-                    (isUnreadable ? "cannot be read: " : "is damaged: ") + ClientIdentity.printable(e.getMessage()));
+            return new Check(SUBJECT, Check.Outcome.DIFFERENT, "is damaged: " + ClientIdentity.printable(e.getMessage()));
         }
     }
 

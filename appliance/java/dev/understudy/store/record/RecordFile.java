@@ -50,12 +50,18 @@ public final class RecordFile implements AutoCloseable {
      * @throws OvsdbException when it cannot be opened or its first line is not that of an accepted kind
      */
     public static RecordFile open(Path given, Set<FileKind> accepted) {
-        FileChannel channel = null;
         try {
-            channel = new LocalDisk().open(given, EnumSet.of(StandardOpenOption.READ));
-            return new RecordFile(channel, new RecordReader(channel, given.toString(), accepted));
+            return openChecked(given, accepted);
         } catch (IOException e) {
             throw IoErrors.of(given + ": open failed", e);
+        }
+    }
+
+    /** As {@link #open}, but a file that cannot be opened throws IOException, so that the caller can distinguish it from a damaged one. */
+    public static RecordFile openChecked(Path given, Set<FileKind> accepted) throws IOException {
+        FileChannel channel = new LocalDisk().open(given, EnumSet.of(StandardOpenOption.READ));
+        try {
+            return new RecordFile(channel, new RecordReader(channel, given.toString(), accepted));
         } catch (OvsdbException e) {
             closeQuietly(channel);
             throw e;

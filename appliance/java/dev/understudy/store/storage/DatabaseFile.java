@@ -273,7 +273,7 @@ public final class DatabaseFile implements AutoCloseable {
         LogFile written = log.file();
         long end = log.index().view().end(index);
         return (visitor, afterRecord) -> {
-            try (RecordFile records = RecordFile.open(open.path(), EnumSet.of(FileKind.STANDALONE))) {
+            try (RecordFile records = RecordFile.openChecked(open.path(), EnumSet.of(FileKind.STANDALONE))) {
                 if (log.file() != written || !written.isInPlace() || !records.next()) {
                     return false;
                 }

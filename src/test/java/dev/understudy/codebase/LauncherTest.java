@@ -172,7 +172,7 @@ class LauncherTest {
         assertEquals(new Outcome(1, "", "instance.sh: " + file + ", line 2: the quotation mark \" is not closed\n"), instance("\n--remote=\"ptcp:1 # x\n"));
         assertEquals(new Outcome(1, "", "instance.sh: " + file + ", line 1: 'b' follows the closing quotation mark\n"), instance("--remote='a' b\n"));
         assertEquals(new Outcome(1, "", "instance.sh: " + file
-                + ", line 1: there is a carriage return in the middle: save the file with the line ends of Unix\n"), instance("# one\r--remote=ptcp:1\r"));
+                + ", line 1: the line contains a carriage return; save the file with Unix line endings\n"), instance("# one\r--remote=ptcp:1\r"));
     }
 
     /** What Java is started with for an instance whose file has these contents. */

@@ -265,7 +265,7 @@ class ActiveBackupTest {
         ServerProcess backup = server(ServerKind.OURS, "b", SCHEMA, from(active));
         String failed = "state: backup\nReplication to (" + active.remote() + ") failed";
         awaitStatus(backup, failed);
-        backup.awaitLog("it has no column more in table T");
+        backup.awaitLog("the local schema has no column more in table T");
         assertEquals(REFUSED, transact(backup, "{'op':'insert','table':'T','row':{'n':9}}").get(0).get("details").asText());
         assertEquals(Set.of(), rows(backup, "T"));
         convert(active, SCHEMA);

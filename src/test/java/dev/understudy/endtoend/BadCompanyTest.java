@@ -68,7 +68,7 @@ class BadCompanyTest {
             tap.forge("\"serial\":15", "\"serial\":99");
             write(active, 11, 20);
             awaitFailed(backup);
-            awaitTrouble(backup, "are not what it says they are");
+            awaitTrouble(backup, "failed verification");
             TreeSet<Integer> kept = serials(backup);
             assertTrue(kept.containsAll(numbers(1, 10)) && numbers(1, 14).containsAll(kept), kept::toString);
             assertFalse(Contents.LEDGER.isWritable(backup), "it takes writes");
@@ -88,7 +88,7 @@ class BadCompanyTest {
         Member other = stage.member(Product.OURS, "b");
         one.launch(List.of("--server-name=a", "--active", "--sync-from=" + other.remote()));
         other.start(List.of("--server-name=b", "--active", "--sync-from=" + one.remote()));
-        awaitTrouble(other, "two servers are to be active");
+        awaitTrouble(other, "both servers are configured as active");
         Waiting.until(PairStage.LIMIT, () -> control(other, "ovsdb-server/sync-status").contains("replicating"), () -> one + "\n" + other);
         write(one, 1, 10);
         awaitSerials(other, numbers(1, 10));
@@ -132,7 +132,7 @@ class BadCompanyTest {
             options.add("--active");
             member.start(options);
         }
-        awaitTrouble(other, "two servers are to be active");
+        awaitTrouble(other, "both servers are configured as active");
         Waiting.until(PairStage.LIMIT, () -> control(other, "ovsdb-server/sync-status").contains("replicating"), () -> one + "\n" + other);
         write(one, 1, 10);
         awaitSerials(other, numbers(1, 10));

@@ -57,7 +57,7 @@ class CertifiedPairTest {
                 ServerProcess nb3 = serve("nb3", Ports.free(), names, "--sync-from=ssl:127.0.0.1:" + stranger)) {
             Waiting.until(LIMIT, () -> status(nb1).contains("1 backup in sync"), () -> status(nb1) + nb1.tail());
             Waiting.until(LIMIT, () -> nb1.logText().contains("refused a server with a certificate for hv17: only a replica may follow"), nb1::tail);
-            Waiting.until(LIMIT, () -> nb3.logText().contains("cannot be followed, this stays a backup as it is: it has a certificate for hv17, "), nb3::tail);
+            Waiting.until(LIMIT, () -> nb3.logText().contains("cannot be followed: it has a certificate for hv17, "), nb3::tail);
             try (JsonRpcClient writer = nb1.connect()) {
                 assertFalse(writer.transact("['D',{'op':'insert','table':'T','row':{'n':1}}]").get(0).has("error"));
             }

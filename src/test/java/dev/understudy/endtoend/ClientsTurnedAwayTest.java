@@ -28,7 +28,7 @@ class ClientsTurnedAwayTest {
         Certificates certificates = Certificates.make(directory);
         certificates.expire("server");
         try (Program.Running _ = serverWithOneRemote("--remote=pssl:0:127.0.0.1").with(certificates.options("server")).start()) {
-            awaitStatus("database Ledger: degraded", "nobody can connect to pssl:0:127.0.0.1: this server's certificate expired at 2");
+            awaitStatus("database Ledger: degraded", "clients cannot connect to pssl:0:127.0.0.1: this server's certificate expired at 2");
             certificates.sign("server");
             awaitStatus("database Ledger: ok");
         }
@@ -43,7 +43,7 @@ class ClientsTurnedAwayTest {
             while (clients.size() < FILES_LIMIT) {
                 clients.add(SocketChannel.open(UnixDomainSocketAddress.of(socket)));
             }
-            awaitStatus("database Ledger: degraded", "db.sock: as many connections are open as there may be");
+            awaitStatus("database Ledger: degraded", "db.sock: the server has reached its limit on connections");
             for (SocketChannel client : clients) {
                 client.close();
             }

@@ -68,7 +68,7 @@ class InstanceDatabaseTest {
     void theDatabaseAloneIsMade() throws IOException {
         assertMadeAnew(directory.resolve("nb.db"));
         assertEquals(CONFIGURATION, Files.readString(configuration));
-        assertTrue(setup("nb", "--schema=" + schema).err().endsWith("nb.conf is there already: edit it, or choose another name\n"));
+        assertTrue(setup("nb", "--schema=" + schema).err().endsWith("nb.conf already exists; edit it, or choose another name\n"));
     }
 
     @Test
@@ -83,7 +83,7 @@ class InstanceDatabaseTest {
     void optionsThatSayNothingThenAreRefused() throws IOException {
         Outcome outcome = setup("nb", "--schema=" + schema, "--listen=6641");
         assertEquals(1, outcome.status());
-        assertTrue(outcome.err().endsWith("nb.conf is there already and stays as it is: for its missing database give --schema alone\n"), outcome::toString);
+        assertTrue(outcome.err().endsWith("nb.conf already exists; to recreate its missing database, give only --schema\n"), outcome::toString);
         assertFalse(Files.exists(directory.resolve("nb.db")));
         assertEquals(CONFIGURATION, Files.readString(configuration));
     }

@@ -56,21 +56,22 @@ class InstanceNamesTest {
     @Test
     void ofSeveralEachHasItsLine() throws IOException {
         Files.writeString(directory.resolve("machine/idle.conf"), "--no-dbs");
-        assertSays(0, "idle does not run; start it with: systemctl start understudy@idle\npair: ok (D standalone)\n", "status");
+        assertSays(0, "idle is not running; start it with: systemctl start understudy@idle\npair: ok (D standalone)\n", "status");
         assertSays(FAILED, "pair: ok", "status", "--check");
-        assertSays(1, "which server is meant? Name one with -t: idle, pair", "promote");
-        assertSays(1, "idle does not run", "status", "-t", "idle");
+        assertSays(1, "this host has several instances; name one with -t: idle, pair", "promote");
+        assertSays(1, "idle is not running", "status", "-t", "idle");
     }
 
     @Test
     void whyOneDoesNotRunIsSaid() throws IOException {
         Path machine = directory.resolve("machine");
         Files.writeString(machine.resolve("lost.conf"), "");
-        assertSays(1, "lost does not run, and " + machine.resolve("lost.db") + " is missing; make it anew with: understudy setup lost --schema=FILE\n",
+        assertSays(1, "lost is not running, and " + machine.resolve("lost.db")
+                + " is missing; if it is lost, recreate it with: understudy setup lost --schema=FILE\n",
                 "status", "-t", "lost");
         Files.writeString(machine.resolve("lost.db"), "nothing");
         assertEquals(1, instance.program("instance.sh", "lost").run().status());
-        assertSays(1, "lost does not run, because its last start failed: failed to open database", "status", "-t", "lost");
+        assertSays(1, "lost is not running, because its last start failed: failed to open database", "status", "-t", "lost");
     }
 
     /** Open vSwitch's server for its own database, which hypervisors have, too. */

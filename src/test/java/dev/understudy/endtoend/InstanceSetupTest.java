@@ -94,12 +94,12 @@ class InstanceSetupTest {
         int port = Ports.free();
         assertEquals(0, setup("one", "--listen=" + port).status());
         Outcome second = setup("two", "--listen=" + port);
-        assertTrue(second.err().startsWith("understudy: port " + port + " is that of the instance one; "), second::toString);
+        assertTrue(second.err().startsWith("understudy: port " + port + " is assigned to instance one; "), second::toString);
         assertFalse(Files.exists(directory.resolve("two.db")));
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Outcome other = setup("two", "--listen=" + taken.getLocalPort());
             assertEquals(0, other.status(), other::toString);
-            assertTrue(other.err().startsWith("port " + taken.getLocalPort() + " is in use now; "), other::toString);
+            assertTrue(other.err().startsWith("port " + taken.getLocalPort() + " is in use ("), other::toString);
         }
     }
 
@@ -114,18 +114,19 @@ class InstanceSetupTest {
         Path input = Files.write(directory.resolve("answers"), answers);
         String command = String.join(" ", understudy("setup").words());
         String said = here(Program.of("script", "-qec", command, "/dev/null")).input(input).output();
-        assertTrue(said.contains("'a/b' is no name") && said.contains("one.conf is there already") && said.contains("'some' is none of alone, pair")
-                && said.contains("'/nowhere': no such file") && said.contains("port " + taken + " is that of the instance one")
+        assertTrue(said.contains("'a/b' is not a valid instance name")
+                && said.contains("one.conf already exists") && said.contains("'some' is not one of alone, pair")
+                && said.contains("'/nowhere': no such file") && said.contains("port " + taken + " is assigned to instance one")
                 && said.contains("'70000' is no port")
-                && said.contains("not reached yet: 127.0.0.1:" + partner + ": Connection refused") && said.contains("yes or no?"), said);
+                && said.contains("not reachable yet: 127.0.0.1:" + partner + ": Connection refused") && said.contains("answer yes or no"), said);
         assertEquals(List.of("--archive", "--remote=ptcp:" + port, "--server-name=" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip(),
                 "--sync-from=tcp:127.0.0.1:" + partner, "--active", "--pair-model=clustered", "--forward-writes"), options("two"));
     }
 
     @Test
     void optionsHaveToFitTogether() {
-        assertTrue(setup("one", "--witness").err().startsWith("understudy: --schema says nothing of the witness"));
-        assertTrue(setup("one", "--join=127.0.0.1", "--partner=127.0.0.1").err().startsWith("understudy: --partner says nothing of three servers"));
+        assertTrue(setup("one", "--witness").err().startsWith("understudy: --schema does not apply to a group's witness"));
+        assertTrue(setup("one", "--join=127.0.0.1", "--partner=127.0.0.1").err().startsWith("understudy: --partner does not apply to a Raft cluster"));
         assertTrue(setup("one", "--active", "--listen=" + Ports.free()).err().contains("a pair needs --partner"));
         assertTrue(setup("one", "--partner=127.0.0.1").err().contains("a pair needs --listen"));
         assertFalse(Files.exists(directory.resolve("one.db")) || Files.exists(directory.resolve("one.conf")));
@@ -143,7 +144,7 @@ class InstanceSetupTest {
         Outcome witness = understudy("setup", "w", "--witness", "--server-name=w", group, "--group-secret=" + secret).run();
         assertEquals(0, witness.status(), witness::toString);
         assertEquals(List.of("witness", "--server-name=w", group, "--group-secret=" + secret), options("w"));
-        assertTrue(setup("x", "--listen=" + port).err().contains("is that of the instance nb"), "its port in the group");
+        assertTrue(setup("x", "--listen=" + port).err().contains("is assigned to instance nb"), "its port in the group");
     }
 
     @Test
@@ -152,11 +153,11 @@ class InstanceSetupTest {
         setup("two");
         Files.createDirectories(directory.resolve("one.db.raft/x"));
         Files.createFile(directory.resolve("one.db2"));
-        assertTrue(understudy("remove", "on").run().err().contains("there is no instance 'on' here, but one, two"));
+        assertTrue(understudy("remove", "on").run().err().contains("there is no instance 'on' on this host; the instances are: one, two"));
         String said = understudy("remove", "one").output();
-        assertTrue(said.startsWith("removed one\nits data stays:\n  " + directory.resolve("one.db") + "\n"), said);
+        assertTrue(said.startsWith("removed one\nkept its data:\n  " + directory.resolve("one.db") + "\n"), said);
         assertFalse(Files.exists(directory.resolve("one.conf")));
-        assertTrue(setup("one").out().startsWith("found " + directory.resolve("one.db") + ", which stays as it is\n"));
+        assertTrue(setup("one").out().startsWith("keeping the existing database " + directory.resolve("one.db") + "\n"));
         understudy("remove", "one", "--purge").output();
         assertFalse(Files.exists(directory.resolve("one.db")) || Files.exists(directory.resolve("one.db.raft")));
         assertTrue(Files.exists(directory.resolve("one.db2")) && Files.exists(directory.resolve("two.db")));
@@ -167,7 +168,7 @@ class InstanceSetupTest {
         setup("one");
         try (Program.Running server = here(Program.of(Path.of(ServerKind.OURS.server()).resolveSibling("instance.sh").toString(), "one")).start()) {
             Waiting.until(Duration.ofSeconds(30), () -> Files.exists(directory.resolve("one.sock")), server::errSoFar);
-            assertEquals("understudy: one runs; to stop it and then remove it: understudy remove one --stop\n", understudy("remove", "one").run().err());
+            assertEquals("understudy: one is running; to stop and remove it, run: understudy remove one --stop\n", understudy("remove", "one").run().err());
             assertTrue(server.process().isAlive());
             understudy("remove", "one", "--stop").output();
             assertFalse(server.process().isAlive());

@@ -65,7 +65,7 @@ class LostDiskTest {
         }
         Contents.create(backup);
         backup.start();
-        awaitLog(backup, "not promoted: its copy lacks what it once had");
+        awaitLog(backup, "not promoted: this server has lost records");
         assertFalse(Contents.LEDGER.isWritable(backup));
         active.start();
         pair.awaitReady();
@@ -135,7 +135,7 @@ class LostDiskTest {
             copy(files.toList(), b.database().getParent());
         }
         b.start(List.of("--server-name=b"));
-        awaitLog(b, "as if an older copy was restored; promote that one");
+        awaitLog(b, "as if an older copy was restored; promote the server that has them");
         a.control("understudy/promote", "Ledger");
         awaitSerials(b, numbers(1, 30));
     }
@@ -199,8 +199,8 @@ class LostDiskTest {
         active.stop();
         Files.copy(old, active.database(), StandardCopyOption.REPLACE_EXISTING);
         active.start();
-        awaitLog(active, "it is an older copy, or another one");
-        awaitLog(active, "stays a backup although it is to be active");
+        awaitLog(active, "it is an older copy or a different database");
+        awaitLog(active, "stays a backup although it is configured as active");
         assertFalse(Contents.LEDGER.isWritable(active));
         assertEquals(numbers(1, 20), serials(backup));
         assertThrows(IOException.class, () -> active.control("understudy/promote", "Ledger"));

@@ -39,13 +39,13 @@ class OwnAccountTest {
             Member backup = pair.backup();
             awaitHealth(active, "ok");
             awaitHealth(backup, "ok");
-            awaitPage(active, "/", "all is well");
+            awaitPage(active, "/", ">healthy<");
 
             backup.stop();
             awaitHealth(active, "degraded");
             awaitPage(active, "/", "0 of 1 backups in sync");
             String page = get(active, "/");
-            assertFalse(page.contains("all is well"), page);
+            assertFalse(page.contains(">healthy<"), page);
             awaitPage(active, "/metrics", "\nunderstudy_backups_in_sync{database=\"Ledger\"} 0");
             assertEquals("200 200", status(active, "/health") + " " + status(active, "/readyz"));
 
@@ -54,7 +54,7 @@ class OwnAccountTest {
             awaitHealth(backup, "ok");
             active.kill();
             awaitHealth(backup, "degraded");
-            awaitStatus(backup, "database Ledger: degraded, .*, since 20.*make this server the active one: understudy promote Ledger\n.*");
+            awaitStatus(backup, "database Ledger: degraded, .*, since 20.*promote this server: understudy promote Ledger\n.*");
             awaitPage(backup, "/", "understudy promote Ledger");
             pair.takeOver();
             awaitHealth(pair.active(), "degraded");
@@ -78,7 +78,7 @@ class OwnAccountTest {
             Member alone = stage.member(Product.OURS, "a");
             alone.start(List.of("--http=0", "--active", "--sync-from=tcp:nowhere.invalid:6641"));
             awaitHealth(alone, "degraded");
-            awaitStatus(alone, ".*tcp:nowhere\\.invalid:6641 does not follow.*");
+            awaitStatus(alone, ".*tcp:nowhere\\.invalid:6641 is not replicating.*");
             awaitPage(alone, "/metrics", "\nunderstudy_backups_in_sync{database=\"Ledger\"} 0");
         }
     }
@@ -90,9 +90,9 @@ class OwnAccountTest {
             try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 String option = "--http=127.0.0.1:" + taken.getLocalPort();
                 server.start(List.of(option));
-                Waiting.until(PairStage.LIMIT, () -> findings(server).contains("nobody can connect to " + option), () -> findings(server));
+                Waiting.until(PairStage.LIMIT, () -> findings(server).contains("clients cannot connect to " + option), () -> findings(server));
             }
-            Waiting.until(PairStage.LIMIT, () -> !findings(server).contains("nobody can connect"), () -> findings(server));
+            Waiting.until(PairStage.LIMIT, () -> !findings(server).contains("clients cannot connect"), () -> findings(server));
         }
     }
 
@@ -106,7 +106,7 @@ class OwnAccountTest {
                     "--private-key=" + noKey, "--certificate=" + noKey, "--ca-cert=" + noKey));
             awaitHealth(server, "degraded");
             Waiting.until(PairStage.LIMIT, () -> findings(server).contains("cannot read"), () -> findings(server));
-            assertTrue(findings(server).contains("nobody can connect to " + busy + ": Address already in use"), () -> findings(server));
+            assertTrue(findings(server).contains("clients cannot connect to " + busy + ": Address already in use"), () -> findings(server));
             assertTrue(findings(server).contains("none/sock: No such file or directory"), () -> findings(server));
 
             awaitPage(server, "/metrics", "\nunderstudy_discarded_files{database=\"Ledger\"} 0");

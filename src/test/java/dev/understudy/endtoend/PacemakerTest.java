@@ -310,7 +310,7 @@ class PacemakerTest {
         cluster.lab().on("n1", Stream.concat(validate, parameters.stream()).toArray(String[]::new));
         IOException refusal = assertThrows(IOException.class, () -> cluster.lab().on("n1", "crm_resource", "--validate", "--class", "ocf",
                 "--provider", "understudy", "--agent", "ovsdb", "databases=here.db"));
-        assertTrue(refusal.getMessage().contains("here.db is no absolute path"), refusal::getMessage);
+        assertTrue(refusal.getMessage().contains("here.db is not an absolute path"), refusal::getMessage);
     }
 
     private static void set(String parameter, String value) throws IOException {

@@ -95,7 +95,7 @@ class PairFilesTest {
         a.stop();
         Files.copy(old, a.database(), StandardCopyOption.REPLACE_EXISTING);
         a.start();
-        awaitLog(a, "stays a backup although it is to be active");
+        awaitLog(a, "stays a backup although it is configured as active");
         assertFalse(Contents.LEDGER.isWritable(a));
         assertEquals(numbers(1, 20), serials(b));
     }
@@ -147,7 +147,7 @@ class PairFilesTest {
         b.stop();
         Files.move(Path.of(a.database() + ".understudy"), directory.resolve("left-behind"));
         a.start();
-        awaitLog(a, "stays a backup although it is to be active: b was promoted");
+        awaitLog(a, "stays a backup although it is configured as active: b was promoted");
         assertFalse(Contents.LEDGER.isWritable(a));
         assertThrows(IOException.class, () -> a.control("understudy/promote"));
         b.start();
@@ -201,7 +201,7 @@ class PairFilesTest {
             awaitSerials(active, numbers(1, 20));
             awaitStatus(active, "Ledger: ok");
             awaitStatus(backup, "Ledger: ok");
-            assertFalse(active.logText().contains("joins as a new one"), active::toString);
+            assertFalse(active.logText().contains("joining them as a new voter"), active::toString);
         }
     }
 }

@@ -327,7 +327,7 @@ class PairTest {
     void whoWasActiveAloneIsPromotedAfterARestartThoughItIsToldToFollow() throws IOException {
         ManualPair pair = stage.pair(Product.OURS);
         pair.backup().stop();
-        Waiting.until(PairStage.LIMIT, () -> pair.active().logText().contains("going on without"), pair::toString);
+        Waiting.until(PairStage.LIMIT, () -> pair.active().logText().contains("continuing without"), pair::toString);
         write(pair.active(), 1, 10);
         pair.active().stop();
         pair.active().start(List.of("--sync-from=tcp:127.0.0.1:1"));

@@ -160,7 +160,7 @@ class SickPairTest {
         Node active = active();
         Node backup = otherThan(active);
         active.disk.hang();
-        active.await("failed", "make b the active server, there: understudy promote Ledger");
+        active.await("failed", "to fail over, run on b: understudy promote Ledger");
         backup.await("degraded", "understudy promote Ledger");
         active.server.awaitLog("|WARN|the disk is stalled: ");
         assertTrue(active.command("understudy/switchover", "Ledger").run().err().contains("the disk is stalled"));

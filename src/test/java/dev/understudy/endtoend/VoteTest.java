@@ -43,7 +43,7 @@ class VoteTest {
 
     /** The order of tests that leave the pair intact. They run first, on one pair, because starting one costs more than most tests. */
     private static final int SHARES_PAIR = 1;
-    private static final String NO_ADDRESS = "it needs a ptcp: or pssl: remote";
+    private static final String NO_ADDRESS = "give it a writable ptcp: or pssl: remote";
 
     @TempDir
     static Path directory;
@@ -123,7 +123,7 @@ class VoteTest {
         awaitPresence(active, "w", "suspected");
         awaitPresence(backup, "w", "suspected");
         for (Member server : List.of(active, backup)) {
-            awaitStatus(server, "degraded: no word from w,");
+            awaitStatus(server, "degraded: no response from w,");
         }
         write(active, 1, 10);
         awaitSerials(backup, numbers(1, 10));

@@ -147,9 +147,9 @@ class ServerCommandLineTest {
         assertTrue(read("--http=[::1]:9641").http().isLocal());
         assertError("--http=0.0.0.0:1: a non-loopback address uses TLS, which needs --private-key, --certificate and --ca-cert", "--http=0.0.0.0:1");
         assertFalse(read("--http=[::]:1", "-pk", "-cc", "-Ca").http().isLocal());
-        assertError("--http=here:1: \"here\" is no IP address", "--http=here:1");
-        assertError("--http=::1: an IPv6 address must stand in brackets", "--http=::1");
-        assertError("--http=65536: \"65536\" is no port", "--http=65536");
+        assertError("--http=here:1: \"here\" is not an IP address", "--http=here:1");
+        assertError("--http=::1: an IPv6 address must be in square brackets", "--http=::1");
+        assertError("--http=65536: \"65536\" is not a valid port number", "--http=65536");
         assertError("--http-token=t: requires --http", "--http-token=t");
         assertError("--http-token=/nonexistent: not a readable file", "--http=1", "--http-token=/nonexistent");
     }

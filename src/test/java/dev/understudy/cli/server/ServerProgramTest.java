@@ -244,7 +244,7 @@ class ServerProgramTest {
         assertEquals(0, server.waitFor());
         String log = Files.readString(directory.resolve("ovsdb-server.log"));
         assertTrue(log.contains("|ovsdb_server|WARN|configuration in " + file + ": \"databases\" is missing"), log);
-        assertEnds(1, "ovsdb-server: server configuration failed: configuration in " + file + ": \"databases\" is missing: it must be there, if only as null\n",
+        assertEnds(1, "ovsdb-server: server configuration failed: configuration in " + file + ": \"databases\" is missing; add it (its value may be null)\n",
                 "--config-file=" + file, "--unixctl=none");
     }
 

@@ -120,6 +120,6 @@ class ReplayCommandTest {
     void anyOtherFileIsRefusedByName() throws Exception {
         Path file = DatabaseFile.create(ServerKind.PEER, directory, "list", SCHEMA);
         FatalException refused = assertThrows(FatalException.class, () -> run(file.toString()));
-        assertTrue(refused.getMessage().contains(file + ": holds no discarded records that can be repeated"), refused.getMessage());
+        assertTrue(refused.getMessage().contains(file + ": holds no discarded records that can be replayed"), refused.getMessage());
     }
 }

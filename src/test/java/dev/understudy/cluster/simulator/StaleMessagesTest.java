@@ -114,7 +114,7 @@ class StaleMessagesTest extends Scenario {
         begin(3);
         cluster.network.misroute(c.address(X), b.address(X));
         c.kill(1);
-        await("the leader reaches b for c", () -> String.valueOf(a.state(X).obstacle()).contains(", and not "));
+        await("the leader reaches b for c", () -> String.valueOf(a.state(X).obstacle()).contains("reached the wrong server"));
         cluster.network.heal();
         c.start();
         cluster.settle();

@@ -58,7 +58,7 @@ class AddressChangeTest {
             String id = cluster.control(0, "cluster/sid", "Ledger");
             assertRefused("two members", online(cluster, address(cluster, 1, 1)));
             assertRefused("cannot listen", online(cluster, "tcp:192.0.2.1:6643"));
-            assertRefused("differ in their method", online(cluster, "unix:elsewhere"));
+            assertRefused("use different connection methods", online(cluster, "unix:elsewhere"));
             assertRefused("syntax error", online(cluster, "tcp:127.0.0.2"));
             online(cluster, address(cluster, 0, 2)).output();
             awaitAddresses(cluster, 2, 1);
@@ -70,7 +70,7 @@ class AddressChangeTest {
             cluster.server(1).kill();
             Path file = cluster.member(1).file();
             Program.of("chown", "nobody", file.toString()).output();
-            assertRefused("does not name one member", offline(cluster, 0).with(address(cluster, 0, 8), address(cluster, 0, 9)));
+            assertRefused("does not match exactly one member", offline(cluster, 0).with(address(cluster, 0, 8), address(cluster, 0, 9)));
             assertRefused("name the members by id", offline(cluster, 0).with(address(cluster, 0, 2), address(cluster, 1, 1), address(cluster, 1, 1),
                     address(cluster, 0, 2)));
             IntStream.of(0, 1, 1).forEach(member -> offline(cluster, member).with(moves).output());

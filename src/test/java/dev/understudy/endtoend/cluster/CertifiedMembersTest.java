@@ -53,7 +53,7 @@ class CertifiedMembersTest {
             try (Writers writers = new Writers(cluster.forClients(), 3, 1, 1, PATIENCE, 20)) {
                 stranger = cluster.beginToJoin();
                 writers.start();
-                Waiting.until(Cluster.LIMIT, () -> count(cluster, stranger, "does not say which cluster is there") > 3, () -> cluster.server(stranger).tail());
+                Waiting.until(Cluster.LIMIT, () -> count(cluster, stranger, "cannot get the cluster id from") > 3, () -> cluster.server(stranger).tail());
                 Waiting.until(Cluster.LIMIT, () -> writers.allWrite() && writers.acknowledged() > 100, () -> "nobody writes: " + writers.refusals());
                 writers.stop();
                 Waiting.until(Cluster.LIMIT, () -> writers.missing(cluster.entries(0)).isEmpty(), () -> "lost: " + writers.missing(cluster.entries(0)));
@@ -77,7 +77,7 @@ class CertifiedMembersTest {
             options.clear();
             int plain = cluster.beginToJoin();
             String refusal = cluster.member(0).address() + " and this server do not accept each other as members: ";
-            Map.of(guesser, "it has no secret, or another one", plain, "it demands a secret").forEach((stranger, reason) -> {
+            Map.of(guesser, "the peer has a different secret, or none", plain, "the peer requires a secret").forEach((stranger, reason) -> {
                 Waiting.until(Cluster.LIMIT, () -> count(cluster, stranger, refusal) == 1 && count(cluster, stranger, reason) > 0,
                         () -> cluster.server(stranger).tail());
                 assertFalse(cluster.control(0, "cluster/status", "Ledger").contains(cluster.member(stranger).address()));
@@ -95,7 +95,7 @@ class CertifiedMembersTest {
             cluster.join();
             Files.copy(second, directory.resolve("second.accept-old"));
             Files.writeString(second, "the secret of the second year");
-            awaitCheck(cluster, "it has no secret, or another one");
+            awaitCheck(cluster, "the peer has a different secret, or none");
             cluster.write(1, 1, 1);
             Files.copy(second, directory.resolve("first.accept-new"));
             awaitCheck(cluster, "Ledger: ok");
@@ -117,7 +117,7 @@ class CertifiedMembersTest {
             options.addAll(certificates.options("nb1"));
             options.add(OPTION + "nb1");
             int second = cluster.beginToJoin();
-            Waiting.until(Cluster.LIMIT, () -> count(cluster, second, "connects to no server of the cluster with a certificate for hv17: ") == 1,
+            Waiting.until(Cluster.LIMIT, () -> count(cluster, second, "refused to connect to a cluster member with a certificate for hv17: ") == 1,
                     () -> cluster.server(second).tail());
             assertFalse(cluster.control(0, "cluster/status", "Ledger").contains(cluster.member(second).address()));
         }
@@ -130,7 +130,7 @@ class CertifiedMembersTest {
         options.add(OPTION + "nb1");
         try (Cluster cluster = Cluster.begin(directory, LedgerSchema.in(directory), "tcp", options)) {
             cluster.server(0).awaitLog("--ssl-server-certificates has no effect on the cluster of Ledger");
-            cluster.server(0).awaitLog("carries no name of --ssl-server-certificates=nb1");
+            cluster.server(0).awaitLog("matches no name in --ssl-server-certificates=nb1");
         }
     }
 }

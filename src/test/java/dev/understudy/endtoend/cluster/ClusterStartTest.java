@@ -59,7 +59,7 @@ class ClusterStartTest {
             Files.write(log, erase(whole, "\"serial\":49,"));
             Files.write(MemberHint.of(log), hint);
             cluster.server(0).start();
-            cluster.server(0).awaitLog(log + ": torn at offset ");
+            cluster.server(0).awaitLog(log + ": write torn at offset ");
             cluster.write(0, 1, 49);
             assertEquals(49, cluster.entries(0).size());
             cluster.server(0).kill();

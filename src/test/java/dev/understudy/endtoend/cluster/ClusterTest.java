@@ -165,11 +165,11 @@ class ClusterTest {
             String needed = cluster.member(live).address();
             String down = cluster.member((leader + 2) % 3).address();
             cluster.server((leader + 2) % 3).kill();
-            String reason = "without " + needed + " the cluster would have no majority: first start or kick " + down;
+            String reason = "without " + needed + " the cluster would have no majority: first start or kick " + down + " (see ovs-appctl cluster/kick)";
             assertEquals(reason, refusal(cluster, leader, "cluster/kick", "Ledger", needed));
             assertEquals(reason, refusal(cluster, live, "cluster/add-listener", "Ledger", needed));
             cluster.control(live, "cluster/leave", "Ledger");
-            cluster.server(live).awaitLog("this server does not leave yet: " + reason);
+            cluster.server(live).awaitLog("cannot leave the cluster yet, and will retry: " + reason);
             cluster.write(leader, 1, 1);
 
             cluster.control(leader, "cluster/kick", "Ledger", down);
@@ -288,7 +288,7 @@ class ClusterTest {
             cluster.server(0).kill();
             String before = Cluster.tool("db-cid", file).output();
             Program.Outcome recovery = Cluster.tool("recover-cluster", file).run();
-            assertTrue(recovery.status() == 0 && recovery.err().contains("what only other servers had is lost"), recovery.toString());
+            assertTrue(recovery.status() == 0 && recovery.err().contains("writes that only other members had are lost"), recovery.toString());
             assertNotEquals(before, Cluster.tool("db-cid", file).output());
             cluster.server(0).start();
             cluster.write(0, 1, 2);

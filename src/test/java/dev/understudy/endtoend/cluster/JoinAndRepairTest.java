@@ -125,7 +125,7 @@ class JoinAndRepairTest {
             flipAByte(cluster.member(0).file(), "compacting database");
             int joined = cluster.join();
             assertEquals(WRITTEN, cluster.entries(joined));
-            cluster.server(0).awaitLog("is damaged; writing another snapshot");
+            cluster.server(0).awaitLog("is damaged; writing a new snapshot");
             Path joinedFile = cluster.member(joined).file();
             assertFalse(Files.exists(joinedFile.resolveSibling("." + joinedFile.getFileName() + ".received.tmp")));
         }
@@ -162,7 +162,7 @@ class JoinAndRepairTest {
             try {
                 cluster.server(behind).start();
                 cluster.server(behind).awaitLog("this server cannot install the leader's snapshot: ");
-                Waiting.until(Cluster.LIMIT, () -> running.stream().anyMatch(member -> cluster.server(member).tail().contains(" does not take the snapshot: ")),
+                Waiting.until(Cluster.LIMIT, () -> running.stream().anyMatch(member -> cluster.server(member).tail().contains("cannot replicate the snapshot")),
                         () -> cluster.server(leader).tail());
             } finally {
                 Program.of("umount", "--lazy", file).output();

@@ -81,7 +81,7 @@ class MemberLifeTest {
 
     private static void awaitFailure(Cluster cluster, int server, String reason) {
         Waiting.until(Cluster.LIMIT, () -> status(cluster, server).contains("\nStatus: failed\n"), () -> cluster.server(server).tail());
-        Pattern line = Pattern.compile("ERR\\|Ledger: this server cannot go on as a member of its cluster: .*" + reason);
+        Pattern line = Pattern.compile("ERR\\|Ledger: this server has stopped participating in its cluster: .*" + reason);
         Waiting.until(Cluster.LIMIT, () -> line.matcher(cluster.server(server).logText()).find(), () -> cluster.server(server).tail());
         assertTrue(cluster.control(server, "understudy/status").contains("database Ledger: failed"), () -> cluster.control(server, "understudy/status"));
     }
@@ -171,7 +171,7 @@ class MemberLifeTest {
             cluster.server(0).stop();
             addUnknownEntry(cluster.member(0).file());
             cluster.server(0).start();
-            awaitFailure(cluster, 0, "entry \\d+ of the log cannot be applied: .*\"tomorrow\", which this version does not know");
+            awaitFailure(cluster, 0, "entry \\d+ of the log cannot be applied: .*unknown field \"tomorrow\" in a Raft log entry");
             assertFalse(cluster.row(0).path("connected").asBoolean());
         }
     }

@@ -84,7 +84,7 @@ class ObservationTest {
             cluster.server(gone).kill();
             cluster.write(leader, 1, 1);
             Waiting.until(Cluster.LIMIT, () -> lag.matcher(ask(cluster, leader, "/metrics")).results().count() == 2, () -> "it does not lag");
-            awaitStatus(cluster, next, "database Ledger: degraded", "no word from " + name);
+            awaitStatus(cluster, next, "database Ledger: degraded", "no response from " + name);
 
             // The next leader has never heard of it.
             cluster.control(leader, "cluster/transfer-leadership", "Ledger", cluster.member(next).address());

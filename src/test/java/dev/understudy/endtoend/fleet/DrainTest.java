@@ -83,13 +83,13 @@ class DrainTest {
     @Test
     void aServerThatIsNeededDoesNotDrain() throws IOException {
         try (Servers pair = start(Servers.Model.PAIR, "--commit-policy=sync-strict")) {
-            assertRefused(pair.understudy(1, "drain"), "no backup to spare");
+            assertRefused(pair.understudy(1, "drain"), "too few backups would remain");
             assertRefused(pair.understudy(0, "drain", "--force"), "understudy switchover");
             assertRefused(pair.understudy(0, "rebalance"), "--forward-writes");
             pair.understudy(1, "drain", "--force").output();
             pair.awaitStatus(1, "this server is drained");
             pair.understudy(0, "switchover").output();
-            pair.server(1).awaitLog("no longer draining: this server leads again");
+            pair.server(1).awaitLog("no longer draining: this server is the leader or active server again");
             pair.awaitOk();
             pair.understudy(0, "drain", "--force").output();
             pair.server(1).kill();

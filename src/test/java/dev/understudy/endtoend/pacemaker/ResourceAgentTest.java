@@ -82,21 +82,21 @@ class ResourceAgentTest {
     @ParameterizedTest
     @CsvSource({
         "databases, '', databases is not set",
-        "databases, nb.db, databases: nb.db is no absolute path",
+        "databases, nb.db, databases: nb.db is not an absolute path",
         "databases, /tmp, databases: /tmp is a directory",
-        "databases, '/a\"b', databases: a name cannot have",
-        "schemas, '', and schemas names none to make it from",
+        "databases, '/a\"b', databases: a path must not contain",
+        "schemas, '', and schemas has no entry to create it from",
         "schemas, /nowhere, schemas: /nowhere cannot be read",
-        "remotes, punix:/run/x, 'remotes: none is ptcp:PORT or pssl:PORT'",
-        "remotes, ptcp:x, remotes: x is no port",
-        "remotes, ptcp:70000, remotes: 70000 is no port",
+        "remotes, punix:/run/x, 'remotes: add a ptcp:PORT or pssl:PORT'",
+        "remotes, ptcp:x, remotes: x is not a port",
+        "remotes, ptcp:70000, remotes: 70000 is not a port",
         "members, n1, members: n1 is not NAME=ADDRESS",
         "members, n2=192.0.2.2, 'members: this node, n1, is not among the members'",
-        "group_port, 0, group_port: 0 is no port",
-        "group_port, 6641, group_port: 6641 is the port of the databases",
+        "group_port, 0, group_port: 0 is not a port",
+        "group_port, 6641, group_port: 6641 is already used in remotes",
         "group_secret, /nowhere, group_secret: there is no file /nowhere",
-        "commit_policy, never, 'commit_policy: never is neither sync, sync-strict nor async'",
-        "log_level, loud, log_level: loud is neither",
+        "commit_policy, never, 'commit_policy: never is not sync, sync-strict or async'",
+        "log_level, loud, log_level: loud is not emer",
         "address, 192.0.2.10, address: 192.0.2.10 is not ADDRESS/PREFIX",
         "address, 192.0.2.256/24, address: 192.0.2.256/24 is not ADDRESS/PREFIX",
         "address, 192.0.2.10/33, address: 192.0.2.10/33 is not ADDRESS/PREFIX",
@@ -135,7 +135,7 @@ class ResourceAgentTest {
         parameters.put("options", "--no-such-option");
         Outcome start = run("start");
         assertEquals(1, start.status(), start::toString);
-        assertTrue(start.output().contains("the server has ended: ovsdb-server: unrecognized option '--no-such-option'"), start::toString);
+        assertTrue(start.output().contains("the server exited during startup: ovsdb-server: unrecognized option '--no-such-option'"), start::toString);
         assertEquals(7, run("monitor").status());
     }
 
@@ -300,7 +300,7 @@ class ResourceAgentTest {
         assertEquals("nb 7 3 n1 n1,n2\n", register("read nb"));
         assertEquals("nb 8 3 n1 n1\n", register("propose nb 8 3 n1 n1"));
         program("crmadmin", "exit 124");
-        assertEquals("nb - 1 of the cluster's 3 nodes say that they know of the last change, which is no majority\n", register("propose nb 9 3 n1 n1,n2"));
+        assertEquals("nb - 1 of the cluster's 3 nodes have confirmed the last change, which is not a majority\n", register("propose nb 9 3 n1 n1,n2"));
     }
 
     @Test

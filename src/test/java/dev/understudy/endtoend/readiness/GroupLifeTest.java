@@ -151,7 +151,7 @@ class GroupLifeTest {
         active.write(2);
         List<GroupHost> lost = List.of(backup, GROUP.getLast());
         lost.forEach(GroupHost::kill);
-        assertOutcome(2, "the register does not answer", active.understudy("promote", "--force"));
+        assertOutcome(2, "the failover register does not answer", active.understudy("promote", "--force"));
         for (GroupHost host : lost) {
             Program.of("sh", "-c", "rm -rf db* .db* *.vote").in(host.home).output();
             host.start(GROUP);

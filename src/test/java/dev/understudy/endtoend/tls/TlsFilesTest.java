@@ -125,7 +125,7 @@ class TlsFilesTest {
             awaitStatus(server, "^ok");
             Program.of("prlimit", "--pid=" + server.pid(), "--nofile=0:").output();
             pki.revoke("ca", "hv1");
-            server.awaitLog("Too many open files; what was read before stays in use");
+            server.awaitLog("Too many open files; still using the previously loaded TLS files");
             Program.of("prlimit", "--pid=" + server.pid(), "--nofile=1024:").output();
             server.awaitLog("were read again");
             assertEquals(1, client("hv1", "list-dbs").run().status());

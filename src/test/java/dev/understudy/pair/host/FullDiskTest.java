@@ -180,7 +180,7 @@ class FullDiskTest {
                         .options(List.of("--server-name=b", "--sync-from=" + active.remote()))
                         .database(DatabaseFile.create(ServerKind.OURS, disk, "T", TestServer.SCHEMA)).start()) {
             Program own = Program.of(ServerKind.PEER.appctl(), "-t", backup.control().toString(), "understudy/status");
-            Waiting.until(TestServer.PATIENCE, () -> own.output().matches("(?s).*writing a copy failed .No space left on device.*df -h .*"), own::output);
+            Waiting.until(TestServer.PATIENCE, () -> own.output().matches("(?s).*cannot write the snapshot .No space left on device.*df -h .*"), own::output);
             Files.delete(ballast);
             try (JsonRpcClient reader = backup.connect()) {
                 Waiting.until(TestServer.PATIENCE, () -> select(reader).equals(acknowledged), backup::tail);

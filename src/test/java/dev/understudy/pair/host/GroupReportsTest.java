@@ -32,7 +32,7 @@ class GroupReportsTest {
                 new CommitPolicy.Async(100), role == RoleStatus.Role.ACTIVE ? null : A, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false,
                 List.of());
         DatabaseStatus status = new DatabaseStatus("T", roleStatus, List.of(), 0, "");
-        HealthFacts.Storage storage = new HealthFacts.Storage(Path.of("/data/T.db"), fileFailure, false, false, true, List.of(), null);
+        HealthFacts.Storage storage = new HealthFacts.Storage(Path.of("/data/T.db"), fileFailure, false, false, true, List.of(), null, false);
         HealthJudgement judgement = HealthJudgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, FailoverMode.VOTE, Set.of(), null, null, null,
                 storage), HealthFacts.Disk.HEALTHY, List.of(), true,
                 HealthFacts.Audit.CLEAN, HealthFacts.Memory.AMPLE, List.of()));

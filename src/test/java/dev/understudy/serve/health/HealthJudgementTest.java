@@ -33,7 +33,7 @@ class HealthJudgementTest {
     private static final ServerId A = new ServerId("a");
     private static final ServerId B = new ServerId("b");
     private static final Path FILE = Path.of("/data/T.db");
-    private static final HealthFacts.Storage WHOLE = new HealthFacts.Storage(FILE, null, false, false, true, List.of(), null);
+    private static final HealthFacts.Storage WHOLE = new HealthFacts.Storage(FILE, null, false, false, true, List.of(), null, false);
 
     private CommitPolicy policy = new CommitPolicy.Sync(1);
     private FailoverMode mode = FailoverMode.MANUAL;
@@ -144,9 +144,9 @@ class HealthJudgementTest {
 
     @Test
     void aFullDiskIsAFailure() {
-        storage = new HealthFacts.Storage(FILE, "T.db: write failed (No space left on device)", false, false, true, List.of(), null);
+        storage = new HealthFacts.Storage(FILE, "T.db: write failed (No space left on device)", false, false, true, List.of(), null, false);
         assertIs(Health.BROKEN, false, "No space left on device); check whether the disk is full or read-only: df -h /data", active());
-        storage = new HealthFacts.Storage(FILE, "T.db: sync failed", true, false, true, List.of(), null);
+        storage = new HealthFacts.Storage(FILE, "T.db: sync failed", true, false, true, List.of(), null, false);
         assertIs(Health.BROKEN, false, "the server rewrites the file as soon as the disk works", active());
     }
 
@@ -167,7 +167,7 @@ class HealthJudgementTest {
 
     @Test
     void aFileThatIsGoneIsMissedAndNobodyIsLedToEndTheServer() {
-        storage = new HealthFacts.Storage(FILE, null, false, true, true, List.of(), null);
+        storage = new HealthFacts.Storage(FILE, null, false, true, true, List.of(), null, false);
         assertIs(Health.DEGRADED, true, "/data/T.db was removed or replaced", active());
     }
 
@@ -181,11 +181,11 @@ class HealthJudgementTest {
         isReachable = false;
         assertFalse(active(A, B).isFit(), "with no remote");
         isReachable = true;
-        storage = new HealthFacts.Storage(FILE, "T.db: write failed (No space left on device)", false, false, true, List.of(), null);
+        storage = new HealthFacts.Storage(FILE, "T.db: write failed (No space left on device)", false, false, true, List.of(), null, false);
         assertFalse(active(A, B).isFit());
-        storage = new HealthFacts.Storage(FILE, null, false, true, true, List.of(), null);
+        storage = new HealthFacts.Storage(FILE, null, false, true, true, List.of(), null, false);
         assertFalse(active(A, B).isFit(), "without its file");
-        storage = new HealthFacts.Storage(FILE, null, false, false, false, List.of(), null);
+        storage = new HealthFacts.Storage(FILE, null, false, false, false, List.of(), null, false);
         assertTrue(active(A, B).isFit(), "as long as its writes succeed");
         assertFalse(judge(B, Role.BACKUP, Condition.WORKING, "following a", A, B).isFit(), "its writes would soon fail");
     }
@@ -193,7 +193,7 @@ class HealthJudgementTest {
     @Test
     void whatWasPutAsideIsToldAndNoTrouble() {
         storage = new HealthFacts.Storage(FILE, null, false, false, true, List.of(Path.of("/data/T.db.discarded-1.json"),
-                Path.of("/data/T.db.discarded-2.json")), null);
+                Path.of("/data/T.db.discarded-2.json")), null, false);
         HealthJudgement judgement = active();
         assertIs(Health.GOOD, true, "", judgement);
         assertEquals("review the writes before you delete the file: understudy replay /data/T.db.discarded-2.json", judgement.findings().getFirst().remedy());
@@ -247,9 +247,18 @@ class HealthJudgementTest {
     }
 
     @Test
+    void aPendingRetryDecidesTheAdviceWhateverTheMessage() {
+        assertEquals(List.of(FindingCode.REPLICATION_STOPPED), codes(judge(B, Role.BACKUP, Condition.BROKEN, "broken: I/O error", A, B)));
+        storage = new HealthFacts.Storage(FILE, null, false, false, true, List.of(), null, true);
+        HealthJudgement judgement = judge(B, Role.BACKUP, Condition.BROKEN, "broken: why", A, B);
+        assertEquals(List.of(FindingCode.REPLICATION_IO_ERROR), codes(judgement));
+        assertIs(Health.BROKEN, false, "the server retries automatically", judgement);
+    }
+
+    @Test
     void theWorstComesFirst() {
         partner = "tcp:192.0.2.2:6641";
-        storage = new HealthFacts.Storage(FILE, "T.db: write failed", false, false, true, List.of(Path.of("/data/T.db.discarded-1.json")), null);
+        storage = new HealthFacts.Storage(FILE, "T.db: write failed", false, false, true, List.of(Path.of("/data/T.db.discarded-1.json")), null, false);
         assertEquals(List.of(Health.BROKEN, Health.DEGRADED, Health.GOOD), active().findings().stream().map(Finding::health).toList());
         assertEquals(List.of(FindingCode.FILE_UNWRITABLE, FindingCode.TOO_FEW_BACKUPS, FindingCode.WRITES_DISCARDED), codes(active()));
     }

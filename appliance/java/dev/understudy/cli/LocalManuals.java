@@ -19,13 +19,13 @@ public final class LocalManuals {
         return Manual.of(manual).help(values(program, directories));
     }
 
-    /**
-     * What {@code --help} prints of one command.
-     *
-     * @param options the names of the options that it takes
-     */
+    /** What {@code --help} prints of one command. */
+    public static String of(String manual, String program, DefaultDirectories directories, String command) {
+        return Manual.of(manual).help(values(program, directories), command);
+    }
+
     public static String of(String manual, String program, DefaultDirectories directories, String command, Collection<String> options) {
-        return Manual.of(manual).help(values(program, directories), command, options);
+        return of(manual, program, directories, command);
     }
 
     /** The man page, with the directories of an environment that says nothing. */

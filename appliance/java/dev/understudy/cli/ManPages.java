@@ -1,5 +1,6 @@
 package dev.understudy.cli;
 
+import dev.understudy.cli.manual.BashCompletion;
 import dev.understudy.cli.manual.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,7 +9,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Writes the man pages of all programs; {@code make man} runs it. */
+/** Writes the man pages of all programs and the bash completion; {@code make man} runs it in the root of the checkout. */
 public final class ManPages {
     /** The programs that have a manual. */
     public static final List<String> PROGRAMS = List.of("ovs-appctl", "ovsdb-client", "ovsdb-server", "ovsdb-tool", "understudy",
@@ -23,6 +24,7 @@ public final class ManPages {
         for (var page : pages().entrySet()) {
             Files.writeString(directory.resolve(page.getKey()), page.getValue());
         }
+        Files.writeString(Path.of("appliance/package/completion/understudy"), BashCompletion.script());
     }
 
     /** All pages, each by the name of its file, such as {@code ovsdb-tool.1}. */

@@ -20,13 +20,21 @@ public sealed interface Block {
     record Example(List<String> lines) implements Block {
     }
 
+    /** The long names of the options that a command shares with others. A section of options describes them. */
+    record CommonOptions(List<String> names) implements Block {
+    }
+
     /**
      * What an option, a command, a file or the like is.
      *
      * @param terms how to write it; at least one
      * @param summary the paragraph that {@code --help} prints
-     * @param more what only the man page says
+     * @param more the details, which for a command include its own options
      */
     record Entry(List<String> terms, List<String> summary, List<Block> more) implements Block {
+        /** The command or long option that each term names. */
+        public List<String> names() {
+            return terms.stream().map(term -> term.substring(term.startsWith("-") ? term.indexOf("--") : 0).split("[ =\\[]")[0]).toList();
+        }
     }
 }

@@ -25,13 +25,25 @@ final class HelpText {
             out.append(label).append(plain(usage)).append('\n');
             label = "       ";
         }
+        // Where commands have their own options, they have their own help, and this one only names them.
+        boolean isOverview = manual.entries(Section.Kind.COMMANDS).stream().anyMatch(command -> !manual.options(command).isEmpty());
+        out.append(isOverview ? "\n" : "");
         for (Section section : manual.sections()) {
-            print(section);
+            if (!isOverview) {
+                print(section);
+            } else if (section.kind() == Section.Kind.COMMANDS) {
+                out.append(section.title()).append(":\n");
+                wrap(List.of(String.join(", ", section.entries().stream().flatMap(entry -> entry.names().stream()).toList())), TERM_COLUMN, 0);
+            }
+        }
+        if (isOverview) {
+            out.append('\n');
+            print(manual.sections().getFirst());
         }
         return out.toString();
     }
 
-    /** Prints all that there is about a command, and the summaries of its options. */
+    /** Prints a command's description, the summaries of its options, and its example. */
     String print(Block.Entry command, List<Block.Entry> options) {
         String label = "usage: ";
         for (String usage : command.terms()) {
@@ -39,6 +51,7 @@ final class HelpText {
             label = "       ";
         }
         wrap(command.summary(), 0, 0);
+        boolean areOptionsPrinted = false;
         for (Block block : command.more()) {
             switch (block) {
                 case Block.Paragraph paragraph -> {
@@ -49,13 +62,15 @@ final class HelpText {
                     out.append("- ");
                     wrap(point.lines(), 2, 2);
                 }
-                case Block.Example example -> example.lines().forEach(line -> out.append("    ").append(Manual.fill(line, values)).append('\n'));
-                case Block.Entry entry -> print(entry, summaryColumn(List.of(entry)));
+                case Block.Example example -> example.lines().forEach(line -> out.append("  ").append(Manual.fill(line, values)).append('\n'));
+                case Block.Entry _, Block.CommonOptions _ -> {
+                    if (!areOptionsPrinted) {
+                        out.append("\nOptions:\n");
+                        options.forEach(option -> print(option, summaryColumn(options)));
+                    }
+                    areOptionsPrinted = true;
+                }
             }
-        }
-        if (!options.isEmpty()) {
-            out.append("\nOptions:\n");
-            options.forEach(option -> print(option, summaryColumn(options)));
         }
         return out.toString();
     }

@@ -15,8 +15,9 @@ final class ManPage {
     }
 
     String print(Manual manual) {
-        out.append(".\\\" Made from ").append(manual.name()).append(".txt by \"make man\"; change it there.\n");
-        out.append(".TH \"").append(manual.name()).append("\" ").append(manual.chapter()).append(" \"\" \"Understudy\" \"Understudy Manual\"\n.nh\n.ad l\n");
+        out.append(".\\\" Generated from ").append(manual.name()).append(".txt by \"make man\"; change it there.\n");
+        out.append(".TH \"").append(manual.name()).append("\" ").append(manual.chapter()).append(" \"\" \"Understudy\" \"Understudy Manual\"\n");
+        out.append(".nr HY 0\n.nh\n.ad l\n"); // Without HY, hyphenation resumes after an example.
         out.append(".SH NAME\n").append(text(manual.name())).append(" \\- ").append(text(manual.purpose())).append('\n');
         out.append(".SH SYNOPSIS\n");
         String separator = "";
@@ -59,6 +60,7 @@ final class ManPage {
                     out.append(".RE\n");
                 }
                 case Block.Entry entry -> print(entry);
+                case Block.CommonOptions common -> throw new IllegalStateException("common options outside a command: " + common.names());
             }
             first = false;
         }
@@ -67,7 +69,7 @@ final class ManPage {
     private void print(Block.Entry entry) {
         String macro = ".TP\n";
         for (String term : entry.terms()) {
-            out.append(macro).append(roff.term(filled(term))).append('\n');
+            out.append(macro).append(roff.term(filled(term)).replace("][", "]\\:[")).append('\n'); // A long URL may break there.
             macro = ".TQ\n";
         }
         roff.placeholdersOf(entry.terms());
@@ -92,7 +94,13 @@ final class ManPage {
                     out.append(".IP\n");
                     example(example.lines());
                 }
-                case Block.Entry inner -> throw new IllegalStateException("an entry within an entry: " + inner.terms());
+                case Block.Entry option -> {
+                    out.append(".RS\n");
+                    print(option);
+                    out.append(".RE\n");
+                }
+                case Block.CommonOptions common -> out.append(".IP\n")
+                        .append(text("Common options: `" + String.join("`, `", common.names()) + "`.")).append('\n');
             }
         }
         roff.placeholdersOf(List.of());

@@ -1,9 +1,8 @@
 package dev.understudy.cli.manual;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The manual of one program.
@@ -32,16 +31,23 @@ public record Manual(String name, String chapter, String purpose, List<String> u
         return new HelpText(values).print(this);
     }
 
-    /** The same about one command: everything that the manual says of it, and the options of these names. */
-    public String help(Map<String, String> values, String command, Collection<String> options) {
-        return new HelpText(values).print(entry(Section.Kind.COMMANDS, command),
-                options.stream().map(option -> entry(Section.Kind.OPTIONS, "--" + option)).toList());
+    /** The help of one command: its description, options and example. */
+    public String help(Map<String, String> values, String command) {
+        Block.Entry entry = entry(Section.Kind.COMMANDS, command);
+        return new HelpText(values).print(entry, options(entry));
     }
 
-    /** The entry of a word, which stands in one of its terms before blanks, an equals sign, or a bracket. */
+    /** The options that a command's entry describes or refers to. */
+    public List<Block.Entry> options(Block.Entry command) {
+        return command.more().stream().flatMap(block -> switch (block) {
+            case Block.Entry own -> Stream.of(own);
+            case Block.CommonOptions common -> common.names().stream().map(option -> entry(Section.Kind.OPTIONS, option));
+            case Block.Paragraph _, Block.Point _, Block.Example _ -> Stream.empty();
+        }).toList();
+    }
+
     private Block.Entry entry(Section.Kind kind, String word) {
-        Pattern term = Pattern.compile("(^|, )" + Pattern.quote(word) + "($|[ =\\[])");
-        return entries(kind).stream().filter(entry -> entry.terms().stream().anyMatch(term.asPredicate())).findFirst()
+        return topLevel(kind).filter(entry -> entry.names().contains(word)).findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(name + ": no entry for " + word));
     }
 
@@ -50,9 +56,14 @@ public record Manual(String name, String chapter, String purpose, List<String> u
         return new ManPage(values).print(this);
     }
 
-    /** All entries of one kind, in order. */
+    /** All entries of one kind, in order. Options include those of single commands. */
     public List<Block.Entry> entries(Section.Kind kind) {
-        return sections.stream().filter(section -> section.kind() == kind).flatMap(section -> section.entries().stream()).toList();
+        List<Block.Entry> commands = kind == Section.Kind.OPTIONS ? entries(Section.Kind.COMMANDS) : List.of();
+        return Stream.concat(topLevel(kind), commands.stream().flatMap(command -> options(command).stream())).distinct().toList();
+    }
+
+    private Stream<Block.Entry> topLevel(Section.Kind kind) {
+        return sections.stream().filter(section -> section.kind() == kind).flatMap(section -> section.entries().stream());
     }
 
     /** The text with the names in braces filled in. Braces around anything else stay. */

@@ -9,13 +9,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the source of a manual; the package's essay gives its form. */
+/** Reads the source of a manual; the package comment gives its form. */
 final class ManualReader {
     private static final String TERM_MARK = "::";
     private static final String HELP_MARK = "> ";
     private static final String POINT_MARK = "- ";
     private static final String INCLUDE = "include ";
     private static final String USAGE = "usage: ";
+    private static final String COMMON = "common: ";
     private static final int INDENT_COLUMNS = 4;
 
     private record Line(String text, String place) {
@@ -66,7 +67,7 @@ final class ManualReader {
         int open = title.text.indexOf('(');
         int close = title.text.indexOf("): ");
         if (open < 1 || close != open + 2) {
-            throw title.wrong("not NAME(SECTION): PURPOSE");
+            throw title.wrong("expected NAME(SECTION): PURPOSE");
         }
         List<String> usages = new ArrayList<>();
         while (lines.get(next).text.startsWith(USAGE)) {
@@ -88,7 +89,7 @@ final class ManualReader {
                 return new Section(kind, header.text.substring(close + 2), blocks(0));
             }
         }
-        throw header.wrong("no such kind of section");
+        throw header.wrong("unknown kind of section");
     }
 
     /** Reads blocks indented by so many columns, up to the next section or to text that is indented less. */
@@ -111,9 +112,11 @@ final class ManualReader {
         if (line.indent() >= indent + INDENT_COLUMNS) {
             return new Block.Example(example(indent + INDENT_COLUMNS));
         } else if (line.indent() > indent) {
-            throw line.wrong("indented by less than " + INDENT_COLUMNS + " blanks");
-        } else if (indent == 0 && line.text.endsWith(TERM_MARK)) {
-            return entry();
+            throw line.wrong("indented by less than " + INDENT_COLUMNS + " spaces");
+        } else if (line.text.endsWith(TERM_MARK)) {
+            return entry(indent);
+        } else if (line.text.startsWith(COMMON, indent)) {
+            return new Block.CommonOptions(List.of(String.join(" ", paragraph(indent, COMMON)).split(" ")));
         } else if (line.text.startsWith(POINT_MARK, indent)) {
             return new Block.Point(point(indent));
         }
@@ -121,17 +124,17 @@ final class ManualReader {
         return new Block.Paragraph(paragraph(indent, inHelp ? HELP_MARK : ""), inHelp);
     }
 
-    private Block entry() {
+    private Block entry(int indent) {
         List<String> terms = new ArrayList<>();
         while (lines.get(next).text.endsWith(TERM_MARK)) {
             String text = lines.get(next++).text;
-            terms.add(text.substring(0, text.length() - TERM_MARK.length()));
+            terms.add(text.substring(indent, text.length() - TERM_MARK.length()));
         }
-        if (lines.get(next).indent() != INDENT_COLUMNS) {
+        if (lines.get(next).indent() != indent + INDENT_COLUMNS) {
             throw lines.get(next).wrong("the summary of an entry is missing");
         }
-        List<String> summary = paragraph(INDENT_COLUMNS, "");
-        return new Block.Entry(List.copyOf(terms), summary, blocks(INDENT_COLUMNS));
+        List<String> summary = paragraph(indent + INDENT_COLUMNS, "");
+        return new Block.Entry(List.copyOf(terms), summary, blocks(indent + INDENT_COLUMNS));
     }
 
     /** Reads lines up to an empty one. All are indented alike and begin with the mark, which is left out. */
@@ -161,7 +164,7 @@ final class ManualReader {
     /** The text of a line from a column on. */
     private static String checked(Line line, int column) {
         if (line.text.chars().filter(character -> character == '`').count() % 2 == 1) {
-            throw line.wrong("a backquote without another in its line");
+            throw line.wrong("unmatched backquote");
         }
         return line.text.substring(column);
     }

@@ -1,5 +1,5 @@
 /**
- * The manual of a program: one plain text from which its {@code --help} and its man page are made, so that the two cannot disagree.
+ * The manual of a program: one plain text from which its {@code --help}, its man page and bash completion are generated, so that they cannot disagree.
  *
  * <p>A manual is the resource {@code PROGRAM.txt} beside this package. Its first line is {@code NAME(SECTION): PURPOSE}, followed by lines
  * {@code usage: ...}. Then come sections, headed {@code [text] TITLE}, {@code [options] TITLE}, {@code [commands] TITLE} or
@@ -9,6 +9,8 @@
  * {@code --help} prints of the entry; it begins with a small letter and has no full stop, and the man page supplies both;
  * <li>paragraphs, points that begin with {@code - }, and examples, which are indented by four blanks more than the text around them. They are
  * for the man page, except that {@code --help} too prints paragraphs whose lines begin with {@code > };
+ * <li>within a command's entry, entries for its own options, and lines {@code common: --NAME...} for those that a section of options describes.
+ * The help of such a program only names its commands, and the help of a command prints its whole entry;
  * <li>lines {@code include NAME}, which stand for the text of {@code NAME.txt}: what several programs share.
  * </ul>
  * The help prints sections of options and commands, and paragraphs marked for it. Backquotes mark what is to be typed; in it and in terms, words

@@ -6,6 +6,6 @@ import java.util.List;
 /**
  * A command of this program.
  *
- * @param options the names of the options that say something to it; {@code --help} shows them, and others are refused
+ * @param options the names of the options that apply to it; its entry in the manual lists the same ones
  */
 record Subcommand(Command command, List<String> options) {}

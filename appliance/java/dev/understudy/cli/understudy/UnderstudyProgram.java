@@ -28,7 +28,6 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -104,10 +103,8 @@ final class UnderstudyProgram {
 
     /** The help of the command that some words begin with, but for options; or that of the whole program. */
     private String help(List<String> words) {
-        Map<String, List<String>> known = new HashMap<>();
-        LAUNCHED.forEach(name -> known.put(name, List.of()));
-        tasks.forEach(task -> known.put(task.command().name(), task.options()));
-        return words.stream().filter(known::containsKey).findFirst().map(name -> LocalManuals.of(MANUAL, program, directories, name, known.get(name)))
+        return words.stream().filter(word -> LAUNCHED.contains(word) || tasks.stream().anyMatch(task -> task.command().name().equals(word)))
+                .findFirst().map(name -> LocalManuals.of(MANUAL, program, directories, name))
                 .orElseGet(() -> LocalManuals.of(MANUAL, program, directories));
     }
 
@@ -122,18 +119,23 @@ final class UnderstudyProgram {
         return options;
     }
 
+    List<Subcommand> tasks() {
+        return tasks;
+    }
+
     private int command(List<String> words) {
         Command command = Command.of(words, tasks.stream().map(Subcommand::command).toList(), LAUNCHED.toArray(String[]::new));
         int count = words.size() - 1;
+        String hint = "; see '" + program + " " + command.name() + " --help'";
         if (count < command.fewest() || count > command.most()) {
-            throw new FatalException("invalid syntax for '" + command.name() + "' (use --help for help)");
+            throw new FatalException((count < command.fewest() ? "too few" : "too many") + " arguments for '" + command.name() + "'" + hint);
         }
         Subcommand task = tasks.stream().filter(each -> each.command() == command).findFirst().orElseThrow();
         boolean isStrict = task.options().stream().anyMatch(option -> ofInstances.contains(option) || ofTimeline.contains(option));
         for (String option : given) {
             // The other commands have always taken the options of each other, and scripts may give them.
             if (!task.options().contains(option) && (isStrict || ofInstances.contains(option) || ofTimeline.contains(option))) {
-                throw new FatalException("'" + command.name() + "' does not take --" + option + "; its arguments are " + command.usage());
+                throw new FatalException("'" + command.name() + "' does not take --" + option + hint);
             }
         }
         return command.action().run(words.subList(1, words.size()));
@@ -144,7 +146,7 @@ final class UnderstudyProgram {
         try {
             Remote remote = Remote.parse(server, directories.run());
             if (remote.direction() == Remote.Direction.PASSIVE) {
-                throw new FatalException(server + ": a server to connect to is wanted");
+                throw new FatalException(server + ": cannot connect to a listening remote; use unix:FILE, tcp:HOST:PORT or ssl:HOST:PORT");
             }
             return new Dialer(tls.settings(), Tape.NONE).connect(remote);
         } catch (MalformedRemoteException e) {

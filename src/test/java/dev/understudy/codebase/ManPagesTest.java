@@ -53,12 +53,23 @@ class ManPagesTest {
         for (String program : ManPages.PROGRAMS) {
             String help = Program.of(Repository.ROOT.resolve("appliance/bin/" + program).toString(), "--help").output();
             assertEquals(LocalManuals.of(program, program, new DefaultDirectories(System.getenv())), help);
+            if (program.equals("understudy")) {
+                continue; // Each command has its own help, which UnderstudyManualTest checks.
+            }
             Manual manual = Manual.of(program);
             for (Section.Kind kind : List.of(Section.Kind.OPTIONS, Section.Kind.COMMANDS)) {
                 manual.entries(kind).stream().flatMap(entry -> entry.terms().stream())
                         .forEach(term -> assertTrue(help.contains("\n  " + term), program + " " + term));
             }
         }
+    }
+
+    @Test
+    void theHelpHasWhatOvnCtlSearchesFor() {
+        DefaultDirectories directories = new DefaultDirectories(System.getenv());
+        String server = LocalManuals.of("ovsdb-server", "ovsdb-server", directories);
+        assertTrue(server.contains("disable-file-column-diff") && server.contains("ciphersuites"), server);
+        assertTrue(LocalManuals.of("ovsdb-tool", "ovsdb-tool", directories).contains("--election-timer"));
     }
 
     @Test

@@ -36,8 +36,9 @@ class ManualTest {
     @Test
     void theManPageIsEverything() {
         assertEquals("""
-                .\\" Made from theatre.txt by "make man"; change it there.
+                .\\" Generated from theatre.txt by "make man"; change it there.
                 .TH "theatre" 8 "" "Understudy" "Understudy Manual"
+                .nr HY 0
                 .nh
                 .ad l
                 .SH NAME
@@ -100,11 +101,11 @@ class ManualTest {
     @Test
     void mistakesNameFileAndLine() {
         assertWrong("there is no manual nowhere.txt", "nowhere");
-        assertWrong("untitled.txt:1: not NAME(SECTION): PURPOSE: no title", "untitled");
-        assertWrong("tick.txt:3: a backquote without another in its line: one ` only", "tick");
+        assertWrong("untitled.txt:1: expected NAME(SECTION): PURPOSE: no title", "untitled");
+        assertWrong("tick.txt:3: unmatched backquote: one ` only", "tick");
         assertWrong("bare.txt:5: the summary of an entry is missing: text", "bare");
         assertWrong("glued.txt:4: not part of the paragraph above it; is an empty line missing?: [text] Next", "glued");
-        assertWrong("kind.txt:3: no such kind of section: [notes] What", "kind");
+        assertWrong("kind.txt:3: unknown kind of section: [notes] What", "kind");
     }
 
     private static void assertWrong(String message, String name) {

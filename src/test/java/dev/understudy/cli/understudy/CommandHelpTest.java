@@ -18,7 +18,7 @@ class CommandHelpTest {
     @Test
     void theHelpOfACommandIsAboutItAlone() {
         String help = run("promote", "--help").expectSuccess();
-        assertTrue(help.startsWith("usage: understudy promote [--force] [DB]\nmake the server the active one"), help);
+        assertTrue(help.startsWith("usage: understudy promote [--force] [DB]\nmake this server the active server"), help);
         assertTrue(help.contains("\n  -t, --target=TARGET ") && help.contains("\n  --force "), help);
         assertFalse(help.contains("--dry-run") || help.contains("switchover"), help);
         assertEquals(help, run("-t", "some", "promote", "-h").expectSuccess());
@@ -27,9 +27,22 @@ class CommandHelpTest {
     }
 
     @Test
+    void migrateHasItsOwnHelpToo() {
+        String help = run("migrate", "--help").expectSuccess();
+        assertTrue(help.contains("\n  --back-to="), help);
+        assertEquals(help, run("help", "migrate").expectSuccess());
+    }
+
+    @Test
+    void aWrongNumberOfArgumentsPointsToTheHelp() {
+        assertEquals("understudy: too few arguments for 'remove'; see 'understudy remove --help'\n", run("remove").err());
+        assertEquals("understudy: too many arguments for 'top'; see 'understudy top --help'\n", run("top", "x").err());
+    }
+
+    @Test
     void whatMakesInstancesIsRefusedElsewhere() {
-        assertEquals("understudy: 'history' does not take --schema; its arguments are [DB]\n", run("history", "--schema=x").err());
-        assertEquals("understudy: 'remove' does not take --force; its arguments are NAME [--stop] [--purge]\n", run("remove", "--force", "x").err());
+        assertEquals("understudy: 'history' does not take --schema; see 'understudy history --help'\n", run("history", "--schema=x").err());
+        assertEquals("understudy: 'remove' does not take --force; see 'understudy remove --help'\n", run("remove", "--force", "x").err());
     }
 
     /** As they always have. */

@@ -3,8 +3,8 @@ package dev.understudy.cli.understudy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.cli.manual.BashCompletion;
 import dev.understudy.support.Program;
-import dev.understudy.support.ServerKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a shell offers for the last word of a command line. */
 class CompletionTest {
+    private static final Path SCRIPT = Path.of("appliance/package/completion/understudy").toAbsolutePath();
+
     @TempDir
     Path directory;
 
@@ -27,8 +29,7 @@ class CompletionTest {
     /** The words are as bash splits them. */
     private List<String> offered(String... words) {
         String script = ". \"$0\"; COMP_WORDS=(\"$@\"); COMP_CWORD=$(($# - 1)); _understudy; printf '%s\\n' \"${COMPREPLY[@]}\"";
-        return Program.of("bash", "-c", script, Path.of("appliance/package/completion/understudy").toAbsolutePath().toString(), "understudy").with(words)
-                .environment("PATH", Path.of(ServerKind.OURS.server()).getParent() + ":" + System.getenv("PATH"))
+        return Program.of("bash", "-c", script, SCRIPT.toString(), "understudy").with(words)
                 .environment("UNDERSTUDY_CONFDIR", directory.toString()).output().lines().toList();
     }
 
@@ -36,9 +37,31 @@ class CompletionTest {
     void instancesAreOfferedWhereOneIsMeant() {
         List<String> all = List.of("ovn-nb", "ovn-sb");
         assertEquals(all, offered("status", "-t", ""));
+        assertEquals(all, offered("-t", ""));
+        assertEquals(all, offered("remove", "--stop", ""));
         assertEquals(all, offered("status", "--target", "="));
         assertEquals(List.of("ovn-sb"), offered("appctl", "--target", "=", "ovn-s"));
         assertEquals(List.of(""), offered("client", "-t", ""), "this is a time");
+    }
+
+    @Test
+    void theScriptIsUpToDate() throws IOException {
+        assertEquals(BashCompletion.script(), Files.readString(SCRIPT), "run \"make man\"");
+    }
+
+    @Test
+    void eachCommandOffersItsOwnOptions() {
+        assertEquals(List.of("--force", "--help", "--target", "--timeout"), offered("promote", "--"));
+        assertEquals(List.of("--force"), offered("-t", "log", "promote", "--f"));
+        assertEquals(List.of("--back-to"), offered("migrate", "--b"));
+        assertEquals(List.of("--sync-from"), offered("server", "--sync-f"));
+    }
+
+    /** Bash completes file names when the script offers nothing. */
+    @Test
+    void nothingIsOfferedWhereAFileIsMeant() {
+        assertEquals(List.of(""), offered("tool", "compact", "c"));
+        assertEquals(List.of(""), offered("client", "--private-key", "=", ""));
     }
 
     @Test

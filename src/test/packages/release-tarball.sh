@@ -15,7 +15,7 @@ as_user tar -C "$home" --strip-components=1 -xf /packages/release/understudy-*.t
 for file in LICENSE NOTICE doc/install.md man/man8/understudy.8.gz; do [ -s "$home/$file" ]; done
 
 # The programs print no warning without class archives, and run by a relative path.
-[ "$(understudy tool schema-name /packages/theatre.ovsschema 2>&1)" = Theatre ]
+[ "$(set +x && understudy tool schema-name /packages/theatre.ovsschema 2>&1)" = Theatre ]
 (cd "$home/bin" && as_user ./understudy --version)
 
 as_user "$home/link-classes"

@@ -41,7 +41,7 @@ final class RowsPage {
         shown = find();
     }
 
-    /** The search rows the text as it is or as the peer's programs write it: there, a quotation mark in a string follows a backslash. */
+    /** The rows that hold the text as it is or as the peer's programs write it: there, a quotation mark in a string follows a backslash. */
     private List<Row> find() {
         String string = StringAtom.of(text).toString();
         String written = string.startsWith("\"") ? string.substring(1, string.length() - 1) : string;

@@ -50,7 +50,7 @@ class InstanceDatabaseTest {
 
     private void assertMadeAnew(Path database) throws IOException {
         Outcome start = run(program("instance.sh"), "nb");
-        assertEquals("instance.sh: " + database + " is missing: 'understudy setup nb --schema=FILE' makes it anew\n", start.err());
+        assertEquals("instance.sh: " + database + " is missing; if it is lost, recreate it with: understudy setup nb --schema=FILE\n", start.err());
         assertEquals(1, start.status());
         Outcome setup = setup("nb", "--schema=" + schema);
         assertEquals(0, setup.status(), setup::toString);

@@ -117,7 +117,7 @@ class InstanceSetupTest {
         assertTrue(said.contains("'a/b' is not a valid instance name")
                 && said.contains("one.conf already exists") && said.contains("'some' is not one of alone, pair")
                 && said.contains("'/nowhere': no such file") && said.contains("port " + taken + " is assigned to instance one")
-                && said.contains("'70000' is no port")
+                && said.contains("'70000' is not a port")
                 && said.contains("not reachable yet: 127.0.0.1:" + partner + ": Connection refused") && said.contains("answer yes or no"), said);
         assertEquals(List.of("--archive", "--remote=ptcp:" + port, "--server-name=" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip(),
                 "--sync-from=tcp:127.0.0.1:" + partner, "--active", "--pair-model=clustered", "--forward-writes"), options("two"));

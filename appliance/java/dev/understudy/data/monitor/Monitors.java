@@ -24,6 +24,7 @@ public final class Monitors {
     /** Thousands of views have the same tables and columns, and share one object for them. */
     private final Map<MonitorSpec, Shared<MonitorSpec>> specs = new ConcurrentHashMap<>();
     private volatile OlderHistory older;
+    private volatile boolean awaitsHistory;
 
     /** A value and the number of its users. */
     private record Shared<T>(T value, int users) {
@@ -52,6 +53,15 @@ public final class Monitors {
     public OlderHistory extendHistory(HistoryStore store) {
         older = new OlderHistory(history, store, olderAccount);
         return older;
+    }
+
+    /** Whether the transactions before a copy are about to arrive from another server. */
+    public boolean awaitsHistory() {
+        return awaitsHistory;
+    }
+
+    public void setAwaitsHistory(boolean awaits) {
+        awaitsHistory = awaits;
     }
 
     public MonitorStatistics statistics() {

@@ -128,20 +128,16 @@ public final class OlderHistory {
             return;
         }
         write();
-        if (importer.test(rewind(copy))) {
+        if (importer.test(firstFrom(copy).lastPersistentId())) {
             imported(copy);
         }
     }
 
-    /** The store is read backwards, so the commits after the returned id must be written again, behind the imported ones. */
-    private UuidAtom rewind(long sequence) {
-        Commit first = firstFrom(sequence);
+    /** The store is read backwards, so this server's own commits must be written again, behind the imported ones. */
+    private synchronized void imported(long sequence) {
+        Commit first = Stream.of(firstFrom(sequence), taken).filter(Objects::nonNull).min(Comparator.comparingLong(Commit::sequence)).orElseThrow();
         written = first;
         taken = first;
-        return first.lastPersistentId();
-    }
-
-    private synchronized void imported(long sequence) {
         importedSequence = sequence;
         drop();
     }

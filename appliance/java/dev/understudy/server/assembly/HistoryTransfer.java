@@ -9,7 +9,6 @@ import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.store.storage.HistoryFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +53,7 @@ final class HistoryTransfer {
             return new JsonWriter().beginObject().name(MEMBER).value(Base64.getEncoder().encodeToString(files.exportPart(age, offset))).endObject()
                     .toByteArray();
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            return NONE; // An error would end a relay's comparisons too.
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.understudy.server.assembly;
 
+import dev.understudy.data.monitor.Monitors;
 import dev.understudy.data.monitor.OlderHistory;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.transact.Copies;
@@ -9,7 +10,6 @@ import dev.understudy.serve.transact.Writer;
 import dev.understudy.store.storage.HistoryFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -59,8 +59,7 @@ final class HistoryWriter implements AutoCloseable {
     /** Writes the history of this database from now on. A conversion brings another one. */
     void follow(ServedDatabase database, Copies copies) {
         OlderHistory followed = database.monitors().extendHistory(files);
-        // At an ordinary start, the files of the last run lead to the contents.
-        boolean mayBeCopy = history != null || !files.isInUse();
+        boolean isReplacement = history != null;
         AtomicLong lastCopy = new AtomicLong();
         history = followed;
         database.observe(changes -> {
@@ -71,29 +70,33 @@ final class HistoryWriter implements AutoCloseable {
             }
             if (lastCopy.get() != followed.copySequence()) {
                 lastCopy.set(followed.copySequence());
-                thread.execute(() -> importMissing(followed, copies, DELAY_MS));
+                database.monitors().setAwaitsHistory(true);
+                importLater(database.monitors(), followed, copies, DELAY_MS);
             }
         });
         writeSoon();
-        if (mayBeCopy) {
-            importLater(followed, copies, DELAY_MS);
+        // At an ordinary start, the files of the last run lead to the contents.
+        if (isReplacement || !files.isInUse()) {
+            database.monitors().setAwaitsHistory(isReplacement);
+            importLater(database.monitors(), followed, copies, DELAY_MS);
         }
     }
 
-    private void importLater(OlderHistory followed, Copies copies, int pauseMs) {
+    /** Clients that resume wait only for the first attempt. */
+    private void importLater(Monitors monitors, OlderHistory followed, Copies copies, int pauseMs) {
         if (history == followed && pauseMs <= IMPORT_PAUSE_LIMIT_MS) {
-            timer.schedule(() -> thread.execute(() -> importMissing(followed, copies, 2 * pauseMs)), pauseMs, TimeUnit.MILLISECONDS);
+            timer.schedule(() -> thread.execute(() -> {
+                Writer.guarded(() -> importMissing(followed, copies));
+                monitors.setAwaitsHistory(false);
+                importLater(monitors, followed, copies, 2 * pauseMs);
+            }), pauseMs, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void importMissing(OlderHistory followed, Copies copies, int nextPauseMs) {
-        Writer.guarded(() -> {
-            Map<String, Copies.Channel> others = history == followed ? copies.others() : Map.of();
-            if (!others.isEmpty()) {
-                followed.importMissing(id -> others.entrySet().stream().anyMatch(other -> importFrom(other.getKey(), other.getValue(), id)));
-            }
-            importLater(followed, copies, nextPauseMs);
-        });
+    private void importMissing(OlderHistory followed, Copies copies) {
+        if (history == followed) {
+            followed.importMissing(id -> copies.others().entrySet().stream().anyMatch(other -> importFrom(other.getKey(), other.getValue(), id)));
+        }
     }
 
     private boolean importFrom(String name, Copies.Channel server, UuidAtom id) {

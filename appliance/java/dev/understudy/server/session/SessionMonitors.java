@@ -207,7 +207,8 @@ final class SessionMonitors {
         if (closed) {
             abandon(watch);
             return;
-        } else if (waitedMs < CATCH_UP_LIMIT_MS && watch.database.model().isCatchingUp() && watch.monitor.asksSinceUnknown()) {
+        } else if (waitedMs < CATCH_UP_LIMIT_MS && (watch.database.model().isCatchingUp() || watch.database.monitors().awaitsHistory())
+                && watch.monitor.asksSinceUnknown()) {
             connection.executeIn(CATCH_UP_POLL_MS, () -> output.onLoop(() -> beginWhenCaughtUp(request, watch, waitedMs + CATCH_UP_POLL_MS)));
             return;
         }

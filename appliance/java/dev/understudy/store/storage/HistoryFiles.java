@@ -102,16 +102,12 @@ public final class HistoryFiles implements HistoryStore {
         location.rotate();
     }
 
-    private void cutTornBlock(FileChannel file) throws IOException {
+    private void write(FileChannel file, List<Step> steps) throws IOException {
         if (end != file.size()) {
             List<HistoryBlocks.Extent> extents = HistoryBlocks.extents(file);
             end = extents.isEmpty() ? 0 : extents.getLast().offset() + extents.getLast().length();
             file.truncate(end);
         }
-    }
-
-    private void write(FileChannel file, List<Step> steps) throws IOException {
-        cutTornBlock(file);
         HistoryBlocks blocks = spare == null ? new HistoryBlocks() : spare;
         spare = null;
         for (Iterator<Step> all = steps.iterator(); all.hasNext(); ) {
@@ -141,16 +137,15 @@ public final class HistoryFiles implements HistoryStore {
         return Arrays.copyOf(part.array(), part.position());
     }
 
-    /** Appends the files of another server. Not while {@link #append} runs. */
+    /** Adds the files of another server, as the newest ones. Not while {@link #append} runs. */
     public void importFiles(Source source) throws IOException {
         for (int age : List.of(1, 0)) {
             byte[] first = source.part(age, 0);
             if (first.length > 0) {
+                rotate();
                 location.write(file -> {
-                    cutTornBlock(file);
-                    file.position(end);
-                    for (byte[] part = first; part.length > 0; part = source.part(age, file.position() - end)) {
-                        if (location.roomBytes() < ROOM_MIN_BYTES || file.position() - end > IMPORT_LIMIT_BYTES) {
+                    for (byte[] part = first; part.length > 0; part = source.part(age, file.position())) {
+                        if (location.roomBytes() < ROOM_MIN_BYTES || file.position() > IMPORT_LIMIT_BYTES) {
                             throw new IOException("no room for the history in " + location);
                         }
                         file.write(ByteBuffer.wrap(part));

@@ -69,7 +69,7 @@ final class SetupCommand {
 
     Subcommand task() {
         return new Subcommand(new Command("setup", "[NAME] [OPTION]...", 0, 1, this::run),
-                Stream.of(VALUES, FLAGS, List.of("private-key", "certificate", "ca-cert")).flatMap(List::stream).toList());
+                Stream.of(VALUES, FLAGS, List.of("private-key", "certificate", "ca-cert", "crl")).flatMap(List::stream).toList());
     }
 
     private int run(List<String> arguments) {

@@ -1,7 +1,6 @@
 package dev.understudy.cli;
 
 import dev.understudy.cli.manual.Manual;
-import java.util.Collection;
 import java.util.Map;
 
 /** What a program's manual says on this machine: the help, with the directories that are in force. */
@@ -22,10 +21,6 @@ public final class LocalManuals {
     /** What {@code --help} prints of one command. */
     public static String of(String manual, String program, DefaultDirectories directories, String command) {
         return Manual.of(manual).help(values(program, directories), command);
-    }
-
-    public static String of(String manual, String program, DefaultDirectories directories, String command, Collection<String> options) {
-        return of(manual, program, directories, command);
     }
 
     /** The man page, with the directories of an environment that says nothing. */

@@ -42,7 +42,7 @@ public final class Teardown {
             while (!closing.join(STALL_CHECK_PERIOD)) {
                 String stall = DiskWatch.stall(null);
                 if (stall != null) {
-                    LOG.warn("exiting without closing the files: {}", stall);
+                    LOG.warn("exiting without closing the files: {}; check the disk before you start the server again", stall);
                     return;
                 }
             }

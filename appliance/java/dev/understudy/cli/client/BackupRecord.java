@@ -64,7 +64,7 @@ final class BackupRecord implements AutoCloseable {
                 file.write(left);
             }
         } catch (IOException e) {
-            throw new FatalException("cannot write the backup's temporary file (" + SystemError.text(e) + ")");
+            throw new FatalException("cannot write the backup's temporary file (" + SystemError.text(e) + "); check the free space in TMPDIR");
         }
     }
 

@@ -79,7 +79,7 @@ final class RestoreCommand {
             Files.copy(System.in, copy, StandardCopyOption.REPLACE_EXISTING);
             return BackupFile.open(copy);
         } catch (IOException e) {
-            throw new FatalException(INPUT + ": cannot copy the backup to a temporary file (" + SystemError.text(e) + ")");
+            throw new FatalException(INPUT + ": cannot copy the backup to a temporary file (" + SystemError.text(e) + "); check the free space in TMPDIR");
         } catch (OvsdbException e) {
             throw new FatalException(e.getMessage().replace(copy.toString(), INPUT.toString()));
         } finally {
@@ -93,7 +93,7 @@ final class RestoreCommand {
                 Files.delete(copy);
             }
         } catch (IOException e) {
-            ClientProgram.LOG.warn("{}: cannot remove this temporary file ({})", copy, SystemError.text(e));
+            ClientProgram.LOG.warn("{}: cannot remove this temporary file ({}); you can delete it", copy, SystemError.text(e));
         }
     }
 

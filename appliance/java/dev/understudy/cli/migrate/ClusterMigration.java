@@ -125,7 +125,7 @@ final class ClusterMigration {
     /** Writes pause from the removal of the remotes until the destination has them. */
     private void cutOver(Mirror mirror) {
         if (!mirror.awaitCopy()) {
-            throw new FatalException("the database could not be copied to the new cluster");
+            throw new FatalException("the database could not be copied to the new cluster; check the logs of both clusters, and run the command again");
         }
         System.out.println("the new cluster follows the old one");
         target.await(ELECTION_LIMIT, "this host does not lead both clusters: try again", () -> leads(source) && leads(destination));
@@ -135,7 +135,7 @@ final class ClusterMigration {
         }
         remotes.forEach(remote -> removeFromSource("remote", remote));
         if (!mirror.finish()) {
-            throw new FatalException("the last writes could not be copied to the new cluster");
+            throw new FatalException("the last writes could not be copied to the new cluster; check the logs of both clusters, and run the command again");
         }
         target.checkpoint();
     }

@@ -32,7 +32,7 @@ public final class MigrateMain {
 
     private void run(List<String> arguments) {
         Option help = Option.answer("help", 'h',
-                () -> LocalManuals.of("understudy", "understudy", new DefaultDirectories(System.getenv()), "migrate", List.of()));
+                () -> LocalManuals.of("understudy", "understudy", new DefaultDirectories(System.getenv()), "migrate"));
         List<String> names = new OptionParser(List.of(pathOption("from"), pathOption("control"), pathOption("back-to"), help), arguments, true).parse();
         if (names.size() != 1 || !names.getFirst().matches("[\\w-][\\w.-]*")) {
             throw new FatalException("'" + String.join(" ", names) + "' is not a valid instance name; use --help for help");

@@ -42,7 +42,8 @@ final class RestartConfiguration implements AutoCloseable {
         try {
             return new RestartConfiguration(FileChannel.open(Path.of("/dev/fd", descriptor), StandardOpenOption.READ, StandardOpenOption.WRITE));
         } catch (IOException e) {
-            throw new FatalException("--monitor: cannot open the temporary file that preserves the configuration across crashes: " + e.getMessage());
+            throw new FatalException("--monitor: cannot open the temporary file that preserves the configuration across crashes: " + e.getMessage()
+                    + "; check the free space in TMPDIR");
         }
     }
 

@@ -83,7 +83,7 @@ final class Dialog {
             }
             return line.isBlank() ? offered : line.strip();
         } catch (IOException e) {
-            throw new FatalException("cannot read the answer: " + e.getMessage());
+            throw new FatalException("cannot read the answer: " + e.getMessage() + "; nothing was changed");
         }
     }
 }

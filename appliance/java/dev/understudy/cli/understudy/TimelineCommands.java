@@ -216,7 +216,7 @@ final class TimelineCommands {
             }
             return answer != null && answer.strip().matches("(?i)y|yes");
         } catch (IOException e) {
-            throw new FatalException("cannot read the answer: " + e.getMessage(), e);
+            throw new FatalException("cannot read the answer: " + e.getMessage() + "; nothing was changed", e);
         }
     }
 

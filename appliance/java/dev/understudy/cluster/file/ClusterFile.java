@@ -213,7 +213,8 @@ public final class ClusterFile implements AutoCloseable {
         if (isTorn || !hint.identity().isAlone()) {
             throw new DamagedFileException(path, loss + " (if the files of all servers were replaced by older copies on purpose, remove " + hint.path() + ")");
         }
-        LOG.warn("{}: {}; continuing, because this server is the only member", path, loss);
+        LOG.warn("{}: {}; continuing, because this server is the only member"
+                + "; recent writes may be missing, so check the data or restore a backup", path, loss);
     }
 
     /** Whether a server with this file's id is known to have stored entries. */

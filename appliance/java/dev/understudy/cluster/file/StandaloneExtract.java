@@ -96,7 +96,8 @@ public final class StandaloneExtract {
 
         private void write(ClusterData data, long number) throws IOException {
             if (!data.isPair()) {
-                throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": record " + number + " has invalid data");
+                throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": record " + number + " has invalid data"
+                        + "; the file is damaged, so use another member's");
             }
             JsonReader schemaText = data.schema();
             DatabaseSchema schema = schemaText == null ? null : SchemaReader.read(schemaText);
@@ -110,7 +111,8 @@ public final class StandaloneExtract {
                 return;
             }
             if (transaction.peek() != JsonToken.OBJECT) {
-                throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": record " + number + " has invalid data");
+                throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": record " + number + " has invalid data"
+                        + "; the file is damaged, so use another member's");
             }
             if (schema != null) {
                 begin(schema);
@@ -133,7 +135,7 @@ public final class StandaloneExtract {
 
         private void append(byte[] record) throws IOException {
             if (log == null) {
-                throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": the log begins without a schema");
+                throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": the log begins without a schema; the file is damaged, so use another member's");
             }
             AppendBuffer buffer = new AppendBuffer();
             buffer.add(record);

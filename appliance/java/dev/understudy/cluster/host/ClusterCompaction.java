@@ -259,7 +259,7 @@ final class ClusterCompaction {
                     .log("{}: Database compaction took {}ms", writer.served().name(), tookMs);
             onCompacted.run();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{}: cannot compact the Raft log: {}", writer.served().name(), e.getMessage());
+            LOG.warn("{}: cannot compact the Raft log: {}; check the disk and its free space", writer.served().name(), e.getMessage());
             failure = e;
         }
         Throwable reason = failure;

@@ -138,7 +138,8 @@ final class ClusterConversion {
     }
 
     private static OvsdbException overtaken(Wish wish) {
-        return new OvsdbException(ErrorTag.ABORTED, "database " + wish.before.name() + " was removed or converted by another request during this conversion");
+        return new OvsdbException(ErrorTag.ABORTED, "database " + wish.before.name() + " was removed or converted by another request during this conversion"
+                + "; check its schema version before you retry");
     }
 
     private boolean propose(Entry entry) {

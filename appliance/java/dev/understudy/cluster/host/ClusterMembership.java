@@ -304,7 +304,8 @@ final class ClusterMembership implements AutoCloseable {
                 try {
                     file.saveLeft();
                 } catch (OvsdbException e) {
-                    LOG.warn("{}: this server has left the cluster, but cannot record that in its database file: {}", self.database(), e.getMessage());
+                    LOG.warn("{}: this server has left the cluster, but cannot record that in its database file: {}"
+                            + "; do not start it on this file again", self.database(), e.getMessage());
                 }
                 LOG.warn("removing database {} because storage disconnected permanently", self.database());
                 means.onLeft().accept(self.database());

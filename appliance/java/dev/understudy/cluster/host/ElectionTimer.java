@@ -77,7 +77,7 @@ final class ElectionTimer {
             try {
                 file.saveElectionTimer(timerMs);
             } catch (OvsdbException e) {
-                LOG.warn("cannot save the new election timer, so this server keeps the old value: {}", e.getMessage());
+                LOG.warn("cannot save the new election timer, so this server keeps the old value: {}; check the disk and its free space", e.getMessage());
             }
             apply();
             endChange();

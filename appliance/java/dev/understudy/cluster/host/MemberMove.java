@@ -62,6 +62,7 @@ final class MemberMove {
             if (!address.equals(self.address())) {
                 check(address);
                 awaitTurn();
+                check(address); // Another member may have moved there meanwhile.
                 handOver.run();
                 restartAt(address);
             }
@@ -148,7 +149,8 @@ final class MemberMove {
         try {
             request.written.orTimeout(RESTART_LIMIT_SECONDS, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
-            throw new AdministrationException("cannot save the new address: " + Objects.requireNonNullElse(e.getCause().getMessage(), "timed out"), e);
+            throw new AdministrationException("cannot save the new address: " + Objects.requireNonNullElse(e.getCause().getMessage(), "timed out")
+                    + "; check the disk and its free space", e);
         } finally {
             pending.set(null);
         }

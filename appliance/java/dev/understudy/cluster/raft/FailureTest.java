@@ -117,7 +117,7 @@ public enum FailureTest {
             Thread.currentThread().interrupt();
         }
         if (engaged == test) {
-            throw new IOException(test + ": message dropped on purpose; to end the test, run: ovs-appctl cluster/failure-test clear");
+            throw new IOException(test + ": message dropped on purpose; to end the test, use the control command cluster/failure-test clear");
         }
     }
 }

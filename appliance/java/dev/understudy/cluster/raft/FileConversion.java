@@ -95,7 +95,7 @@ public final class FileConversion {
             try {
                 Files.deleteIfExists(path);
             } catch (IOException e) {
-                LOG.warn("{}: cannot remove this temporary file: {}", path, IoErrors.reason(e));
+                LOG.warn("{}: cannot remove this temporary file: {}; you can delete it", path, IoErrors.reason(e));
             }
         }
     }

@@ -259,7 +259,8 @@ public final class Group implements GroupView, AutoCloseable {
         try {
             roster.told(from, PublicationCodec.decode(bytes, 0, bytes.length));
         } catch (IOException malformed) {
-            LOG.warn("ignoring a malformed message from a group member: {}", malformed.getMessage());
+            LOG.warn("ignoring a malformed message from a group member: {}"
+                    + "; if this repeats, compare the members with: understudy check", malformed.getMessage());
         }
     }
 
@@ -276,7 +277,7 @@ public final class Group implements GroupView, AutoCloseable {
             publishNow(evenIfKnown);
             askUnwatched();
         } catch (RuntimeException mistake) {
-            LOG.error("internal error while exchanging status with the group; retrying automatically", mistake);
+            LOG.error("internal error while exchanging status with the group; retrying automatically; please report this bug", mistake);
         }
     }
 

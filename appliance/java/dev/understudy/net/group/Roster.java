@@ -278,7 +278,7 @@ final class Roster {
         try {
             message.accept(listener);
         } catch (RuntimeException mistake) {
-            LOG.error("internal error while handling a change in the group", mistake);
+            LOG.error("internal error while handling a change in the group; please report this bug", mistake);
         }
     }
 }

@@ -143,7 +143,8 @@ public final class Tls {
             }
         } catch (TlsContext.UnusableException problem) {
             if (!problem.getMessage().equals(trouble)) {
-                LOG.error("{}{}", problem.getMessage(), context == null ? "" : "; still using the previously loaded TLS files");
+                LOG.error("{}{}; correct the files, which are read again without a restart", problem.getMessage(),
+                        context == null ? "" : "; still using the previously loaded TLS files");
             }
             trouble = problem.getMessage();
         }

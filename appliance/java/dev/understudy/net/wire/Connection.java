@@ -252,7 +252,7 @@ public final class Connection {
         } catch (JsonException | BadMessageException problem) {
             badInput(problem);
         } catch (RuntimeException bug) {
-            LOG.error("{}: internal error, disconnecting", name, bug);
+            LOG.error("{}: internal error, disconnecting; please report this bug", name, bug);
             close(CloseReason.local("internal error"));
         }
     }
@@ -330,7 +330,7 @@ public final class Connection {
             try {
                 handler.onClosed(this, why);
             } catch (RuntimeException bug) {
-                LOG.error("{}: internal error after close", name, bug);
+                LOG.error("{}: internal error after close; please report this bug", name, bug);
             }
         }
     }

@@ -89,7 +89,7 @@ final class Receiver extends ChannelInboundHandlerAdapter {
             }
             connection.close(failure);
         } else {
-            LOG.error("{}: internal error, disconnecting", connection.name(), cause);
+            LOG.error("{}: internal error, disconnecting; please report this bug", connection.name(), cause);
             connection.close(CloseReason.local("internal error"));
         }
     }

@@ -410,7 +410,8 @@ public final class DatabaseHost implements AutoCloseable {
 
     private void compact(CompletableFuture<Void> done) {
         if (closed) {
-            done.completeExceptionally(new OvsdbException(ErrorTag.IO_ERROR, path + ": cannot compact, because the database was closed"));
+            done.completeExceptionally(new OvsdbException(ErrorTag.IO_ERROR, path + ": cannot compact, because the database was closed"
+                    + "; it was removed, or the server is stopping"));
         } else if (isRewriting()) {
             later(() -> model.execute(() -> compact(done), null));
         } else {
@@ -443,7 +444,8 @@ public final class DatabaseHost implements AutoCloseable {
         try {
             String name = expected.name();
             if (closed || served != expected) {
-                throw new OvsdbException(ErrorTag.ABORTED, "database " + name + " was removed or converted by another request");
+                throw new OvsdbException(ErrorTag.ABORTED, "database " + name + " was removed or converted by another request"
+                        + "; this conversion was not applied");
             } else if (transactor.refusesWriters()) {
                 throw new OvsdbException(ErrorTag.NOT_ALLOWED, "conversion is not allowed for read-only database " + name);
             } else if (isRewriting()) {

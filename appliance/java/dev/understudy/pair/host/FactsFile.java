@@ -88,7 +88,8 @@ public final class FactsFile {
             }
             reader.expectEnd();
         } catch (JsonException e) {
-            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, file.path() + ": the replication state file is damaged (" + e.getMessage() + ")");
+            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, file.path() + ": the replication state file is damaged (" + e.getMessage() + ")"
+                    + "; a backup repairs it, and on another server you can move the file away");
         }
     }
 
@@ -290,7 +291,8 @@ public final class FactsFile {
     public void save() {
         synchronized (saving) {
             if (closed) {
-                throw new OvsdbException(ErrorTag.IO_ERROR, file.path() + ": cannot save the replication state, because the database was closed");
+                throw new OvsdbException(ErrorTag.IO_ERROR, file.path() + ": cannot save the replication state, because the database was closed"
+                        + "; it was removed, or the server is stopping");
             }
             boolean isMirror = mirror;
             file.replace(text(isMirror));

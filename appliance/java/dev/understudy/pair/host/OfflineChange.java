@@ -88,7 +88,8 @@ final class OfflineChange {
                 facts.save(new FactsFile.Stopped(file.position(), SchemaSum.of(file.database().schema()), System.currentTimeMillis()));
             }
         } catch (OvsdbException e) {
-            LOG.warn("cannot save the shutdown position, so the next start may not recognize an offline compaction or conversion: {}", e.getMessage());
+            LOG.warn("cannot save the shutdown position, so the next start may not recognize an offline compaction or conversion: {}"
+                    + "; check the disk and its free space", e.getMessage());
         }
     }
 
@@ -110,13 +111,15 @@ final class OfflineChange {
             }
             file.beginInstall(file.database(), next, "written anew by another program", dateMs.getAsLong()).run();
             if (isRestored) {
-                LOG.warn("{}: the file is a restored backup or an older copy, and may lack transactions that this server had, up to {}", name, last.text());
+                LOG.warn("{}: the file is a restored backup or an older copy, and may lack transactions that this server had, up to {}"
+                        + "; for advice, run: understudy status", name, last.text());
             } else {
                 LOG.warn("{}: another program rewrote the file while this server was stopped; its contents are treated as newer than {}, "
                         + "and the other servers will take a full copy", name, last.text());
             }
         } catch (OvsdbException e) {
-            LOG.error("{}: cannot record the replication position in the database file, which another program rewrote: {}", name, e.getMessage());
+            LOG.error("{}: cannot record the replication position in the database file, which another program rewrote: {}"
+                    + "; check the disk and its free space", name, e.getMessage());
         }
     }
 
@@ -163,7 +166,8 @@ final class OfflineChange {
             if (failure == null) {
                 owner.replaced(served, converted);
             } else {
-                LOG.error("{}: cannot repeat the offline conversion to schema version {}: {}", served.name(), after.version(), failure.getMessage());
+                LOG.error("{}: cannot repeat the offline conversion to schema version {}: {}"
+                        + "; convert it online with: ovsdb-client convert", served.name(), after.version(), failure.getMessage());
             }
         });
     }

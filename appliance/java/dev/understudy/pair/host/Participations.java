@@ -309,7 +309,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
                 registers.watch(participation, host::canTakeOver);
             }
         }, threads.administration()).exceptionally(failure -> {
-            LOG.error("{}: cannot start replication", participation.database(), failure);
+            LOG.error("{}: cannot start replication; for advice, run: understudy status", participation.database(), failure);
             return null;
         });
     }
@@ -358,7 +358,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         try {
             host.facts().save(new RoleChange(options.tape().dateMs(), roleStatus.role().toString(), roleStatus.epoch(), why));
         } catch (RuntimeException e) {
-            LOG.warn("{}: cannot save a role change to the role history: {}", host.served().name(), e.getMessage());
+            LOG.warn("{}: cannot save a role change to the role history: {}; check the disk and its free space", host.served().name(), e.getMessage());
         }
     }
 

@@ -387,7 +387,7 @@ public final class Participation implements CopyEvents {
         try {
             copy.save(facts);
         } catch (RuntimeException e) {
-            LOG.warn("{}: cannot save the commit position: {}", database, e.getMessage());
+            LOG.warn("{}: cannot save the commit position: {}; check the disk and its free space", database, e.getMessage());
         }
     }
 

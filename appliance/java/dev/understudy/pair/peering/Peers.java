@@ -177,7 +177,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
     /** A server that this one has connected to cannot be followed. */
     void cannotFollow(Connection connection, LinkPurpose purpose, String why) {
         if (!why.equals(refusals.put(purpose.database(), why))) {
-            LOG.error("{}: {} cannot be followed: {}", connection.name(), purpose.database(), why);
+            LOG.error("{}: {} cannot be followed: {}; for advice, run: understudy status", connection.name(), purpose.database(), why);
         }
         purpose.trouble().accept(why);
     }
@@ -316,7 +316,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
         }
         for (PeerLink link : routes.links()) {
             if (link.isSilent(awakeMs)) {
-                LOG.warn("{}: server {} has stopped responding, disconnecting", link.connection().name(), link.hello().server());
+                LOG.warn("{}: server {} has stopped responding, disconnecting"
+                        + "; check its host and the network", link.connection().name(), link.hello().server());
                 link.connection().close(new CloseReason(CloseReason.Kind.FAILURE, "the peer stopped responding"));
             }
         }

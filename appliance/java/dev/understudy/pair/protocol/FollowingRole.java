@@ -367,7 +367,8 @@ final class FollowingRole implements Role {
         phase = FollowerPhase.BUSY;
         retryTimer.end();
         show(RoleStatus.Condition.WAITING, "discarding records that " + source + " does not have");
-        self.warn("discarding " + (self.log.last().index() - end.index()) + " records that " + source + " does not have, and saving them to a file");
+        self.warn("discarding " + (self.log.last().index() - end.index()) + " records that " + source + " does not have, and saving them to a file"
+                + "; understudy status names the file and the command to review it");
         followers.askAgain(nowMs);
         self.giveUp(end.index());
         self.add(new Effect.Cut(end));

@@ -123,7 +123,7 @@ final class RegisterLog implements LogListener {
             try {
                 member.compact(lastTerm, lastIndex, Pace.full(), file -> write(file, contents));
             } catch (IOException e) {
-                LOG.warn("cannot compact the voter's log: {}", e.getMessage());
+                LOG.warn("cannot compact the voter's log: {}; check the disk and its free space", e.getMessage());
             }
         });
     }

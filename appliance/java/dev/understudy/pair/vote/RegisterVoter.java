@@ -256,7 +256,7 @@ final class RegisterVoter implements AutoCloseable {
             if (failure == null) {
                 LOG.info("this voter has recovered and is voting again");
             } else {
-                LOG.warn("this voter has stopped voting: {}", failure);
+                LOG.warn("this voter has stopped voting: {}; for advice, run: understudy status", failure);
             }
         }
     }

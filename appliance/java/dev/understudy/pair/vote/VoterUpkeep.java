@@ -101,7 +101,8 @@ public final class VoterUpkeep {
                 try {
                     for (Map.Entry<String, String> voter : voters.entrySet()) {
                         if (!configured.contains(voter.getKey()) && isSilent(voter.getKey(), voter.getValue()) && census().remove(voter.getKey())) {
-                            LOG.warn("removed voter {}, which is not configured here and does not answer", voter.getKey());
+                            LOG.warn("removed voter {}, which is not configured here and does not answer"
+                                    + "; if you did not retire it, add it to --group and start it", voter.getKey());
                         }
                     }
                 } catch (IOException | InterruptedException e) {

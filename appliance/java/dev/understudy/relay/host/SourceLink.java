@@ -182,7 +182,7 @@ public final class SourceLink {
             try {
                 remotes.add(Remote.parse(text.strip(), network.runDirectory()));
             } catch (MalformedRemoteException e) {
-                LOG.error("{}: ignoring an invalid {} source: {}", database, kind, e.getMessage());
+                LOG.error("{}: ignoring an invalid {} source: {}; correct the remote", database, kind, e.getMessage());
             }
         }
         if (remotes.size() > 1 && remotes.removeIf(remote -> remote.direction() == Remote.Direction.PASSIVE)) {

@@ -87,7 +87,8 @@ public final class Timeline {
             names.resolve(this::present, archive);
             return new Report(request.kind(), schema().name(), items, names, request.times());
         } catch (OvsdbException e) {
-            throw new ArchiveException("a value in the archive does not match the schema: " + ClientIdentity.printable(e.getMessage()), e);
+            throw new ArchiveException("a value in the archive does not match the schema: " + ClientIdentity.printable(e.getMessage())
+                    + "; use another server's archive or a backup", e);
         }
     }
 

@@ -170,7 +170,7 @@ public final class Transactor {
             return execute(transaction, mayTakeLong, from);
         } catch (RuntimeException | Error bug) {
             answers.truncate(resultsFrom);
-            LOG.error("{}: internal error in a transaction", database.schema().name(), bug);
+            LOG.error("{}: internal error in a transaction; please report this bug", database.schema().name(), bug);
             new OvsdbException(ErrorTag.INTERNAL_ERROR, bug.toString()).write(answers.beginArray());
             answers.endArray();
             finish(transaction, new TransactOutcome.Failed(), null, from);

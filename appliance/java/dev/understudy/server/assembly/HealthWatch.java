@@ -107,7 +107,7 @@ final class HealthWatch implements AutoCloseable {
             judgements().forEach((database, judgement) -> judgement.findings().forEach(finding -> present.add(new Subject(database, finding.subject()))));
             sinceMs.keySet().retainAll(present);
         } catch (RuntimeException e) {
-            LOG.warn("internal error in the health check; retrying every second", e);
+            LOG.warn("internal error in the health check; retrying every second; please report this bug", e);
         }
     }
 

@@ -62,7 +62,7 @@ public final class CommandTable {
         } catch (CommandException e) {
             throw e;
         } catch (RuntimeException e) {
-            LOG.error("command {} failed unexpectedly", name, e);
+            LOG.error("command {} failed unexpectedly; please report this bug", name, e);
             throw new CommandException("command " + name + " failed unexpectedly: " + e);
         }
     }

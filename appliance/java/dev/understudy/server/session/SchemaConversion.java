@@ -54,7 +54,7 @@ final class SchemaConversion {
             } else if (cause(failure) instanceof OvsdbException error) {
                 session.refuse(request, error);
             } else {
-                LOG.error("{}: schema conversion failed with an internal error", database.name(), failure);
+                LOG.error("{}: schema conversion failed with an internal error; please report this bug", database.name(), failure);
                 session.refuse(request, new OvsdbException(ErrorTag.INTERNAL_ERROR, failure.toString()));
             }
             all.means().converter().converted(database, unaware);

@@ -154,7 +154,7 @@ final class SessionOutput {
             try {
                 work.run();
             } catch (RuntimeException | Error bug) {
-                LOG.error("{}: internal error, disconnecting", connection.name(), bug);
+                LOG.error("{}: internal error, disconnecting; please report this bug", connection.name(), bug);
                 connection.close(CloseReason.local("internal error"));
             }
         });

@@ -104,7 +104,8 @@ public final class ArchiveWriter implements Closeable {
             textBytes = lastClosed.textBytes();
             note(lastClosed);
         } catch (IOException e) {
-            LOG.warn("archive segment {} cannot be used: {}; archiving continues without it", file, IoErrors.reason(e));
+            LOG.warn("archive segment {} cannot be used: {}; archiving continues without it"
+                    + "; check the archive with: understudy verify", file, IoErrors.reason(e));
         }
         retention.addSegment(number, textBytes);
     }
@@ -129,7 +130,8 @@ public final class ArchiveWriter implements Closeable {
         try {
             schema = SchemaReader.read(new SegmentText(0, ClosedSegment.text(file, lastClosed)).schemaText());
         } catch (IOException e) {
-            LOG.warn("archive segment {} cannot be used: {}; archiving continues without it", file, IoErrors.reason(e));
+            LOG.warn("archive segment {} cannot be used: {}; archiving continues without it"
+                    + "; check the archive with: understudy verify", file, IoErrors.reason(e));
             return;
         }
         next(Segment.Start.CONTINUES, lastClosed.after(), lastClosed.endMs(), schema);

@@ -171,7 +171,8 @@ public final class PastContents implements Contents {
         }
 
         private ArchiveException misfit(String how) {
-            return new ArchiveException(archive.snapshot(base) + " is inconsistent with the transactions in the archive: " + how);
+            return new ArchiveException(archive.snapshot(base) + " is inconsistent with the transactions in the archive: " + how
+                    + "; use another server's archive or a backup");
         }
     }
 }

@@ -83,7 +83,7 @@ public final class LogWriter {
             chain.reset(before);
             buffer.truncate(start);
             throw new OvsdbException(ErrorTag.OVSDB_ERROR, file.path() + ": cannot append a record after " + before.text() + ": it yields position "
-                    + position.text() + " instead of " + record.position().text());
+                    + position.text() + " instead of " + record.position().text() + "; run: understudy verify");
         }
         added(position);
     }

@@ -98,7 +98,8 @@ final class KeptFiles {
                 }
             }
         } catch (IOException e) {
-            LOG.warn("{}: cannot remove the expired files of discarded data in its directory: {}", database, IoErrors.reason(e));
+            LOG.warn("{}: cannot remove the expired files of discarded data in its directory: {}"
+                    + "; check the disk and its free space", database, IoErrors.reason(e));
         }
     }
 

@@ -73,7 +73,8 @@ record OpenFile(String name, Path path, Disk disk, UuidSource uuids, FileLocks.H
         if (replay.failure() != null) {
             throw replay.failure();
         } else if (!replay.applied().equals(position)) {
-            throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": replay ends at position " + replay.applied().text() + " instead of " + position.text());
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": replay ends at position " + replay.applied().text() + " instead of " + position.text()
+                    + "; run: understudy verify");
         }
         return replay.database();
     }

@@ -218,6 +218,6 @@ public final class Truncation implements AutoCloseable {
 
     static OvsdbException unknown(String name, Position end, LogView log) {
         return new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": cannot truncate at " + end.text() + ": it has records from " + log.first().text() + " to "
-                + log.last().text());
+                + log.last().text() + "; resynchronize this server with: understudy rejoin --replace");
     }
 }

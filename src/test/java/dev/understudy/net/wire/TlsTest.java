@@ -252,7 +252,7 @@ class TlsTest {
             files.signed("renewed", "ca");
             Files.copy(files.path("renewed.key"), key, StandardCopyOption.REPLACE_EXISTING);
             expectServed(files.client(listener.boundPort(), "client", caOption("ca")));
-            wire.awaitLog("stream_ssl\\|ERR\\|private key .*/k does not match certificate .*/c; still using the previously loaded TLS files$");
+            wire.awaitLog("stream_ssl\\|ERR\\|private key .*/k does not match certificate .*/c; still using the previously loaded TLS files; correct");
             Files.copy(files.path("renewed.pem"), certificate, StandardCopyOption.REPLACE_EXISTING);
             String shown = Processes.run(directory, "openssl", "s_client", "-connect", "127.0.0.1:" + listener.boundPort()).output();
             assertTrue(shown.contains("CN = renewed"), shown);

@@ -1,6 +1,5 @@
 package dev.understudy.server.assembly;
 
-import dev.understudy.data.monitor.Monitors;
 import dev.understudy.data.monitor.OlderHistory;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.transact.Copies;
@@ -71,24 +70,28 @@ final class HistoryWriter implements AutoCloseable {
             if (lastCopy.get() != followed.copySequence()) {
                 lastCopy.set(followed.copySequence());
                 database.monitors().setAwaitsHistory(true);
-                importLater(database.monitors(), followed, copies, DELAY_MS);
+                importLater(database, followed, copies, DELAY_MS);
             }
         });
         writeSoon();
         // At an ordinary start, the files of the last run lead to the contents.
         if (isReplacement || !files.isInUse()) {
             database.monitors().setAwaitsHistory(isReplacement);
-            importLater(database.monitors(), followed, copies, DELAY_MS);
+            importLater(database, followed, copies, DELAY_MS);
         }
     }
 
     /** Clients that resume wait only for the first attempt. */
-    private void importLater(Monitors monitors, OlderHistory followed, Copies copies, int pauseMs) {
+    private void importLater(ServedDatabase database, OlderHistory followed, Copies copies, int pauseMs) {
         if (history == followed && pauseMs <= IMPORT_PAUSE_LIMIT_MS) {
             timer.schedule(() -> thread.execute(() -> {
-                Writer.guarded(() -> importMissing(followed, copies));
-                monitors.setAwaitsHistory(false);
-                importLater(monitors, followed, copies, 2 * pauseMs);
+                // A joining member has its copy before it can reach the others.
+                boolean isAvailable = database.model().isAvailable();
+                if (isAvailable) {
+                    Writer.guarded(() -> importMissing(followed, copies));
+                    database.monitors().setAwaitsHistory(false);
+                }
+                importLater(database, followed, copies, isAvailable ? 2 * pauseMs : pauseMs);
             }), pauseMs, TimeUnit.MILLISECONDS);
         }
     }

@@ -190,6 +190,7 @@ class ResumeTest {
                     + "{'op':'insert','table':'SB_Global','row':{'connections':['named-uuid','c']}}");
             Servers.control(first, "ovsdb-server/compact");
             try (ServerProcess next = plan.start()) {
+                next.awaitLog("copied the recent history");
                 transact(first, update.formatted("last"));
                 JsonNode expected = since(first, SETS, id);
                 assertEquals("true {\"addresses\":\"last\"}", expected.get(0) + " " + expected.findPath("modify"));

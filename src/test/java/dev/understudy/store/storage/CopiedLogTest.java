@@ -112,7 +112,7 @@ class CopiedLogTest {
             List<LogRecord> records = log.read(0, 5, MESSAGE_BYTES);
             OvsdbException gap = assertThrows(OvsdbException.class, () -> backup.file().appendVerbatim(List.of(records.get(0), records.get(2))));
             assertTrue(gap.getMessage().contains(records.get(2).position().text()), gap.getMessage());
-            assertTrue(gap.getMessage().contains("from " + records.get(0).position().text() + " to 2/"), gap.getMessage());
+            assertTrue(gap.getMessage().contains("after " + records.get(0).position().text() + ": it yields position 2/"), gap.getMessage());
             byte[] text = records.get(0).text();
             LogRecord changed = new HashChain(log.first()).next(text, 0, text.length);
             text[text.length / 2] ^= 1;

@@ -267,11 +267,11 @@ class TlsTest {
         Path garbage = Files.writeString(directory.resolve("garbage"), "not PEM");
         TrustFile trust = new TrustFile(files.path("ca.pem"));
         try (Listener listener = listen(TlsSettings.of(directory.resolve("none"), files.path("server.pem"), trust))) {
-            wire.awaitLog("stream_ssl\\|ERR\\|cannot read private key .*/none: No such file or directory$");
+            wire.awaitLog("stream_ssl\\|ERR\\|cannot read private key .*/none: No such file or directory; correct");
             wire.tls.configure(TlsSettings.of(files.path("server.key"), garbage, trust));
-            wire.awaitLog("stream_ssl\\|ERR\\|cannot read certificate .*/garbage: the file contains no PEM certificate$");
+            wire.awaitLog("stream_ssl\\|ERR\\|cannot read certificate .*/garbage: the file contains no PEM certificate; correct");
             wire.tls.configure(files.settings("server", new TrustFile(garbage)));
-            wire.awaitLog("stream_ssl\\|ERR\\|cannot read CA certificate .*/garbage: the file contains no PEM certificate$");
+            wire.awaitLog("stream_ssl\\|ERR\\|cannot read CA certificate .*/garbage: the file contains no PEM certificate; correct");
             try (RawClient client = RawClient.tcp(listener.boundPort())) {
                 assertNull(client.receive());
             }

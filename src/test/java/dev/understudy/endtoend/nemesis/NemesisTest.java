@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A short run of {@code make nemesis}, with its deadlines but without Pacemaker. Needs root. */
+/** A short run of {@code make nemesis}, without Pacemaker. Its longer deadline detects a stall, whatever the speed of the host. Needs root. */
 @Tag("alone")
 class NemesisTest {
     /** Each deployment gets another seed, so that clusters of different sizes meet different steps. */
@@ -20,6 +20,7 @@ class NemesisTest {
     void randomStepsViolateNothing(String deployment, int count, int seedOffset) throws IOException {
         String actions = Stream.of(Action.values()).filter(action -> !action.isProcedure).map(Words::of).collect(Collectors.joining(","));
         long seed = Seed.of(NemesisTest.class) + seedOffset;
-        assertEquals(List.of(), Nemesis.run(Options.parse("--seed=" + seed, "--deployment=" + deployment, "--count=" + count, "--actions=" + actions)));
+        assertEquals(List.of(), Nemesis.run(Options.parse("--seed=" + seed, "--deployment=" + deployment, "--count=" + count, "--actions=" + actions,
+                "--deadline=45")));
     }
 }

@@ -1,5 +1,6 @@
 package dev.understudy.net.rpc;
 
+import dev.understudy.net.tls.TlsEngines;
 import dev.understudy.net.tls.TlsErrors;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -32,6 +33,7 @@ public final class Caller implements Network.Peer {
     private volatile long grpcUntilNs = System.nanoTime();
     private volatile boolean isClosed;
     private GrpcCaller grpc;
+    private TlsEngines grpcEngines;
 
     /** @param credentials null for no TLS */
     public Caller(Address address, Path runDirectory, Credentials credentials) {
@@ -157,7 +159,10 @@ public final class Caller implements Network.Peer {
 
     private synchronized GrpcCaller grpc() throws IOException {
         requireOpen();
-        if (grpc == null) {
+        TlsEngines engines = Grpc.engines(credentials);
+        if (grpc == null || engines != grpcEngines) {
+            closeGrpc();
+            grpcEngines = engines;
             grpc = new GrpcCaller(address, runDirectory, credentials);
         }
         return grpc;

@@ -1,5 +1,6 @@
 package dev.understudy.net.rpc;
 
+import dev.understudy.net.tls.TlsEngines;
 import dev.understudy.net.tls.TlsProperties;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -21,6 +22,18 @@ public final class Grpc {
         TlsProperties.set();
         return GrpcTlsConfig.newBuilder().setName(name).setKeyManager(credentials.key()).setTrustManager(credentials.trust()).setMutualTls(true)
                 .setSslProvider(SslProvider.JDK);
+    }
+
+    /**
+     * Identifies the current TLS files, or is null without any. gRPC hides its connections from the revocation check, so they must all be made again when
+     * this changes.
+     */
+    static TlsEngines engines(Credentials credentials) {
+        try {
+            return credentials == null ? null : credentials.engines().get();
+        } catch (IOException unusable) {
+            return null;
+        }
     }
 
     static EventLoopGroup newLoop() {

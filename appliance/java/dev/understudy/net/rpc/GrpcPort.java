@@ -1,5 +1,6 @@
 package dev.understudy.net.rpc;
 
+import dev.understudy.net.tls.TlsEngines;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -32,6 +33,8 @@ final class GrpcPort {
     private static final int TLS_FIRST_BYTE = 0x16;
     private static final int HTTP2_PREFACE_BYTES = 24;
 
+    private final Credentials credentials;
+    private final TlsEngines engines;
     private final Responder responder;
     private final EventLoopGroup loop = Grpc.newLoop();
     /** Listens nowhere. */
@@ -39,6 +42,8 @@ final class GrpcPort {
     private final Server server;
 
     GrpcPort(Credentials credentials, Responder responder, Executor threads) throws IOException {
+        this.credentials = credentials;
+        this.engines = Grpc.engines(credentials);
         this.responder = responder;
         NettyServerBuilder builder = NettyServerBuilder.forAddress(LocalAddress.ANY).channelFactory(() -> listener).bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop).withChildOption(ChannelOption.SO_KEEPALIVE, null).executor(threads).maxInboundMessageSize(Call.LIMIT_BYTES)
@@ -94,6 +99,15 @@ final class GrpcPort {
         listener.pipeline().fireChannelRead(channel);
     }
 
+    /** Closes all connections if the TLS files have changed, and returns whether they have. */
+    boolean closeIfStale() {
+        boolean isStale = Grpc.engines(credentials) != engines;
+        if (isStale) {
+            close();
+        }
+        return isStale;
+    }
+
     void close() {
         server.shutdownNow();
         loop.shutdownGracefully();
@@ -128,6 +142,9 @@ final class GrpcPort {
 
         @Override
         public void onMessage(byte[] request) {
+            if (closeIfStale()) {
+                return;
+            }
             synchronized (this) {
                 open++;
             }

@@ -247,7 +247,7 @@ public final class Port implements Network.Listener {
         if (isClosed) {
             throw new IOException("the port is closed");
         }
-        if (grpc == null) {
+        if (grpc == null || grpc.closeIfStale()) {
             grpc = new GrpcPort(credentials, responder, threads);
         }
         return grpc;

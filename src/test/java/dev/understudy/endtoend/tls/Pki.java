@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Makes NAME.key and NAME.pem with openssl, with any key, validity and extensions. */
-record Pki(Path directory) {
+public record Pki(Path directory) {
     static final String RSA = "-algorithm RSA";
     static final String P256 = curve("P-256");
     static final String CA = "basicConstraints=critical,CA:TRUE";
@@ -44,21 +44,21 @@ record Pki(Path directory) {
         return name;
     }
 
-    String root(String name) {
+    public String root(String name) {
         return make(name, name, P256, "", CA);
     }
 
-    String leaf(String name, String issuer) {
+    public String leaf(String name, String issuer) {
         return make(name, issuer, P256, "", LEAF);
     }
 
     /** Replaces ISSUER.crl in one step, with some more certificates on it. */
-    void revoke(String issuer, String... names) {
+    public void revoke(String issuer, String... names) {
         Stream.of(names).forEach(name -> shell(ca(issuer) + "-revoke " + name + ".pem"));
         shell(ca(issuer) + "-gencrl -out list; mv list " + issuer + ".crl");
     }
 
-    String file(String name) {
+    public String file(String name) {
         return directory.resolve(name).toString();
     }
 

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.endtoend.tls.Pki;
+import dev.understudy.net.tls.Tls;
+import dev.understudy.net.tls.TlsSettings;
 import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
@@ -20,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -98,6 +102,31 @@ class CallerTest {
         } finally {
             plain.close();
             guessing.close();
+        }
+    }
+
+    @Test
+    void gRpcIsNoWayAroundARevocation() throws IOException {
+        Pki pki = new Pki(directory);
+        pki.revoke(pki.root("ca"));
+        Function<String, Credentials> credentials = name -> {
+            pki.leaf(name, "ca");
+            Tls tls = new Tls(Runnable::run);
+            tls.configure(new TlsSettings(directory.resolve(name + ".key"), directory.resolve(name + ".pem"), TlsSettings.trust(pki.file("ca.pem")),
+                    null, null, null, null, null, null, name.equals("server") ? directory.resolve("ca.crl") : null));
+            return Credentials.ofCertificates(tls);
+        };
+        GrpcCaller revoked = new GrpcCaller(tcp, directory, credentials.apply("client"));
+        GrpcCaller other = new GrpcCaller(tcp, directory, credentials.apply("other"));
+        try (Port _ = open(tcp, credentials.apply("server"))) {
+            Waiting.until("both are answered", () -> Arrays.equals(revoked.call(Call.MESSAGE, WORD), other.call(Call.MESSAGE, WORD)));
+            pki.revoke("ca", "client");
+            assertThrows(IOException.class, () -> revoked.call(Call.MESSAGE, WORD));
+            Waiting.until("the other member has reconnected", () -> Arrays.equals(WORD, other.call(Call.MESSAGE, WORD)));
+            assertThrows(IOException.class, () -> revoked.call(Call.MESSAGE, WORD));
+        } finally {
+            revoked.close();
+            other.close();
         }
     }
 

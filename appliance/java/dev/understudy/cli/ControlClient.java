@@ -44,10 +44,10 @@ public record ControlClient(String target, DefaultDirectories directories, Durat
             return reply.result().readString().lines().toList();
         } catch (ExecutionException e) {
             throw new FatalException(target + ": cannot reach the control socket ("
-                    + (e.getCause() instanceof IOException io ? SystemError.text(io) : e.getCause()) + ")", e);
+                    + (e.getCause() instanceof IOException io ? SystemError.text(io) : e.getCause()) + "); check that the server is running", e);
         } catch (TimeoutException | InterruptedException e) {
             call.cancel(true);
-            throw new FatalException(target + ": " + command + ": no reply within " + limit.toSeconds() + " s", e);
+            throw new FatalException(target + ": " + command + ": no reply within " + limit.toSeconds() + " s; check the server's log", e);
         }
     }
 

@@ -55,7 +55,7 @@ public final class Teardown {
         try {
             thing.close();
         } catch (Exception e) {
-            LOG.warn("a cleanup step failed; continuing to shut down", e);
+            LOG.warn("cannot close a file, socket or service; shutdown continues", e);
         }
     }
 }

@@ -211,7 +211,7 @@ public final class Replay extends Tape {
             }
             LOG.info("{}: replay finished", directory);
         } catch (IOException e) {
-            LOG.error("{}; replay has stopped", e.getMessage());
+            LOG.error("{}; replay has stopped; check that the recording is complete and readable", e.getMessage());
         }
     }
 

@@ -101,7 +101,7 @@ final class BackupRecord implements AutoCloseable {
                 out.bytes(part.array(), 0, part.position());
             }
         } catch (IOException e) {
-            throw new FatalException("cannot read the backup's temporary file (" + SystemError.text(e) + ")");
+            throw new FatalException("cannot read the backup's temporary file (" + SystemError.text(e) + "); check the disk that holds TMPDIR");
         }
     }
 
@@ -112,7 +112,7 @@ final class BackupRecord implements AutoCloseable {
                 file.close();
             }
         } catch (IOException e) {
-            ClientProgram.LOG.warn("cannot close the backup's temporary file ({})", SystemError.text(e));
+            ClientProgram.LOG.warn("cannot close the backup's temporary file ({}); the backup is not affected", SystemError.text(e));
         }
     }
 }

@@ -50,7 +50,7 @@ final class ClientProgram {
                 run(words.getFirst(), new ArrayList<>(words.subList(1, words.size())));
                 return 0;
             } catch (JsonException e) {
-                throw new FatalException("unexpected reply from the server: " + e.getMessage(), e);
+                throw new FatalException("unexpected reply from the server: " + e.getMessage() + "; check that the address is an OVSDB server's", e);
             } finally {
                 out.flush();
                 teardown.run();

@@ -45,7 +45,8 @@ final class ClusterMigration {
         destination = isToInstance ? target.control : other;
         sourceSocket = (isToInstance ? otherControl : target.socket).resolveSibling(target.name + SOURCE_SUFFIX);
         destinationSocket = (isToInstance ? target.socket : otherControl).resolveSibling(target.name + ".migrate-to");
-        database = databases(destination).stream().findFirst().orElseThrow(() -> new FatalException("the new server has no database"));
+        database = databases(destination).stream().findFirst()
+                .orElseThrow(() -> new FatalException("the new server has no database; start it as a member of the new cluster first"));
         if (!databases(source).stream().allMatch(database::equals)) {
             throw new FatalException("the old server has databases other than " + database + "; move each to a server of its own first");
         }

@@ -63,7 +63,7 @@ final class LiveMigration {
     private String soleDatabase() {
         List<String> databases = old.ask("ovsdb-server/list-dbs").stream().filter(name -> !name.equals("_Server")).toList();
         if (databases.isEmpty()) {
-            throw new FatalException(old.target() + ": the server has no database");
+            throw new FatalException(old.target() + ": the server has no database to migrate; check that --control names the right server");
         } else if (databases.size() > 1) {
             throw new FatalException("the server has several databases (" + String.join(" ", databases) + "): move each to a server of its own first");
         } else if (old.attempt("cluster/status", databases.getFirst())) {
@@ -117,7 +117,7 @@ final class LiveMigration {
                 BigInteger sum = output.lines().map(line -> new BigInteger(1, hash.digest(line.getBytes(StandardCharsets.UTF_8))))
                         .reduce(BigInteger.ZERO, BigInteger::add);
                 if (dump.onExit().join().exitValue() != 0) {
-                    throw new FatalException("cannot read the database at unix:" + socket);
+                    throw new FatalException("cannot read the database at unix:" + socket + " to compare the copies; check that server's log");
                 }
                 return sum;
             }

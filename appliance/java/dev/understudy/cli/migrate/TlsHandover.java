@@ -45,7 +45,7 @@ final class TlsHandover {
         Map<String, String> options = TlsArguments.find(target.arguments());
         if (options.containsKey("private-key") && file("private-key", options.get("private-key")) != null
                 && !optionsOf(new OtherProcess(other)).containsKey("private-key")) {
-            throw new FatalException("clients may use TLS, so start the server at " + other.target() + " with: "
+            throw new FatalException("clients may use TLS, but the server at " + other.target() + " has no private key; restart it with: "
                     + String.join(" ", TlsArguments.words(options)));
         }
     }

@@ -82,7 +82,7 @@ record AddressCommand(ToolEnvironment surroundings) {
         for (int i = 0; i < pairs.size(); i += 2) {
             String name = pairs.get(i);
             if (addresses.containsValue(name) && !name.equals(pairs.get(i + 1))) {
-                throw new FatalException(name + ": this address passes to another member, so a repeated command would move that one; name the members by id");
+                throw new FatalException(name + ": is ambiguous, because it is one member's old address and another's new one; name the members by id");
             }
         }
         return addresses;

@@ -230,7 +230,7 @@ final class ClusterCommands {
         return new Command("rejoin-cluster", "db header local remote...", 4, Command.ANY, arguments -> {
             Map<String, String> header = readHeader(arguments.get(1));
             if (!header.containsKey("server_id") || !Identifier.isValid(header.getOrDefault("name", ""))) {
-                throw new FatalException(arguments.get(1) + ": does not name a server and its database (use \"db-raft-header\" to make such a file)");
+                throw new FatalException(arguments.get(1) + ": the header lacks a server id or database name; create it with: ovsdb-tool db-raft-header");
             }
             creator().join(Path.of(arguments.getFirst()), header.get("name"), arguments.get(2), arguments.subList(3, arguments.size()),
                     header.containsKey("cluster_id") ? parseId(header.get("cluster_id")) : null, parseId(header.get("server_id")));
@@ -339,7 +339,7 @@ final class ClusterCommands {
         try (ReadableLog readable = ReadableLog.of(clustered); RecordFile file = RecordFile.open(readable.path(), EnumSet.of(FileKind.CLUSTERED))) {
             ClusterLog log = ClusterLog.read(file);
             if (log.failure() != null && mayBeDamaged) {
-                LOG.warn("{}; ignoring the rest of the file", log.failure().getMessage());
+                LOG.warn("{}; ignoring the rest of the file, so the recovered database may lack recent writes", log.failure().getMessage());
             } else if (log.failure() != null && !(log.isTorn() && log.ownTerm() >= 0)) {
                 throw log.failure();
             }

@@ -262,7 +262,7 @@ final class ServerCommands {
 
     private static int status(String server, String word) {
         return switch (Stream.of(Health.values()).filter(health -> health.word().equals(word)).findFirst()
-                .orElseThrow(() -> new FatalException(server + ": reported an unknown health status: " + word))) {
+                .orElseThrow(() -> new FatalException(server + ": reported the unknown health status " + word + "; compare its version with this command's"))) {
             case GOOD -> 0;
             case DEGRADED -> DEGRADED;
             case BROKEN -> FAILED;
@@ -294,7 +294,7 @@ final class ServerCommands {
         try (RpcConnection connection = Dialer.connect(ControlSocket.of(server, directories))) {
             return connection.call(method, parameters.endArray());
         } catch (IOException e) {
-            throw new FatalException(server + ": cannot reach the control socket (" + SystemError.text(e) + ")");
+            throw new FatalException(server + ": cannot reach the control socket (" + SystemError.text(e) + "); check that it runs and that you have access");
         }
     }
 }

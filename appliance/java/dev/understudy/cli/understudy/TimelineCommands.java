@@ -117,7 +117,7 @@ final class TimelineCommands {
             ProgressBar.enable();
             Source source = source();
             if (source.lag != null && request.option("to").equals("now")) {
-                throw new ArchiveException("the archive lags, so nothing was written; to restore its latest state, add --archive=" + source.directory);
+                throw new ArchiveException("nothing was written: the archive lacks the latest writes; to restore anyway, add --archive=" + source.directory);
             }
             Timeline timeline = archive != null ? Timeline.of(source.directory) : Timeline.of(source.directory, source.lag);
             String answer = output == null ? timeline.answer(request) : timeline.restore(request, Path.of(output));

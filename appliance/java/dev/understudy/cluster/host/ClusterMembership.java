@@ -290,7 +290,7 @@ final class ClusterMembership implements AutoCloseable {
             file.saveJoined(servers);
             hasJoined = true;
         } catch (OvsdbException e) {
-            LOG.warn("{}: cannot save the list of cluster members: {}; retrying", self.database(), e.getMessage());
+            LOG.warn("{}: cannot save the list of cluster members: {}; retrying; check the disk and its free space", self.database(), e.getMessage());
             timer.schedule(() -> means.background().execute(this::saveJoined), ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS);
         }
     }

@@ -247,7 +247,7 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
     public void changeAddress(String database, String address) {
         ClusterHost host = find(database);
         if (!host.membership().hasJoined() || host.membership().isLeaving() || host.supervisor().failure() != null) {
-            throw new AdministrationException("cannot change the address of a server whose status is: " + host.state().condition());
+            throw new AdministrationException("only a working cluster member can change its address; this server's status is: " + host.state().condition());
         }
         host.membership().move(address);
     }

@@ -283,7 +283,7 @@ final class LeaderAppender extends LogAppenderBase {
     private void forgetLostEntries(AppendEntriesReplyProto mismatch) {
         long confirmed = getFollower().getMatchIndex();
         if (mismatch.getNextIndex() <= confirmed && mismatch.getFollowerCommit() < confirmed) {
-            RAFT_LOG.warn("server {} has lost log entries that it had acknowledged, up to index {}; sending them again", Member.shortName(id), confirmed);
+            RAFT_LOG.warn("server {} has lost acknowledged log entries up to index {}; sending them again; check its disk", Member.shortName(id), confirmed);
             // The only way to lower the match index.
             getFollower().setSnapshotIndex(RaftLog.INVALID_LOG_INDEX);
         }

@@ -472,7 +472,7 @@ public final class Member implements AutoCloseable {
     /** Another member could not take the latest snapshot; has that replaced if it is damaged. */
     void checkSnapshot() {
         if (catchUps.compaction().isDone() && !snapshots.isWhole()) {
-            LOG.warn("{}: is damaged; writing a new snapshot to replace it", snapshots.latest().getFile().getPath());
+            LOG.warn("{}: is damaged; writing a new snapshot to replace it; check the disk", snapshots.latest().getFile().getPath());
             listener.needsCompaction();
         }
     }

@@ -160,7 +160,7 @@ final class MemberFiles {
         if (mends) {
             Files.deleteIfExists(file);
             Files.deleteIfExists(MD5FileUtil.getDigestFileForFile(file.toFile()).toPath());
-            LOG.warn("{}: {}; recovering its contents from the Raft log", file, reason);
+            LOG.warn("{}: {}; recovering its contents from the Raft log; if this repeats, check the disk", file, reason);
         }
     }
 
@@ -255,7 +255,7 @@ final class MemberFiles {
         if (mends && (vote == null || vote.getTerm() < lastTerm)) {
             long term = lastTerm + TERMS_LEAP;
             replace(file.path(), VoteFile.text(RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(settings.self()))));
-            LOG.warn("{}: is damaged, or older than the log; skipping to election term {} so that this server cannot vote twice in a term", file.path(), term);
+            LOG.warn("{}: the saved vote was damaged or stale; repaired by skipping to election term {}; check the disk", file.path(), term);
         } else if (mends) {
             // The last sync of the vote may have failed.
             file.save(vote);

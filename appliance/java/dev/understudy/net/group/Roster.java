@@ -183,7 +183,7 @@ final class Roster {
         if (!isNew && !(wasSilent && suspicion.cause() == Suspicion.Cause.CLOSED)) {
             return;
         }
-        LOG.warn("member {} {} (noticed {} ms ago)", entry.member.name(), suspicion.cause().text(), suspicion.afterMs());
+        LOG.warn("member {} {} (noticed {} ms ago); see \"understudy status\"", entry.member.name(), suspicion.cause().text(), suspicion.afterMs());
         entry.cause = suspicion.cause();
         if (isNew) {
             change(entry, Presence.SUSPECTED);

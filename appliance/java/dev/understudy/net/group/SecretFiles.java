@@ -91,7 +91,7 @@ public final class SecretFiles implements AutoCloseable {
         String fingerprint = texts.stream().map(text -> UUID.nameUUIDFromBytes(plain(text)).toString().substring(0, FINGERPRINT_CHARACTERS))
                 .collect(Collectors.joining(" and "));
         if (state != null && !fingerprint.equals(state.fingerprint)) {
-            LOG.info("reread secret file {}; also accepting: {}", file, extras);
+            LOG.info("reread secret file {}; additional secret files accepted for a rotation: {}", file, extras);
         }
         state = new State(Stream.concat(texts.stream(), texts.stream().flatMap(SecretFiles::encodings)).map(SecretFiles::trim).toList(),
                 fingerprint, extras, fault);

@@ -36,7 +36,8 @@ final class StrangerFilter implements ChainTrust.Check {
             told.clear();
         }
         if (told.add(connects + why)) {
-            LOG.warn("{} {}", connects ? "refused a server that connected to the cluster with" : "refused to connect to a cluster member with", why);
+            LOG.warn("{} {}; if it is a legitimate member, add its name to that list",
+                    connects ? "refused a server that connected to the cluster with" : "refused to connect to a cluster member with", why);
         }
         throw Refusal.REJECTED.of(chain[0], "is refused as " + why);
     }

@@ -89,7 +89,7 @@ public final class FactsFile {
             reader.expectEnd();
         } catch (JsonException e) {
             throw new OvsdbException(ErrorTag.SYNTAX_ERROR, file.path() + ": the replication state file is damaged (" + e.getMessage() + ")"
-                    + "; a backup repairs it, and on another server you can move the file away");
+                    + "; a backup server repairs it automatically; on any other server, move the file away");
         }
     }
 

@@ -52,7 +52,7 @@ final class OfflineChange {
         String remembered = facts.database();
         if (remembered != null && !remembered.equals(schema.name())) {
             throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + " holds the database " + schema.name() + ", but " + facts.path() + " belongs to " + remembered
-                    + ": put the file of " + remembered + " back, or give this one another name");
+                    + "; restore the database file of " + remembered + ", or rename the new database file");
         }
         OfflineChange change = new OfflineChange(stopped == null || stopped.schema().equals(SchemaSum.of(schema)) ? null : stopped.schema(), schema);
         Position last = stopped != null ? stopped.position() : facts.facts() == null ? null : facts.facts().committed();

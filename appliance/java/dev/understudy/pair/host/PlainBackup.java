@@ -88,7 +88,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
     /** The source is no Understudy server. */
     private ConnectionHandler plain(Connection made, Function<Connection, ConnectionHandler> plain) {
         if (!following) {
-            LOG.info("{}: disconnecting from {}, which is not a pair partner; this server is not configured to follow it", name(), source);
+            LOG.info("{}: disconnecting from {}, which is not a pair partner; if you expected a pair, check --sync-from", name(), source);
             link.close();
             return new Nobody();
         } else if (!paired.mirror(name())) {
@@ -155,7 +155,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
     @Override
     public void givenUp(String why) {
         if (!(state instanceof SyncState.Failed(String failed, String before)) || !Objects.equals(before, why)) {
-            LOG.error("{}: {} cannot be followed: {}; this server stays a backup and keeps its data", name(), source, why);
+            LOG.error("{}: {} cannot be followed: {}; this server stays a backup and keeps its data; for advice, run: understudy status", name(), source, why);
         }
         state = new SyncState.Failed(source, why);
     }

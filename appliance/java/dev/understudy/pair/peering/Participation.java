@@ -366,7 +366,7 @@ public final class Participation implements CopyEvents {
             return true;
         } catch (RuntimeException e) {
             copy.setSaveFailure(e.getMessage());
-            LOG.error("{}: cannot save the replication state: {}; replication is paused while the server retries", database, e.getMessage());
+            LOG.error("{}: cannot save the replication state: {}; replication is paused while the server retries; check the disk", database, e.getMessage());
             return false;
         }
     }

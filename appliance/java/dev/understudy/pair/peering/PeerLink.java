@@ -364,7 +364,7 @@ public final class PeerLink implements ConnectionHandler {
             receiveProof(message);
             return;
         } else if (hello == null) {
-            LOG.warn("{}: disconnecting a peer that sent {} before the replication handshake", connection.name(), message.method());
+            LOG.warn("{}: disconnecting a peer that sent {} before the replication handshake; check its version", connection.name(), message.method());
             connection.close(CloseReason.PROTOCOL_ERROR);
             return;
         }

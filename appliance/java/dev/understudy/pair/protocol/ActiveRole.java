@@ -179,7 +179,7 @@ final class ActiveRole implements Role {
             self.add(new Effect.Propose(proposed));
         }
         if (successor != null && !isHandingOver() && nowMs - drainingSinceMs >= self.timing.switchoverLimitMs()) {
-            self.warn("switchover to " + successor + " canceled: it did not catch up in time, so this server stays active");
+            self.warn("switchover to " + successor + " canceled: it did not catch up in time, so this server stays active; try again later");
             successor = null;
         }
         if (proposed == null && !isLeaving()) {
@@ -312,7 +312,7 @@ final class ActiveRole implements Role {
         // One that is connected and does not follow at this moment will soon: two servers that change from one connection to another begin anew.
         if (followers.of(target) == null || !connected.contains(target) || !register.inSync().contains(target)
                 || proposed != null && !proposed.inSync().contains(target) || isLeaving()) {
-            self.warn("no switchover: " + target + " is not in sync");
+            self.warn("no switchover: " + target + " is not in sync; retry when \"understudy status\" shows that it is");
         } else {
             successor = target;
             drain(nowMs);

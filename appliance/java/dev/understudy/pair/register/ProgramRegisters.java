@@ -153,7 +153,8 @@ public final class ProgramRegisters implements AutoCloseable {
         if (trouble == null) {
             LOG.info("{}: the failover register is reachable again", database);
         } else {
-            LOG.warn("{}: the failover register cannot be reached: {}; a failover needs it, so run: understudy check", database, trouble);
+            LOG.warn("{}: the failover register cannot be reached: {}; failover needs this record of the active server; run: understudy check",
+                    database, trouble);
         }
         Consumer<String> listener = listeners.get(database);
         if (listener != null) {

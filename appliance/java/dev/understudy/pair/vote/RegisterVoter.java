@@ -113,7 +113,7 @@ final class RegisterVoter implements AutoCloseable {
             if (!settings.repairsItself()) {
                 throw e;
             }
-            LOG.warn("{}; this voter repairs itself as soon as the others have removed it", e.getMessage());
+            LOG.warn("{}; this voter repairs itself once the other voters have removed it, which is automatic; keep them running", e.getMessage());
             damage = e;
         }
         return false;
@@ -238,7 +238,7 @@ final class RegisterVoter implements AutoCloseable {
         public void restart() throws IOException, InterruptedException {
             if (!reset.isDone()) {
                 isJoining = true;
-                LOG.warn("an operator has reset the votes; they are kept in {}", Quarantine.keep(settings.logDirectory(), System.currentTimeMillis()));
+                LOG.warn("an operator has reset the votes; the old files are in {}", Quarantine.keep(settings.logDirectory(), System.currentTimeMillis()));
                 reset.complete(null);
             }
             if (!resume()) {

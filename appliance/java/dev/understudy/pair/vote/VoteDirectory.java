@@ -145,7 +145,7 @@ public record VoteDirectory(MemberAddress voter, List<MemberAddress> members, Li
             } catch (IOException notTheOwner) {
                 throw new AccessDeniedException(directory.toString());
             }
-            LOG.warn("{}: its owner could not search this directory; the permission is restored", directory);
+            LOG.warn("{}: the directory lacked its owner's execute permission, which has been restored; no action is needed", directory);
         }
         try (DirectoryStream<Path> children = Files.newDirectoryStream(directory, child -> Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS))) {
             for (Path child : children) {

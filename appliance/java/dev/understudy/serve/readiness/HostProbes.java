@@ -82,7 +82,8 @@ public final class HostProbes {
 
     public static List<Finding> rotation(SecretFiles files) {
         return files.state().extras().stream().map(file -> new Finding(FindingCode.SECRET_ROTATION, file.toString(), Health.GOOD,
-                "the secret in " + file + " is accepted too, because a secret rotation is in progress", "finish the rotation on all members")).toList();
+                "the secret in " + file + " is accepted too, because a secret rotation is in progress",
+                "finish the rotation on all members; see /usr/share/doc/understudy/failover.md")).toList();
     }
 
     public static List<Finding> certificates(Tls tls, Instant now) {

@@ -249,7 +249,7 @@ public final class Archiver implements AutoCloseable {
     /** A directory that goes away while the server runs may be an unmounted disk, so only a start creates it. */
     private void open() throws IOException {
         if (writer != null && !writer.isInPlace()) {
-            LOG.warn("the files of the archive {} were removed or replaced; reopening the archive", directory);
+            LOG.warn("the files of the archive {} were removed or replaced; reopening the archive; check it with: understudy verify", directory);
             closeWriter();
         }
         if (!hasDirectory) {

@@ -70,7 +70,7 @@ final class Restore implements Revision.Target {
         NetDeltas all = new NetDeltas();
         for (HistoryCursor.Step step : new HistoryCursor(database.history(), base).peek(now.commit()).list().reversed()) {
             if (dateMs != 0 && (step.provenance() == null || step.provenance().dateMs() <= dateMs && !step.changes().isEmpty())) {
-                throw new ArchiveException("nothing was changed: this server was still receiving the transactions of that time; try again");
+                throw new ArchiveException("nothing was changed: this server had not yet received all transactions up to the --to time; try again");
             }
             all.takeBack(RowDelta.of(step.changes()));
         }

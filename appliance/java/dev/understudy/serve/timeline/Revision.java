@@ -118,7 +118,7 @@ final class Revision {
         List<Report.Notice> notices = text.notices();
         if (effects.isEmpty() && !notices.isEmpty()) {
             throw new ArchiveException(notices.stream().map(notice -> ClientIdentity.printable(notice.text()))
-                    .collect(Collectors.joining("\n  ", "nothing was changed: every change was left out\n  ", "")));
+                    .collect(Collectors.joining("\n  ", "nothing was changed: every change was left out, for these reasons:\n  ", "")));
         }
         items.addAll(notices);
         if (!kept.isEmpty()) {

@@ -332,7 +332,7 @@ public final class Transactor {
                     batch.add(new TransactOutcome.Committed(changes, comment, false), append(changes, comment, ""));
                 }
             } catch (RuntimeException | Error e) {
-                LOG.warn("{}: an internal transaction of the server failed: {}", database.schema().name(), e.getMessage());
+                LOG.warn("{}: an internal transaction of the server failed: {}; if this repeats, report it as a bug", database.schema().name(), e.getMessage());
             }
         }
     }

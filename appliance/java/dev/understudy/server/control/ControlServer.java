@@ -174,7 +174,7 @@ public final class ControlServer implements AutoCloseable {
                 channel.close();
             }
         } catch (IOException e) {
-            LOG.warn("{}: cannot close the control socket: {}", path, e.getMessage());
+            LOG.warn("{}: cannot close the control socket: {}; shutdown continues", path, e.getMessage());
         }
     }
 }

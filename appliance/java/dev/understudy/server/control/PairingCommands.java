@@ -231,7 +231,7 @@ public final class PairingCommands {
                 } else if (argument.startsWith("-")) {
                     throw new CommandException("unknown option " + argument);
                 } else if (word != null) {
-                    throw new CommandException("more than one database: " + word + " and " + argument);
+                    throw new CommandException("name only one database, not both " + word + " and " + argument);
                 } else {
                     word = argument;
                 }

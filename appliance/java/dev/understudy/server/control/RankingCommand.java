@@ -24,7 +24,7 @@ final class RankingCommand {
 
     private static String text(List<PromotionRanking> rankings) {
         if (rankings.isEmpty()) {
-            throw new CommandException("cannot rank the servers: no matching database is replicated in a pair or group");
+            throw new CommandException("cannot rank the servers for promotion: no matching database is in a pair or group; see \"understudy status\"");
         }
         PromotionRanking first = rankings.getFirst();
         TreeSet<String> roles = new TreeSet<>();

@@ -19,7 +19,8 @@ public final class ArchiveReplay {
                 LongSummaryStatistics reached = hashes(archive, base, new Point(index, segments.get(index).count()));
                 if (!isLast && segments.get(index + 1).start() == Segment.Start.CONTINUES
                         && reached.getSum() != hashes(archive, index + 1, new Point(index + 1, 0)).getSum()) {
-                    throw new ArchiveException(archive.snapshot(index + 1) + " differs from the result of the transactions before it");
+                    throw new ArchiveException(archive.snapshot(index + 1) + " differs from the result of the transactions before it"
+                            + "; use another server's archive or a backup");
                 }
                 rows = reached.getCount();
             }

@@ -116,7 +116,7 @@ public final class ArchiveWriter implements Closeable {
             OpenSegment.Stored stored = OpenSegment.read(file);
             if (stored.isDamaged()) {
                 Path copy = Files.copy(file, file.resolveSibling(file.getFileName() + ".damaged"), StandardCopyOption.REPLACE_EXISTING);
-                LOG.warn("{} is damaged after byte {}; continuing from there, and keeping the file as {}", file, stored.lengthBytes(), copy);
+                LOG.warn("{} is damaged after byte {}; archiving resumes there, and a copy is in {}; run: understudy verify", file, stored.lengthBytes(), copy);
             }
             use(OpenSegment.resume(files, stored));
         } catch (DamagedFileException e) {

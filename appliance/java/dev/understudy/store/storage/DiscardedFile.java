@@ -113,7 +113,7 @@ public final class DiscardedFile implements AutoCloseable {
             remark.changes = rows.follow(text, null);
             return remark;
         } catch (JsonException e) {
-            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, path + ": a record is malformed (" + e.getMessage() + ")");
+            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, path + ": a record is malformed (" + e.getMessage() + "); this damaged file cannot be replayed");
         } catch (OvsdbException e) {
             throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": " + e.getMessage());
         }

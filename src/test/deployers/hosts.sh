@@ -63,8 +63,8 @@ settle() {
     done
 }
 
-# leader HOST...: prints the one that leads.
-leader() {
+# current_leader HOST...: prints the one that leads, and fails during an election.
+current_leader() {
     local host
     for host; do
         if has '^Role: leader$' status "$host"; then
@@ -74,6 +74,9 @@ leader() {
     done
     return 1
 }
+
+# leader HOST...: the same, but waits for the election.
+leader() { eventually current_leader "$@" && cat "$top/last.out"; }
 
 # add HOST SWITCH: writes through a host.
 add() { eventually ovn-nbctl --timeout=20 --no-leader-only --db="$(socket "$1")" --may-exist ls-add "$2"; }
@@ -95,7 +98,7 @@ new_schema() {
         -e '0,/"nb_cfg":/s//"added": {"type": "string"}, &/' "$schema"
 }
 
-is_upgraded() { has '^99\.0\.0$' ovsdb-client get-schema-version "$(socket "$1")" $name; }
+is_upgraded() { has '^99\.0\.0$' /usr/bin/ovsdb-client get-schema-version "$(socket "$1")" $name; }
 
 # query_server REMOTE COLUMN: asks _Server about the database.
 query_server() {

@@ -16,7 +16,7 @@ start 1
 for host in 2 3; do start $host 1; done
 settle 1 2 3
 # The hosts share one network, so only one of them gets the port. The others keep trying.
-eventually ovn-nbctl --db="$(socket "$(leader 1 2 3)")" --inactivity-probe=60000 set-connection ptcp:6641:0.0.0.0
+eventually ovn-nbctl --db="$(socket 1),$(socket 2),$(socket 3)" --inactivity-probe=60000 set-connection ptcp:6641:0.0.0.0
 eventually is_open 1
 add 1 installed
 holds 3 installed
@@ -34,7 +34,7 @@ settle 1 2 3
 # A host has lost its volume.
 end 2 KILL
 rm -r h2/db
-eventually leader 1 3
+eventually current_leader 1 3
 id=$(status 1 | sed -n 's/^ *\(....\) (.... at tcp:127.0.0.2:6643).*/\1/p')
 eventually control "$(leader 1 3)" cluster/kick $name "$id"
 settle 1 3

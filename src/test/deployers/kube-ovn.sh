@@ -52,6 +52,8 @@ start_all() {
     settle 1 2 3
 }
 
+leader_probe_agrees() { [ "$(query_server "$(clients "$(current_leader 1 2 3)")" leader --timeout 20 2>&1)" = '[{"rows":[{"leader":true}]}]' ]; }
+
 is_healthy() {
     local status
     status=$(status "$1")
@@ -63,7 +65,7 @@ settle 1 2 3
 add 1 installed
 has '^ptcp:6641:\[127\.0\.0\.2\]$' control 2 ovsdb-server/list-remotes
 has '\(.... at tcp:\[127\.0\.0\.3\]:6643\)' status 1
-[ "$(query_server "$(clients "$(leader 1 2 3)")" leader --timeout 20 2>&1)" = '[{"rows":[{"leader":true}]}]' ]
+eventually leader_probe_agrees
 for host in 1 2 3; do
     is_healthy $host
     control $host ovsdb-server/compact

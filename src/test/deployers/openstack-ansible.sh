@@ -31,7 +31,7 @@ printf 'OVSDB CLUSTER 300 0123456789012345678901234567890123456789\n{"term":' >>
 new_schema
 deploy 3 1
 settle 1 2 3
-eventually leader 1 2 3
+eventually current_leader 1 2 3
 for host in 1 2 3; do
     [ "$(ovsdb-tool db-cid "$(file $host)")" = "$cluster" ]
     eventually is_upgraded $host

@@ -25,7 +25,7 @@ on() {
 file() { echo "$top/h$1/db/ovnnb_db.db"; }
 socket() { echo "unix:$top/h$1/run/ovnnb_db.sock"; }
 pid() { cat "$top/h$1/run/ovnnb_db.pid"; }
-ctl() { on "$1" /usr/share/ovn/scripts/ovn-ctl --db-nb-schema="$schema" "${@:2}" >> "$top/h$1.out" 2>&1; }
+ctl() { on "$1" PATH="$top/${0%/*}/cached:$PATH" SCHEMA="$schema" /usr/share/ovn/scripts/ovn-ctl --db-nb-schema="$schema" "${@:2}" >> "$top/h$1.out" 2>&1; }
 control() { /usr/bin/ovs-appctl -T 30 -t "$top/h$1/run/ovnnb_db.ctl" "${@:2}"; }
 status() { control "$1" cluster/status $name; }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.endtoend.Installation.Way;
 import dev.understudy.support.Program;
+import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.Waiting;
 import java.net.InetSocketAddress;
@@ -29,6 +30,7 @@ class OvnClusterTest {
     Path directory;
 
     private final List<Installation> hosts = new ArrayList<>();
+    private final List<Program.Running> restarted = new ArrayList<>();
 
     /** One of OVN's databases, as {@code ovn-ctl} calls it: nb or sb. */
     private final class Ensemble {
@@ -57,6 +59,25 @@ class OvnClusterTest {
             options.add("start_" + word + "_ovsdb");
             String said = hosts.get(host).ovnCtl(options.toArray(String[]::new));
             assertTrue(!said.contains("fail"), said);
+        }
+
+        /** Returns at once. Bypasses ovn-ctl, which starts seven more JVMs; {@link OvnCtlTest} has it restart a killed member. */
+        void restart(int host) {
+            Installation ovn = hosts.get(host);
+            String base = "ovn" + word + "_db";
+            restarted.add(ovn.program(ServerKind.OURS.server(), "--pidfile=" + ovn.run().resolve(base + ".pid"),
+                    "--unixctl=" + ovn.run().resolve(base + ".ctl"), "--remote=ptcp:" + forClients.get(host).getPort() + ":127.0.0.1",
+                    ovn.databases().resolve(base + ".db").toString()).start());
+        }
+
+        void awaitConnected() {
+            String select = """
+                    ["_Server",{"op":"select","table":"Database","where":[["name","==","%s"]],"columns":["connected"]}]""".formatted(name);
+            for (String remote : remotes().split(",", -1)) {
+                Program query = Program.of(ServerKind.PEER.client(), "query", remote, select);
+                Waiting.until(LIMIT, () -> query.run().out().contains("\"connected\":true"),
+                        () -> query.run() + restarted.stream().map(Program.Running::errSoFar).collect(Collectors.joining("\n")));
+            }
         }
 
         String remotes() {
@@ -88,6 +109,8 @@ class OvnClusterTest {
 
     @AfterEach
     void stop() {
+        restarted.forEach(server -> server.process().destroyForcibly());
+        restarted.forEach(Program.Running::close);
         hosts.forEach(Installation::close);
     }
 
@@ -103,13 +126,16 @@ class OvnClusterTest {
             network.build();
             for (int turn = 1; turn <= KILLS; turn++) {
                 Ensemble hit = turn % 2 == 0 ? north : south;
+                hit.awaitConnected();
                 int killed = hit.leader();
                 hit.kill(killed);
                 // The tool gives up when it finds nobody who leads, and does so for a moment.
                 Program change = Program.of("ovn-nbctl", "--timeout=50", "--db=" + north.remotes(), "--wait=sb", "--may-exist", "ls-add", "after" + turn);
                 Waiting.until(LIMIT, () -> change.run().status() == 0, () -> change.run().toString());
-                hit.start(killed);
+                hit.restart(killed);
             }
+            north.awaitConnected();
+            south.awaitConnected();
             north.leader();
             south.leader();
             network.check();

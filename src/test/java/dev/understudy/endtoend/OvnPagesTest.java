@@ -11,6 +11,7 @@ import dev.understudy.support.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -98,10 +99,13 @@ class OvnPagesTest {
     private void photographAll(Browser browser) {
         photograph(browser, "/", "ovn");
         photograph(browser, "/tables?db=OVN_Northbound", "ovn-tables");
-        photograph(browser, "/rows?db=OVN_Northbound&table=Logical_Switch", "ovn-switches");
-        photograph(browser, "/rows?db=OVN_Northbound&table=Logical_Switch_Port", "ovn-ports");
-        photograph(browser, "/rows?db=OVN_Southbound&table=Port_Binding", "ovn-bindings");
-        photograph(browser, "/rows?db=OVN_Southbound&table=Logical_Flow", "ovn-flows");
+        // The window still has a phone's width. These pages are only measured, because a picture of 100 rows takes seconds.
+        for (String table : List.of("OVN_Northbound&table=Logical_Switch", "OVN_Northbound&table=Logical_Switch_Port", "OVN_Southbound&table=Port_Binding",
+                "OVN_Southbound&table=Logical_Flow")) {
+            browser.open(address + "/rows?db=" + table);
+            browser.await("document.querySelectorAll('#rows tbody tr').length == 100");
+            assertEquals("390", browser.ask("document.documentElement.scrollWidth"), table + " is wider than a phone");
+        }
     }
 
     private void photograph(Browser browser, String path, String name) {

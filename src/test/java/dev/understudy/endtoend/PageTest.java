@@ -4,12 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Browser;
+import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.pair.ManualPair;
 import dev.understudy.support.pair.Member;
 import dev.understudy.support.pair.Product;
+import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class PageTest {
     private static final String TOKEN = "0123456789abcdef";
+    private static final int ROWS = 3_000;
     private static final Path PICTURES = Path.of("target").toAbsolutePath();
 
     @TempDir
@@ -28,13 +34,19 @@ class PageTest {
         Path token = Files.writeString(directory.resolve("token"), TOKEN);
         try (PairStage stage = new PairStage(directory); Browser browser = new Browser(directory)) {
             ManualPair pair = stage.pair(Product.OURS, "--http=0", "--http-token=" + token);
-            PairStage.write(pair.active(), 1, 3_000);
+            fill(pair.active());
 
             browser.open(address(pair.active(), "/"));
             browser.await("document.querySelectorAll('.node').length == 2");
             assertEquals("active", browser.ask("document.querySelector('.node.self').dataset.role"));
+            // The charts omit writes that precede the server's first sample.
+            AtomicInteger serials = new AtomicInteger(ROWS);
+            Waiting.until("the charts show three curves", () -> {
+                int serial = serials.incrementAndGet();
+                PairStage.write(pair.active(), serial, serial);
+                return browser.ask("document.querySelectorAll('polyline').length").equals("3");
+            });
             browser.await("document.querySelector('.lag').textContent == 'no lag'");
-            browser.await("document.querySelectorAll('polyline').length == 3");
             photograph(browser, "overview");
             assertEquals("390", browser.ask("document.documentElement.scrollWidth"));
 
@@ -63,6 +75,14 @@ class PageTest {
             browser.await("document.querySelector('.node.self').dataset.role == 'active'");
             pair.active().kill();
             browser.await("!document.getElementById('lost').hidden");
+        }
+    }
+
+    private static void fill(Member member) {
+        String inserts = IntStream.rangeClosed(1, ROWS).mapToObj(serial -> "{'op':'insert','table':'Entry','row':{'serial':" + serial + "}}")
+                .collect(Collectors.joining(","));
+        try (JsonRpcClient client = PairStage.client(member)) {
+            client.transact("['Ledger'," + inserts + "]").forEach(result -> assertTrue(result.has("uuid"), result::toString));
         }
     }
 

@@ -106,7 +106,15 @@ class InstanceClusterTest {
 
     @AfterEach
     void end() {
+        // A clean stop of each member in turn would have the others hold elections.
+        members.forEach(member -> member.server.process().destroyForcibly());
         members.forEach(Member::stop);
+    }
+
+    private Member awaitLeader() {
+        Member[] leader = {null};
+        Waiting.until(LIMIT, () -> (leader[0] = members.stream().filter(Member::leads).findFirst().orElse(null)) != null, members::toString);
+        return leader[0];
     }
 
     @Test
@@ -117,7 +125,7 @@ class InstanceClusterTest {
             member.start();
             member.write(++rows);
         }
-        Member leader = members.stream().filter(Member::leads).findFirst().orElseThrow();
+        Member leader = awaitLeader();
         leader.server.process().destroyForcibly();
         for (Member member : members) {
             if (member != leader) {

@@ -46,6 +46,7 @@ class OwnAccountTest {
             awaitPage(active, "/", "0 of 1 backups in sync");
             String page = get(active, "/");
             assertFalse(page.contains(">healthy<"), page);
+            assertFalse(page.contains("…"), () -> "the page truncates a finding: " + page);
             awaitPage(active, "/metrics", "\nunderstudy_backups_in_sync{database=\"Ledger\"} 0");
             assertEquals("200 200", status(active, "/health") + " " + status(active, "/readyz"));
 
@@ -58,17 +59,6 @@ class OwnAccountTest {
             awaitPage(backup, "/", "understudy promote Ledger");
             pair.takeOver();
             awaitHealth(pair.active(), "degraded");
-        }
-    }
-
-    @Test
-    void thePageDoesNotCutWhatIsWrong() throws IOException {
-        try (PairStage stage = new PairStage(directory)) {
-            ManualPair pair = stage.pair(Product.OURS, "--http=0");
-            pair.backup().stop();
-            Waiting.until(PairStage.LIMIT, () -> get(pair.active(), "/").contains("0 of 1 back"), () -> get(pair.active(), "/"));
-            String page = get(pair.active(), "/");
-            assertFalse(page.contains("…"), page);
         }
     }
 

@@ -11,13 +11,14 @@ import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,10 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(600)
 class OvnMistakesTest {
+    private static final Duration UNNOTICED = Duration.ofMinutes(1);
     private static final int WRITER_PAUSE_MS = 200;
-    /** The mistakes go unnoticed for a minute's worth of writes, which the writer sends in a burst. */
-    private static final int BURST_WRITES = 60_000 / WRITER_PAUSE_MS;
-    private static final int BURST_PAUSE_MS = 10;
     private static final String REVISION = " external_ids:\"neutron:revision_number\"=";
     /** In all commands and packets, # is the tenant's number, and ~ is a space within a word. */
     private static final List<String> TENANT = List.of("""
@@ -60,7 +59,6 @@ class OvnMistakesTest {
     Path directory;
     private OvnNetwork network;
     private volatile boolean isDone;
-    private final AtomicInteger burstWritesLeft = new AtomicInteger();
 
     private static String[] words(String text, int tenant) {
         return Stream.of(text.replace("#", Integer.toString(tenant)).split("\\s+")).map(word -> word.replace('~', ' ')).toArray(String[]::new);
@@ -83,7 +81,7 @@ class OvnMistakesTest {
             }
             CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> writeLikeNeutron(north), Thread.ofPlatform()::start);
             try {
-                errAndUndo(north, writer);
+                errAndUndo(north);
             } finally {
                 isDone = true;
                 writer.join();
@@ -91,17 +89,16 @@ class OvnMistakesTest {
         }
     }
 
-    private void errAndUndo(Servers north, CompletableFuture<Void> writer) {
+    private void errAndUndo(Servers north) {
         List<String> before = verdicts();
         List<String> ids = new ArrayList<>();
         for (int tenant = 0; tenant < MISTAKES.size(); tenant++) {
             network.north(words("--wait=sb " + MISTAKES.get(tenant) + " -- comment mistake#", tenant));
             ids.add(north.idOf(0, "mistake" + tenant));
         }
+        CompletableFuture<Void> noticed = new CompletableFuture<Void>().completeOnTimeout(null, UNNOTICED.toSeconds(), TimeUnit.SECONDS);
         List<String> harmed = verdicts();
-        burstWritesLeft.set(BURST_WRITES);
-        Waiting.until("the burst of writes ends", () -> burstWritesLeft.get() < 0 || writer.isDone());
-        network.north("--wait=hv", "sync");
+        noticed.join();
         for (int tenant = 0; tenant < MISTAKES.size(); tenant++) {
             assertNotEquals(before.get(tenant), harmed.get(tenant), MISTAKES.get(tenant));
             // The writer has deleted members of the port group meanwhile.
@@ -131,7 +128,7 @@ class OvnMistakesTest {
     /** Replaces a port in each tenant's network and security group, and raises revision numbers and the liveness counter. */
     private void writeLikeNeutron(Servers north) {
         Map<Integer, String> ports = new HashMap<>();
-        for (int serial = 0; !isDone; serial++, Waiting.pause(burstWritesLeft.getAndDecrement() > 0 ? BURST_PAUSE_MS : WRITER_PAUSE_MS)) {
+        for (int serial = 0; !isDone; serial++, Waiting.pause(WRITER_PAUSE_MS)) {
             int tenant = serial % MISTAKES.size();
             String revise = "['external_ids','delete','neutron:revision_number'],['external_ids','insert',['map',[['neutron:revision_number','SERIAL']]]]";
             ports.put(tenant, north.transact(0, """

@@ -292,7 +292,7 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         } catch (IOException e) {
             // Where nobody was named, whoever leads now is right.
             if (server != null || member.leads()) {
-                throw new AdministrationException(e.getMessage());
+                throw new AdministrationException("cannot transfer leadership (" + e.getMessage() + "); retry when no member is joining, leaving or behind");
             }
         }
     }

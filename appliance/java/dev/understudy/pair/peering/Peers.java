@@ -265,7 +265,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     /** A server that had said hello is not connected any more by this. */
     void down(PeerLink link) {
-        LOG.info("{}: lost the connection to server {}", link.connection().name(), link.hello().server());
+        LOG.info("{}: lost the connection to server {}; if it does not reconnect, check that server", link.connection().name(), link.hello().server());
         routes.remove(link).forEach(Runnable::run);
     }
 

@@ -18,7 +18,8 @@ class CertifiedGroupTest {
     void aWitnessWithACertificateLetsThePairFailOver() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
             VotingPair pair = stage.votingPair(Certificates.makeWithRsa(directory).options("server").toArray(String[]::new));
-            PairStage.write(pair.active(), 1, 3);
+            PairStage.write(pair, 1, 3);
+            pair.awaitInSync();
             pair.active().kill();
             pair.takeOver();
             pair.awaitWritable();

@@ -62,7 +62,7 @@ class LossTest {
                 int number = 0;
                 for (int round = 0; round < ROUNDS; round++) {
                     for (Fault fault : faults) {
-                        check(pair, fault, Round.play(pair, fault, ++number, random));
+                        check(pair, fault, Round.playWhenInSync(pair, fault, ++number, random));
                     }
                 }
             }

@@ -55,9 +55,9 @@ class LostDiskTest {
     @Test
     void anEmptyServerIsNotPromotedThoughTheVotersCountItInSync() throws IOException {
         VotingPair pair = stage.votingPair("--commit-policy=sync-strict");
+        write(pair, 1, 20);
         Member active = pair.active();
         Member backup = pair.backup();
-        write(active, 1, 20);
         backup.kill();
         active.kill();
         for (Path file : files(backup, "ledger.db")) {

@@ -182,12 +182,13 @@ class PairFilesTest {
     void votersKeepTheirDirectoriesWhenEverythingGetsMode600() throws IOException {
         try (VotingPair pair = new VotingPair(Contents.LEDGER, List.of(a, b), new LoopbackHost(directory, "w"), List.of())) {
             pair.start();
-            pair.awaitReady();
-            Member active = pair.active();
-            Member backup = pair.backup();
-            write(active, 1, 10);
+            pair.awaitSettled();
+            write(pair, 1, 10);
             chmodEverything(a);
             chmodEverything(b);
+            pair.awaitInSync();
+            Member active = pair.active();
+            Member backup = pair.backup();
             active.kill();
             pair.takeOver();
             pair.awaitWritable();
@@ -197,7 +198,7 @@ class PairFilesTest {
             Program.of("chown", "-R", "--reference=" + active.database(), votes.toString()).output();
             Program.of("chmod", "-R", "600", votes.toString()).output();
             active.start();
-            write(backup, 11, 20);
+            write(pair, 11, 20);
             awaitSerials(active, numbers(1, 20));
             awaitStatus(active, "Ledger: ok");
             awaitStatus(backup, "Ledger: ok");

@@ -62,7 +62,7 @@ final class PairStage implements AutoCloseable {
                 List.of(options));
         groups.add(pair);
         pair.start();
-        pair.awaitReady();
+        pair.awaitSettled();
         return pair;
     }
 
@@ -89,9 +89,20 @@ final class PairStage implements AutoCloseable {
             for (int serial = first; serial <= last; serial++) {
                 JsonNode result = client.transact("['Ledger',{'op':'insert','table':'Entry','row':{'serial':%d}}]".formatted(serial));
                 if (result.get(0).has("error")) {
-                    throw new AssertionError(serial + ": " + result);
+                    throw new AssertionError(serial + ": " + result + " at " + member);
                 }
             }
+        } catch (UncheckedIOException e) {
+            throw new UncheckedIOException(e.getMessage() + " at " + member, e.getCause());
+        }
+    }
+
+    /** The same on whichever server is active. The delete makes it safe to repeat a transaction. */
+    static void write(VotingPair pair, int first, int last) {
+        for (int serial : numbers(first, last)) {
+            pair.commit(server -> Contents.LEDGER.transact(server,
+                    "{'op':'delete','table':'Entry','where':[['serial','==',%d]]},{'op':'insert','table':'Entry','row':{'serial':%d}}"
+                            .formatted(serial, serial)));
         }
     }
 

@@ -31,6 +31,12 @@ public final class ManualPair extends Pair {
         restartBackup();
     }
 
+    /** Only the operator changes the roles. */
+    @Override
+    boolean refreshRoles() {
+        return true;
+    }
+
     @Override
     public void takeOver() throws IOException {
         if (ours) {

@@ -50,7 +50,7 @@ public abstract class Pair implements AutoCloseable {
     }
 
     /** Finds out which of the two takes writes; returns when one does. */
-    final void findActive() {
+    public final void findActive() {
         Waiting.until(LIMIT, () -> {
             for (Member member : members) {
                 if (member.isRunning() && database.isWritable(member)) {
@@ -100,13 +100,34 @@ public abstract class Pair implements AutoCloseable {
         Waiting.until(LIMIT, () -> database.isWritable(active), () -> "nobody to write to: " + this);
     }
 
+    /** Updates {@link #active} if the servers have changed roles by themselves. Returns false while the roles are unclear. */
+    abstract boolean refreshRoles() throws IOException;
+
+    /** A write that is safe to repeat after an unknown outcome. */
+    public interface Write {
+        void sendTo(Member server) throws IOException;
+    }
+
+    /** Commits a write on the active server. A failure includes the servers' logs. */
+    public void commit(Write write) throws IOException {
+        awaitWritable();
+        try {
+            write.sendTo(active);
+        } catch (IOException e) {
+            throw new IOException(e.getMessage() + "; " + this, e);
+        }
+    }
+
     /** Returns when the backup shows all that the active server has acknowledged, and may take over. */
     public final void awaitReady() throws IOException {
-        awaitWritable();
-        long mark = ++marks;
-        database.mark(active, mark);
-        Waiting.until(LIMIT, () -> database.hasMark(backup(), mark), () -> "the backup does not follow: " + this + statuses());
-        Waiting.until(LIMIT, this::isBackupInSync, () -> "the backup is not in sync: " + this);
+        commit(server -> database.mark(server, ++marks));
+        Waiting.until(LIMIT, () -> database.hasMark(backup(), marks), () -> "the backup does not follow: " + this + statuses());
+        awaitInSync();
+    }
+
+    /** Returns when the backup may take over. Writes nothing. */
+    public final void awaitInSync() {
+        Waiting.until(LIMIT, () -> refreshRoles() && isBackupInSync(), () -> "the backup is not in sync: " + this);
     }
 
     /** What the servers themselves say of the database, as far as they do. */

@@ -53,29 +53,33 @@ public final class Round {
      * @param random decides when the fault comes
      */
     public static Outcome play(Pair pair, Fault fault, int number, Random random) throws IOException {
-        try {
-            prepare(pair);
-        } catch (IOException refused) {
-            // On a busy machine the active server may lose its lease for a moment, or its role.
-            pair.findActive();
-            prepare(pair);
-        }
-        Round round = new Round(pair, fault, number, random);
-        try (Writers _ = round.writers) {
-            round.writers.start();
-            round.harm();
-        }
-        return round.settle();
+        return play(pair, fault, number, random, () -> { });
     }
 
-    private static void prepare(Pair pair) throws IOException {
+    /** For tests on a busy machine, where the load alone can change the roles or drop the backup: delays the fault until a takeover is possible. */
+    public static Outcome playWhenInSync(Pair pair, Fault fault, int number, Random random) throws IOException {
+        return play(pair, fault, number, random, pair::awaitInSync);
+    }
+
+    private static Outcome play(Pair pair, Fault fault, int number, Random random, Runnable beforeFault) throws IOException {
         pair.awaitReady();
-        Contents.clear(pair.active());
+        pair.commit(Contents::clear);
+        Round round = new Round(pair, fault, number, random);
+        try {
+            try (Writers _ = round.writers) {
+                round.writers.start();
+                round.harm(beforeFault);
+            }
+            return round.settle();
+        } catch (IOException e) {
+            throw new IOException(fault + ": " + e.getMessage() + "; " + pair, e);
+        }
     }
 
-    private void harm() throws IOException {
+    private void harm(Runnable beforeFault) throws IOException {
         Waiting.until(TAKEOVER_LIMIT, writers::allWrite, () -> "not all writers get an answer: " + pair);
         Waiting.pause(random.nextInt(SHORTEST_CALM_MS, LONGEST_CALM_MS));
+        beforeFault.run();
         Member old = pair.active();
         mark = System.nanoTime();
         switch (fault) {
@@ -118,6 +122,7 @@ public final class Round {
     }
 
     private Outcome settle() throws IOException {
+        int successor = pair.activeNumber();
         Set<Ledger.Entry> survived = Contents.entries(pair.active());
         switch (fault) {
             case KILL -> pair.restartBackup();
@@ -141,7 +146,7 @@ public final class Round {
         Set<Ledger.Entry> active = Contents.entries(pair.active());
         Set<Ledger.Entry> present = new HashSet<>(survived);
         present.retainAll(active);
-        return new Outcome(writers.acknowledged(), writers.missing(present), writers.nanosToNext(mark, pair.activeNumber()) / 1e9,
+        return new Outcome(writers.acknowledged(), writers.missing(present), writers.nanosToNext(mark, successor) / 1e9,
                 writers.longestPauseSince(mark) / 1e6, active.equals(Contents.entries(pair.backup())), writers.refusals());
     }
 }

@@ -1,9 +1,11 @@
 package dev.understudy.support.pair;
 
+import dev.understudy.support.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -11,10 +13,13 @@ import java.util.stream.Stream;
 /** Two of our servers and a witness, who decide among themselves who is active. */
 public final class VotingPair extends Pair {
     private static final String SECRET = "what nobody else knows, and is long enough\n";
+    /** A busy machine causes an occasional failover. A pair that has more than this many fails the test. */
+    private static final int UNPLANNED_LIMIT_FAILOVERS = 3;
 
     private final Witness witness;
     private final List<String> options;
     private final String group;
+    private int unplannedFailovers;
 
     /** @param options for both servers, beside those that say who belongs together */
     public VotingPair(Database database, List<Member> members, Host third, List<String> options) {
@@ -63,6 +68,49 @@ public final class VotingPair extends Pair {
             statuses.append(member.control("understudy/status"));
         }
         return !statuses.toString().contains("has not joined");
+    }
+
+    /**
+     * Like {@link #awaitReady}, but both servers must also see the other two members. A server can be in sync seconds before that. Until then, it keeps
+     * asking the voters whether the active server is gone, and slow answers to their probes cause a failover.
+     */
+    public void awaitSettled() throws IOException {
+        for (Member member : members()) {
+            Waiting.until(LIMIT, () -> {
+                List<String> presences = Json.parse(member.control("understudy/status", "--json", database().name())).at("/databases/0/servers")
+                        .findValuesAsText("presence");
+                return Collections.frequency(presences, "present") >= 2;
+            }, () -> member.name() + " does not see all members: " + this);
+        }
+        awaitReady();
+    }
+
+    @Override
+    boolean refreshRoles() throws IOException {
+        if (database().isWritable(active())) {
+            return true;
+        }
+        if (!backup().isRunning() || !database().isWritable(backup())) {
+            return false;
+        }
+        if (++unplannedFailovers > UNPLANNED_LIMIT_FAILOVERS) {
+            throw new Trouble("too many unplanned failovers: " + this);
+        }
+        System.err.println("unplanned failover: " + this);
+        swap();
+        return true;
+    }
+
+    /** Retries, because on a busy machine the active server may lose its lease and refuse the write, or lose its role and close the connection. */
+    @Override
+    public void commit(Write write) {
+        Waiting.until(LIMIT, () -> {
+            if (!refreshRoles()) {
+                return false;
+            }
+            write.sendTo(active());
+            return true;
+        }, () -> "no server commits a write: " + this);
     }
 
     /** They do that themselves: whoever writes finds out when. */

@@ -41,8 +41,9 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class VoteTest {
 
-    /** The order of tests that leave the pair intact. They run first, on one pair, because starting one costs more than most tests. */
-    private static final int SHARES_PAIR = 1;
+    /** The order of tests that need an active server that has never been a backup, and so has no connection of its own to the other server. */
+    private static final int BEFORE_FAILOVERS = 1;
+    private static final int LAST = Integer.MAX_VALUE;
     private static final String NO_ADDRESS = "give it a writable ptcp: or pssl: remote";
 
     @TempDir
@@ -50,7 +51,7 @@ class VoteTest {
 
     private static PairStage stage;
     private static VotingPair pair;
-    /** Set as the last step of such a test. */
+    /** Set as the last step of a test whose pair the next test can use. Starting a pair costs more than most tests. */
     private static boolean isIntact;
 
     @BeforeEach
@@ -58,8 +59,7 @@ class VoteTest {
         boolean reuses = isIntact;
         isIntact = false;
         if (reuses) {
-            Contents.clear(pair.active());
-            pair.awaitReady();
+            pair.commit(Contents::clear);
         } else {
             end();
             stage = new PairStage(Files.createTempDirectory(directory, "pair"));
@@ -67,6 +67,7 @@ class VoteTest {
         }
         // A server can be in sync seconds before it has seen all members, and it never suspects a member that it has not seen.
         pair.members().forEach(server -> awaitStatus(server, "Ledger: ok"));
+        pair.awaitReady();
     }
 
     @AfterAll
@@ -79,16 +80,14 @@ class VoteTest {
     private void play(Fault fault, int rounds) throws IOException {
         Random random = new Random(Seed.of(VoteTest.class));
         for (int number = 1; number <= rounds; number++) {
-            Member before = pair.active();
-            Round.Outcome outcome = Round.play(pair, fault, number, random);
+            Round.Outcome outcome = Round.playWhenInSync(pair, fault, number, random);
             assertEquals(List.of(), outcome.lost(), () -> fault + " lost some of " + outcome.acknowledged() + "; " + pair);
             assertTrue(outcome.copiesAreEqual(), () -> "copies differ after " + fault + "; " + pair);
-            assertFalse(Contents.LEDGER.isWritable(before), () -> "takes writes although the other one is active: " + before);
+            assertFalse(Contents.LEDGER.isWritable(pair.backup()), () -> "the backup takes writes; " + pair);
         }
     }
 
     @Test
-    @Order(SHARES_PAIR)
     void whoeverIsActiveIsKilledTurnByTurn() throws IOException {
         play(Fault.KILL, 4);
         isIntact = true;
@@ -96,7 +95,6 @@ class VoteTest {
 
     /** The server that was stopped wakes up and believes for a moment that nothing has happened. */
     @Test
-    @Order(SHARES_PAIR)
     void whoeverWasStoppedAcknowledgesNothingThatIsLost() throws IOException {
         play(Fault.PAUSE, 4);
         isIntact = true;
@@ -115,7 +113,6 @@ class VoteTest {
     }
 
     @Test
-    @Order(SHARES_PAIR)
     void withoutItsWitnessAPairGoesOnButNobodyIsPromoted() throws IOException {
         Member active = pair.active();
         Member backup = pair.backup();
@@ -125,7 +122,7 @@ class VoteTest {
         for (Member server : List.of(active, backup)) {
             awaitStatus(server, "degraded: no response from w,");
         }
-        write(active, 1, 10);
+        write(pair, 1, 10);
         awaitSerials(backup, numbers(1, 10));
         pair.awaitReady();
 
@@ -135,7 +132,7 @@ class VoteTest {
         pair.witness().start();
         pair.takeOver();
         pair.awaitWritable();
-        write(backup, 11, 20);
+        write(pair, 11, 20);
         active.start();
         pair.awaitReady();
         assertEquals(numbers(1, 20), serials(active));
@@ -159,7 +156,6 @@ class VoteTest {
     }
 
     @Test
-    @Order(SHARES_PAIR)
     void aServerWhoseVotesAreRemovedSaysSoUntilItHasJoinedAnew() throws IOException {
         Member backup = pair.backup();
         Path votes = removeVotes(backup);
@@ -190,16 +186,20 @@ class VoteTest {
         awaitStatus(backup, "degraded: the voter here has ");
         Files.delete(votes);
         awaitJoined(backup, votes);
+        pair.awaitSettled();
         pair.active().kill();
         pair.takeOver();
         pair.awaitWritable();
+        pair.restartBackup();
+        isIntact = true;
     }
 
     private static void awaitStatus(Member asked, String text) {
-        Waiting.until(PairStage.LIMIT, () -> control(asked, "understudy/status").contains(text), () -> control(asked, "understudy/status"));
+        Waiting.until(PairStage.LIMIT, () -> control(asked, "understudy/status").contains(text), () -> control(asked, "understudy/status") + pair);
     }
 
     @Test
+    @Order(BEFORE_FAILOVERS + 1)
     void aBackupSaysThatTheActiveServerHasNoAddressForIt() throws IOException {
         Member active = pair.active();
         Member backup = pair.backup();
@@ -216,29 +216,41 @@ class VoteTest {
         awaitPresence(backup, "w", "present");
         String status = control(backup, "understudy/status");
         assertFalse(status.contains(NO_ADDRESS), () -> "blames the remotes of a server that it has not heard from: " + status);
+        active.start();
+        pair.findActive();
+        isIntact = true;
     }
 
     private static void removeTcpRemote(Member server) {
-        control(server, "ovsdb-server/remove-remote", "ptcp:" + server.host().port() + ":" + server.host().listen());
+        control(server, "ovsdb-server/remove-remote", tcpRemote(server));
+    }
+
+    private static String tcpRemote(Member server) {
+        return "ptcp:" + server.host().port() + ":" + server.host().listen();
     }
 
     @Test
+    @Order(BEFORE_FAILOVERS)
     void aBackupFollowsWhenTheActiveServerListensElsewhere() throws IOException {
         Member active = pair.active();
         control(active, "ovsdb-server/add-remote", "ptcp:0:127.0.0.1");
         removeTcpRemote(active);
         write(active, 1, 10);
         awaitSerials(pair.backup(), numbers(1, 10));
+        control(active, "ovsdb-server/add-remote", tcpRemote(active));
+        control(active, "ovsdb-server/remove-remote", "ptcp:0:127.0.0.1");
+        isIntact = true;
     }
 
     @Test
+    @Order(LAST)
     void statusNamesEverybodyWhoHasToDoWithADatabase() throws IOException {
         Member active = pair.active();
         Member replica = stage.member(Product.OURS, "r");
         Member peer = stage.member(Product.PEER, "c");
         replica.start(List.of("--server-name=r", "--replica", "--sync-from=" + active.remote()));
         peer.start(List.of("--sync-from=" + active.remote()));
-        write(active, 1, 10);
+        write(pair, 1, 10);
         awaitSerials(replica, numbers(1, 10));
         awaitSerials(peer, numbers(1, 10));
         Waiting.until(PairStage.LIMIT, () -> servers(active).size() == 4 && servers(active).values().stream()

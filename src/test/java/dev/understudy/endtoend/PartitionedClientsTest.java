@@ -6,7 +6,6 @@ import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Client;
 import dev.understudy.support.pair.Database;
 import dev.understudy.support.pair.Member;
-import dev.understudy.support.pair.Pair;
 import dev.understudy.support.pair.Product;
 import dev.understudy.support.pair.VotingPair;
 import dev.understudy.support.pair.Waiting;
@@ -18,14 +17,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients leave a server of a pair that is cut off from the other voters, although they can still reach it. Needs root. */
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PartitionedClientsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String SERIAL = "1000";
@@ -33,14 +37,14 @@ class PartitionedClientsTest {
             "{'op':'select','table':'Event','where':[['serial','==',NUMBER]]}");
 
     @TempDir
-    Path directory;
+    static Path directory;
 
-    private Path schema;
-    private Wiring wiring;
-    private Pair pair;
+    private static Path schema;
+    private static Wiring wiring;
+    private static VotingPair pair;
 
-    @BeforeEach
-    void start() throws IOException {
+    @BeforeAll
+    static void start() throws IOException {
         schema = Files.writeString(directory.resolve("log.ovsschema"), PythonIdlTest.SCHEMA);
         wiring = new Wiring(directory);
         List<Member> members = new ArrayList<>();
@@ -50,11 +54,15 @@ class PartitionedClientsTest {
         }
         pair = new VotingPair(LOG, members, wiring.host("w"), List.of("--pair-model=clustered"));
         pair.start();
-        pair.awaitReady();
     }
 
-    @AfterEach
-    void stop() throws IOException {
+    @BeforeEach
+    void settle() throws IOException {
+        pair.awaitSettled();
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
         try (Wiring _ = wiring) {
             pair.close();
         }
@@ -66,6 +74,7 @@ class PartitionedClientsTest {
                 .collect(Collectors.joining(","));
         try (Program.Running reader = ServerKind.python("follow.py").with(remotes, schema.toString(), SERIAL).start()) {
             Waiting.until(LIMIT, () -> reader.outSoFar().startsWith("ready"), reader::errSoFar);
+            pair.awaitInSync();
             pair.active().host().cutFromMembers();
             ServerKind.python("write.py").with(remotes, schema.toString(), SERIAL, "1").limit(LIMIT).output();
             reader.await(LIMIT).expectSuccess();
@@ -74,6 +83,7 @@ class PartitionedClientsTest {
 
     /** Clients such as ovn-controller read from any server that says that it is connected. */
     @Test
+    @Order(1) // The other test leaves the pair partitioned.
     void aBackupSaysThatItIsNotConnectedUntilItFollowsAgain() throws IOException {
         Member backup = pair.backup();
         Waiting.until(LIMIT, () -> isConnected(backup), backup::toString);

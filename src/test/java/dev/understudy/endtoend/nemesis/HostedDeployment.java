@@ -75,8 +75,11 @@ abstract class HostedDeployment implements Deployment {
         ((HostedNode) server).understudy("promote", "--force");
     }
 
-    boolean isCrowded() {
-        return hosts.size() > HOSTS_PER_CORE * Runtime.getRuntime().availableProcessors();
+    String compilerOptions() {
+        if (setup.options().savesCpu()) {
+            return "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4";
+        }
+        return hosts.size() > HOSTS_PER_CORE * Runtime.getRuntime().availableProcessors() ? "-XX:TieredStopAtLevel=1" : "";
     }
 
     HostedNode partner(HostedNode node) {

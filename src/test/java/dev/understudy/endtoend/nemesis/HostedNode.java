@@ -137,7 +137,7 @@ final class HostedNode implements Node {
             Stream.of("RUNDIR=", "LOGDIR=", "SYSCONFDIR=").forEach(name -> words.add(prefix + name + directory));
             words.add(prefix + "DBDIR=" + host.disk());
         }
-        words.add(JVM_OPTIONS + "=" + (deployment.isCrowded() ? "-XX:TieredStopAtLevel=1 " : "")
+        words.add(JVM_OPTIONS + "=" + deployment.compilerOptions() + " "
                 + (deployment.hasMaintenance() ? "-Djdk.net.hosts.file=" + hostsFile() + " " : "") + System.getenv().getOrDefault(JVM_OPTIONS, ""));
         environment.forEach((name, value) -> words.add(name + "=" + value));
         words.addAll(command.words());

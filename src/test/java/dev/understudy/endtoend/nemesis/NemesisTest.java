@@ -21,6 +21,6 @@ class NemesisTest {
         String actions = Stream.of(Action.values()).filter(action -> !action.isProcedure).map(Words::of).collect(Collectors.joining(","));
         long seed = Seed.of(NemesisTest.class) + seedOffset;
         assertEquals(List.of(), Nemesis.run(Options.parse("--seed=" + seed, "--deployment=" + deployment, "--count=" + count, "--actions=" + actions,
-                "--deadline=45")));
+                "--deadline=45", "--save-cpu")));
     }
 }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 record Options(long seed, Duration duration, long rounds, Duration roundDuration, long count, List<Deployment.Kind> deployments, Path build, Path from,
         Path other, List<String> steps, List<Action> actions, List<Fault> faults, long faultsPerStep, Duration deadline, boolean audits,
-        long maintenancePercent, Map<String, String> given) {
+        boolean savesCpu, long maintenancePercent, Map<String, String> given) {
     static final String USAGE = """
             usage: nemesis [OPTION...]
               --seed=NUMBER           of the first round; each later round takes the next number (default: random)
@@ -43,6 +43,7 @@ record Options(long seed, Duration duration, long rounds, Duration roundDuration
               --steps=STEP,...        run these steps instead of random ones
               --deadline=SECONDS      for recovery and failover (default 15)
               --audit                 also check HTTP probes and exit statuses, and that commands without a fault succeed
+              --save-cpu              turn off the optimizing compiler, and slow the clients down between steps
             An option with an empty value is ignored.
             A step is ACTION[:FAULT[:TARGET[:OFFSET_MS[:DURATION_MS]]]]. Each further fault follows after a plus sign.
             The actions from prove-ready on are maintenance. Their FAULT is none or skip, and TARGET is the node that the check of readiness kills.
@@ -58,13 +59,14 @@ record Options(long seed, Duration duration, long rounds, Duration roundDuration
     private static final Pattern OPTION = Pattern.compile(
             "--(seed|minutes|rounds|round-seconds|count|deployment|build|from|other|actions|faults|faults-per-step|maintenance|steps|deadline)=(.*)");
     private static final String AUDIT = "--audit";
+    private static final String SAVE_CPU = "--save-cpu";
 
     /** @throws IllegalArgumentException if the command line is wrong */
     static Options parse(String... arguments) {
         Map<String, String> given = new TreeMap<>();
         for (String argument : arguments) {
             Matcher option = OPTION.matcher(argument);
-            if (!option.matches() && !argument.equals(AUDIT)) {
+            if (!option.matches() && !argument.equals(AUDIT) && !argument.equals(SAVE_CPU)) {
                 throw new IllegalArgumentException("unknown option " + argument);
             }
             if (option.matches() && !option.group(2).isEmpty()) {
@@ -78,7 +80,7 @@ record Options(long seed, Duration duration, long rounds, Duration roundDuration
                 number(given.get("count"), 0), deployments, build, checkout(given.getOrDefault("from", build.toString())),
                 checkout(given.getOrDefault("other", build.toString())), given.containsKey("steps") ? parseSteps(given.get("steps")) : List.of(),
                 constants(Action.class, given.get("actions")), constants(Fault.class, given.get("faults")), number(given.get("faults-per-step"), 1),
-                Duration.ofSeconds(number(given.get("deadline"), DEADLINE_SECONDS)), List.of(arguments).contains(AUDIT),
+                Duration.ofSeconds(number(given.get("deadline"), DEADLINE_SECONDS)), List.of(arguments).contains(AUDIT), List.of(arguments).contains(SAVE_CPU),
                 number(given.get("maintenance"), given.containsKey("from") || given.containsKey("other") ? 0 : MAINTENANCE_PERCENT), given);
     }
 
@@ -123,7 +125,7 @@ record Options(long seed, Duration duration, long rounds, Duration roundDuration
 
     /** The command that runs one round again. */
     String replay(Deployment.Kind kind, long roundSeed) {
-        return "src/test/bin/nemesis --seed=" + roundSeed + " --deployment=" + Words.of(kind) + (audits ? " " + AUDIT : "")
+        return "src/test/bin/nemesis --seed=" + roundSeed + " --deployment=" + Words.of(kind) + (audits ? " " + AUDIT : "") + (savesCpu ? " " + SAVE_CPU : "")
                 + given.keySet().stream().filter(name -> !Set.of("seed", "deployment", "minutes", "rounds").contains(name))
                         .map(name -> " --" + name + "=" + given.get(name)).collect(Collectors.joining());
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Short parts of {@code make chaos}, {@code make chaos-cluster} and {@code make drill}. The deadline allows for a busy machine. Needs root. */
 class PresetsTest {
     private static void run(String... options) throws IOException {
-        Stream<String> common = Stream.of("--seed=" + Seed.of(PresetsTest.class), "--deadline=90");
+        Stream<String> common = Stream.of("--seed=" + Seed.of(PresetsTest.class), "--deadline=90", "--save-cpu");
         assertEquals(List.of(), Nemesis.run(Options.parse(Stream.concat(common, Stream.of(options)).toArray(String[]::new))));
     }
 

@@ -23,6 +23,6 @@ class RollingUpgradeTest {
         Path jar = RELEASE.resolve("target/understudy.jar");
         assertTrue(Files.exists(jar), "the earlier release is not built; run: make " + jar);
         assertEquals(List.of(), Nemesis.run(Options.parse("--seed=" + Seed.of(RollingUpgradeTest.class), "--deployment=" + deployment, "--from=" + RELEASE,
-                "--steps=upgrade,upgrade,upgrade", "--deadline=90")));
+                "--steps=upgrade,upgrade,upgrade", "--deadline=90", "--save-cpu")));
     }
 }

@@ -81,6 +81,7 @@ final class Round {
 
     private Void play(Deployment deployment, Deployment.Setup setup, Planner planner, Duration duration) throws IOException {
         try (Workload workload = new Workload(deployment, history)) {
+            workload.setSlow(options.savesCpu());
             workload.start(random);
             history.note("the clock of this round started at " + Instant.now().minusMillis(history.nowMs()).truncatedTo(ChronoUnit.MILLIS));
             Recovery.await(deployment, setup, Situation.WHOLE, Recovery.START_LIMIT);
@@ -111,6 +112,7 @@ final class Round {
     private void runStep(Deployment deployment, Deployment.Setup setup, Workload workload, Step step) throws IOException {
         Random stepRandom = new Random(random.nextLong());
         Action action = announce(step, deployment);
+        workload.setSlow(false);
         if (action.before == Situation.WHOLE) {
             deployment.prepareStep();
         }
@@ -125,6 +127,7 @@ final class Round {
                 totals.addHungDiskPause(kind, runner.hungLeaderPauseMs());
             }
         }
+        workload.setSlow(options.savesCpu());
         nodesSeen.addAll(deployment.nodes());
         deployment.awaitMachines();
         Recovery.await(deployment, setup, action.after, options.deadline()).ifPresent(recoveryMs -> {

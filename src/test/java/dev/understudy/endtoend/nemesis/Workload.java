@@ -32,6 +32,8 @@ final class Workload implements AutoCloseable {
     private static final int BURST_MS = 400;
     private static final int CONNECTION_LIMIT_MS = 5_000;
     private static final int RECONNECT_PAUSE_MS = 50;
+    /** Even the longer rests must be too short for {@link Recovery} to take them for a stall. */
+    private static final int SLOW_PAUSE_FACTOR = 5;
     private static final int GATE_PERMITS = WRITER_PATIENCE.size() + LOCKERS;
 
     private final Deployment deployment;
@@ -42,6 +44,7 @@ final class Workload implements AutoCloseable {
     private final AtomicLong grants = new AtomicLong();
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
     private volatile long burstEndMs;
+    private volatile int pauseFactor = 1;
     private volatile boolean isStopped;
 
     private interface Script {
@@ -98,7 +101,7 @@ final class Workload implements AutoCloseable {
                 try (Session session = new Session(name, server, history, random, patience)) {
                     script.run(session, random);
                 } catch (IOException e) {
-                    Waiting.pause(RECONNECT_PAUSE_MS);
+                    pause(RECONNECT_PAUSE_MS);
                 } catch (RuntimeException e) {
                     failure.compareAndSet(null, e);
                     return;
@@ -117,7 +120,19 @@ final class Workload implements AutoCloseable {
     }
 
     private void rest(Random random) {
-        Waiting.pause(random.nextInt(history.nowMs() < burstEndMs ? BURST_REST_LIMIT_MS : REST_LIMIT_MS));
+        pause(random.nextInt(history.nowMs() < burstEndMs ? BURST_REST_LIMIT_MS : REST_LIMIT_MS));
+    }
+
+    /** Sleeps in parts, so that a slow client is back in time for the next {@link #burst}. */
+    private void pause(int milliseconds) {
+        for (int i = 0; i < pauseFactor; i++) {
+            Waiting.pause(milliseconds);
+        }
+    }
+
+    /** Slow clients leave the CPU to servers that are starting or catching up. */
+    void setSlow(boolean isSlow) {
+        pauseFactor = isSlow ? SLOW_PAUSE_FACTOR : 1;
     }
 
     /** Has the clients work almost without rest for a moment, so that an action meets writes in flight. */
@@ -186,6 +201,7 @@ final class Workload implements AutoCloseable {
     @Override
     public void close() {
         isStopped = true;
+        setSlow(false);
         history.add(new Event.WritersPaused(true));
         gate.release(GATE_PERMITS);
         for (Thread thread : threads) {

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 final class GroupHost implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(60);
 
+    /** These processes are too short-lived to gain from the optimizing compiler. */
+    private static final String JVM_OPTIONS = System.getenv().getOrDefault("UNDERSTUDY_JVM_OPTIONS", "")
+            + " -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4";
     private static final String SCHEMA = """
             {"name": "D", "version": "1.0.0", "tables": {"T": {"isRoot": true, "columns": {"n": {"type": "integer"}}},
              "SSL": {"isRoot": true, "columns": {"key": {"type": "string"}, "cert": {"type": "string"}, "ca": {"type": "string"}}}}}""";
@@ -65,7 +68,7 @@ final class GroupHost implements AutoCloseable {
         running = program.with("--server-name=" + name, "--group-secret=secret", "--unixctl=ctl", "-vsyslog:off",
                         "--group=" + group.stream().map(host -> host.name + "=host-" + host.name + ":" + host.groupPort).collect(Collectors.joining(",")))
                 .environment("OVS_DBDIR", home.toString()).environment("OVS_RUNDIR", home.toString()).environment("UNDERSTUDY_JVM_OPTIONS",
-                        System.getenv().getOrDefault("UNDERSTUDY_JVM_OPTIONS", "") + " -Djdk.net.hosts.file=" + home.resolve("hosts")).start();
+                        JVM_OPTIONS + " -Djdk.net.hosts.file=" + home.resolve("hosts")).start();
     }
 
     /** Empty while the process does not answer. */

@@ -19,8 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,12 +39,13 @@ class SmallHeapTest {
     private static final String SELECT = "{'op':'select','table':'Thing','where':[]}";
 
     @TempDir
-    Path directory;
+    static Path directory;
 
-    private ServerProcess server;
+    /** Every test leaves its rows as they were. */
+    private static ServerProcess server;
 
-    @BeforeEach
-    void start() {
+    @BeforeAll
+    static void start() {
         Path file = DatabaseFile.create(ServerKind.underTest(), directory, "db", SCHEMA);
         server = ServerProcess.plan(ServerKind.underTest(), directory).database(file).jvmOptions(HEAP).start();
         try (JsonRpcClient client = server.connect()) {
@@ -58,8 +59,8 @@ class SmallHeapTest {
         }
     }
 
-    @AfterEach
-    void stop() {
+    @AfterAll
+    static void stop() {
         server.close();
     }
 

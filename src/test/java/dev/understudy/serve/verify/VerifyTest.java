@@ -13,6 +13,7 @@ import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +26,6 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** A value that is altered in one server's file, with the checksum of its record put right, is found and named. */
 @Tag("long")
@@ -64,24 +63,37 @@ class VerifyTest {
         }
     }
 
+    private static void awaitWeight(ServerProcess server, String expected) {
+        Waiting.until(server.remote() + " has the weight " + expected, () -> {
+            try {
+                return weight(server).equals(expected);
+            } catch (UncheckedIOException | AssertionError e) {
+                throw new IOException("no answer, as while a server replaces its copy", e);
+            }
+        });
+    }
+
     private static void assertHas(String text, String part) {
         assertTrue(text.contains(part), text);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"STANDALONE", "CLUSTER"})
-    void theFileOfARunningServer(Servers.Model model) throws IOException {
-        try (Servers servers = start(model)) {
-            servers.transact(0, "{'op':'update','table':'Switch','where':[],'row':{'mtu':1400}}");
-            assertHas(servers.understudy(0, "verify").output(), "file has the same contents");
-            alter(servers.file(0), "\"weight\":0.5", "\"weight\":0.7");
-            alter(servers.file(0), "\"mtu\":1400", "\"mtu\":1500");
-            Program.Outcome found = servers.understudy(0, "verify").run();
-            assertEquals(4, found.status(), found::toString);
-            assertTrue(found.out().matches("(?s).*Port red-1 \\(\\S+\\) column weight, Switch red \\(\\S+\\) column mtu.*"), found::toString);
-            servers.awaitStatus(0, "the file differs from the memory in Port red-1");
-            servers.control(0, "ovsdb-server/compact");
-            servers.awaitOk();
+    private static void assertAnAlteredFileIsFoundAndRewritten(Servers servers) throws IOException {
+        servers.transact(0, "{'op':'update','table':'Switch','where':[],'row':{'mtu':1400}}");
+        assertHas(servers.understudy(0, "verify").output(), "file has the same contents");
+        alter(servers.file(0), "\"weight\":0.5", "\"weight\":0.7");
+        alter(servers.file(0), "\"mtu\":1400", "\"mtu\":1500");
+        Program.Outcome found = servers.understudy(0, "verify").run();
+        assertEquals(4, found.status(), found::toString);
+        assertTrue(found.out().matches("(?s).*Port red-1 \\(\\S+\\) column weight, Switch red \\(\\S+\\) column mtu.*"), found::toString);
+        servers.awaitStatus(0, "the file differs from the memory in Port red-1");
+        servers.control(0, "ovsdb-server/compact");
+        servers.awaitOk();
+    }
+
+    @Test
+    void theFileOfARunningServer() throws IOException {
+        try (Servers servers = start(Servers.Model.STANDALONE)) {
+            assertAnAlteredFileIsFoundAndRewritten(servers);
         }
     }
 
@@ -110,22 +122,27 @@ class VerifyTest {
             third.stop();
             alter(directory.resolve("third.db"), "\"weight\":0.5", "\"weight\":0.7");
             third.start();
+            // These comparisons replace two periodic ones. The verdict still needs a third, which only the timer starts.
+            Waiting.until("s0 has a majority", () -> servers.control(0, "understudy/verify").contains("s1 has the same contents"));
+            Waiting.until("the third finds the row", () -> Servers.control(third, "understudy/verify").contains("differs in Port red-1"));
             Waiting.until(Duration.ofSeconds(90), () -> Servers.control(third, "understudy/status").contains("differ from those of the majority"),
                     () -> Servers.control(third, "understudy/status") + servers.control(0, "understudy/status"));
             assertHas(Servers.control(third, "understudy/promote"), "majority in Port red-1");
             Servers.control(third, "understudy/rejoin", "--replace");
-            Waiting.until("the third has a fresh copy", () -> weight(third).equals("0.5"));
+            awaitWeight(third, "0.5");
         }
     }
 
     @Test
-    void aMemberThatAMajorityContradictsTakesAFreshCopy() throws IOException {
+    void aMemberFindsItsAlteredFileAndOneThatAMajorityContradictsTakesAFreshCopy() throws IOException {
         try (Servers servers = start(Servers.Model.CLUSTER)) {
+            assertAnAlteredFileIsFoundAndRewritten(servers);
             int wrong = (servers.leader() + 1) % servers.count();
             restartAltered(servers, wrong);
-            servers.awaitOk();
             servers.transact(servers.leader(), Network.addSwitch("blue"));
-            assertHas(servers.control(wrong, "understudy/verify"), "differs in Port red-1");
+            // A periodic comparison may come first and start the repair.
+            Waiting.until("the member finds the row", () -> servers.control(wrong, "understudy/verify").contains("differs in Port red-1")
+                    || servers.server(wrong).logText().contains("differs in Port red-1"));
             servers.awaitStatus(wrong, "has repaired itself");
             servers.awaitOk();
             assertEquals("0.5", weight(servers.server(wrong)));
@@ -150,7 +167,7 @@ class VerifyTest {
             restartAltered(servers, 0);
             Waiting.until("the relay finds the row", () -> Servers.control(relay, "understudy/verify").contains("Port red-1")
                     || relay.logText().contains("Port red-1"));
-            Waiting.until("the relay has the source's value", () -> weight(relay).equals("0.7"));
+            awaitWeight(relay, "0.7");
         }
     }
 }

@@ -230,6 +230,10 @@ class UndoTest {
     void damageIsFoundAndANewSnapshotCoversIt() throws IOException {
         Path copy = directory.resolve("copy");
         assertHas(servers.understudy(0, "backup", copy.toString()).output(), servers.idOf(0, "first"));
+        // The first background check has to meet the damage: the pause before the second one is 200 times as long as the first took.
+        servers.server(0).stop();
+        servers.server(0).start();
+        servers.idOf(0, "first");
         Path snapshot = servers.archive(0).resolve("0000000001.snapshot.gz");
         Files.write(snapshot, Arrays.copyOf(Files.readAllBytes(snapshot), 30));
         servers.awaitStatus(0, "degraded: the archive is damaged: " + snapshot);

@@ -19,6 +19,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
@@ -120,6 +121,7 @@ class RandomHistoryTest {
     private void promoteByForce() {
         int old = servers.leader();
         Map.Entry<Instant, SortedSet<String>> shared = truths.lastEntry();
+        awaitLastStep(1 - old);
         servers.server(1 - old).stop();
         write();
         discarded.putAll(truths.tailMap(shared.getKey(), false));
@@ -160,18 +162,26 @@ class RandomHistoryTest {
             String lag = servers.control(server, "understudy/archive").lines().skip(1).findFirst().orElse(null);
             if (lag == null) {
                 // A backup shows a transaction a moment after its client is answered.
-                servers.idOf(server, "step " + (states.size() - 1) + ".");
+                awaitLastStep(server);
             }
             Timeline whole = Timeline.of(servers.archive(server), lag);
             Timeline part = Timeline.of(partialCopy(servers.archive(server)));
             List<Instant> times = List.copyOf(truths.descendingKeySet());
-            for (int sample = 0; sample < SAMPLES; sample++) {
-                Instant time = times.get(random.nextInt(Math.min(times.size(), random.nextInt(1, FAULTS) * TRANSACTIONS_BETWEEN)));
+            List<Instant> samples = IntStream.range(0, SAMPLES)
+                    .mapToObj(_ -> times.get(random.nextInt(Math.min(times.size(), random.nextInt(1, FAULTS) * TRANSACTIONS_BETWEEN)))).distinct().toList();
+            for (Instant time : samples) {
                 restore(whole, time).ifPresent(rows -> assertEquals(truths.get(time), rows, time::toString));
                 // A copy that lacks the rollback cannot know of it.
                 restore(part, time).filter(rows -> !rows.equals(discarded.get(time))).ifPresent(rows -> assertEquals(truths.get(time), rows, time::toString));
             }
         }
+    }
+
+    /** Requests only the last entry, because the whole log has megabytes of padding. */
+    private void awaitLastStep(int server) {
+        String comment = "step " + (states.size() - 1) + ".";
+        Waiting.until("server " + server + " has archived " + comment,
+                () -> servers.control(server, "understudy/log", "--json", "--limit=1").contains(comment));
     }
 
     private Path partialCopy(Path archive) throws IOException {
@@ -181,7 +191,11 @@ class RandomHistoryTest {
             for (Path file : files) {
                 String name = file.getFileName().toString();
                 if (name.startsWith("0000000001") || new SplittableRandom(salt + name.hashCode()).nextInt(FAULTS) > 0) {
-                    Files.copy(file, copy.resolve(name));
+                    try {
+                        Files.copy(file, copy.resolve(name));
+                    } catch (NoSuchFileException _) {
+                        // The server has just closed this segment, so the copy lacks one more file.
+                    }
                 }
             }
         }
@@ -243,7 +257,7 @@ class RandomHistoryTest {
     }
 
     private void check(int server) {
-        servers.idOf(server, "step " + (states.size() - 1) + ".");
+        awaitLastStep(server);
         List<String> archived = new ArrayList<>();
         int conversions = 0;
         for (JsonNode entry : Json.parse(servers.control(server, "understudy/log", "--json", "--limit=1000")).get("entries")) {

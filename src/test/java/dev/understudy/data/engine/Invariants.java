@@ -69,10 +69,10 @@ final class Invariants {
             }
             Place place = new Place(table.index(), row.uuid());
             Integer count = strong.remove(place);
-            assertEquals(count == null ? 0 : count, table.strongReferences(slot), "strong references to " + place);
+            assertEquals(count == null ? 0 : count, table.strongReferences(slot), () -> "strong references to " + place);
             Set<Long> expected = weak.remove(place);
-            assertEquals(expected == null ? Set.of() : expected, referrers, "weak references to " + place);
-            assertTrue(table.schema().isRoot() || count != null || table.strongReferences(slot) > 0, "garbage " + place);
+            assertEquals(expected == null ? Set.of() : expected, referrers, () -> "weak references to " + place);
+            assertTrue(table.schema().isRoot() || count != null || table.strongReferences(slot) > 0, () -> "garbage " + place);
             for (int i = 0; i < table.indexCount(); i++) {
                 assertEquals(-1, table.findDuplicate(i, slot), "unique");
                 assertIndexed(table, i, slot);

@@ -23,6 +23,7 @@ class RandomTransactionTest {
 
     private final Stage stage = Stage.of(PlainDatabase.SCHEMA);
     private PlainDatabase plain = new PlainDatabase();
+    private String plainContents = plain.contents();
     private PlainDatabase next;
     private final Set<String> used = new TreeSet<>();
     private Random random;
@@ -38,7 +39,7 @@ class RandomTransactionTest {
         random = new Random(seed);
         int committed = 0;
         for (int i = 0; i < TRANSACTIONS; i++) {
-            String before = plain.contents();
+            String before = plainContents;
             List<String> operations = new ArrayList<>();
             try {
                 committed += step(operations, before) ? 1 : 0;
@@ -71,20 +72,22 @@ class RandomTransactionTest {
             return false;
         }
         assertEquals("[" + String.join(",", expected) + "]", results);
-        assertEquals(next.contents(), stage.contents());
+        String after = next.contents();
+        assertEquals(after, stage.contents());
         Changes changes = assertInstanceOf(TransactOutcome.Committed.class, stage.outcome).changes();
-        assertEquals(before.equals(next.contents()), changes.isEmpty());
+        assertEquals(before.equals(after), changes.isEmpty());
         if (random.nextInt(4) == 0) {
             stage.database.revert(changes);
             Invariants.check(stage.database);
             assertEquals(before, stage.contents());
         } else {
             plain = next;
+            plainContents = after;
         }
         if (random.nextInt(16) == 0) {
             Database loaded = Conversion.convert(stage.database.snapshot(), stage.database.schema(), stage.database.uuids());
             Invariants.check(loaded);
-            assertEquals(plain.contents(), new Stage(loaded).contents());
+            assertEquals(plainContents, new Stage(loaded).contents());
         }
         return !changes.isEmpty();
     }

@@ -8,12 +8,15 @@ import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.data.value.UuidAtom;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * A database on which stories are played. Texts are JSON with single quotes for double ones; {@code @7} stands for the
  * UUID {@code 00000000-0000-4000-8000-000000000007}, so that rows can be named from outside.
  */
 final class Stage {
+    private static final Pattern NUMBERED_UUID = Pattern.compile("\\[\"uuid\",\"00000000-0000-4000-8000-0*([0-9]+)\"\\]");
+
     final Database database;
     /** How the last transaction ended. */
     TransactOutcome outcome;
@@ -92,7 +95,7 @@ final class Stage {
     }
 
     static String abbreviated(String json) {
-        return json.replaceAll("\\[\"uuid\",\"00000000-0000-4000-8000-0*([0-9]+)\"\\]", "@$1").replace('"', '\'');
+        return NUMBERED_UUID.matcher(json).replaceAll("@$1").replace('"', '\'');
     }
 
     /** All rows in the order of their UUIDs, without versions. */

@@ -31,6 +31,7 @@ class LargeRecordTest {
     private static final long SEED = Seed.of(LargeRecordTest.class);
     private static final Position POSITION = new Position(UuidAtom.of(1, 2), 3, UuidAtom.of(4, 5));
     private static final Database LARGE = large();
+    private static final String FIRST_ROWS = firstRows();
 
     @TempDir
     Path directory;
@@ -103,7 +104,7 @@ class LargeRecordTest {
         Path path = directory.resolve("db");
         AppendBuffer buffer = new AppendBuffer();
         buffer.add(RandomStory.SCHEMA.text());
-        buffer.add((firstRows() + rows).getBytes(StandardCharsets.UTF_8));
+        buffer.add((FIRST_ROWS + rows).getBytes(StandardCharsets.UTF_8));
         Files.write(path, Arrays.copyOf(buffer.bytes(), buffer.length()));
         return replay(path);
     }
@@ -121,13 +122,13 @@ class LargeRecordTest {
     void aBlockMayEndAtEachByteOfALongRow() throws IOException {
         String beginning = ",\"00000000-0000-0000-1111-000000000000\":{\"name\":\"";
         String end = "\",\"map\":[\"map\",[[\"k\\\"é\",\"v\"]]],\"flag\":true,\"number\":-12345}}}";
-        int untilEndOfBlock = 2 * LargeRecord.BLOCK_BYTES - firstRows().length() - beginning.length();
+        int untilEndOfBlock = 2 * LargeRecord.BLOCK_BYTES - FIRST_ROWS.length() - beginning.length();
         String expected = Contents.of(withRows(beginning + "x" + end).database());
         for (int inBlock = 0; inBlock <= end.length(); inBlock++) {
             String name = "x".repeat(untilEndOfBlock - inBlock);
             FileReplay replay = withRows(beginning + name + end);
             assertNull(replay.failure());
-            assertEquals(expected, Contents.of(replay.database()).replaceFirst("name=\"x+\"", "name=\"x\""));
+            assertEquals(expected, Contents.of(replay.database()).replace(name, "x"));
         }
     }
 

@@ -2,6 +2,13 @@ package dev.understudy.endtoend.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.understudy.cluster.file.ClusterCreator;
+import dev.understudy.cluster.file.MemberIdentity;
+import dev.understudy.data.schema.SchemaReader;
+import dev.understudy.serve.transact.RandomUuids;
+import dev.understudy.store.disk.FileLocks;
+import dev.understudy.store.disk.LocalDisk;
+import dev.understudy.store.record.EphemeralColumns;
 import dev.understudy.support.Endpoint;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -25,6 +32,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** Servers on the loopback that have one database in common, called by numbers from 0. */
 final class Cluster implements AutoCloseable {
@@ -33,6 +41,7 @@ final class Cluster implements AutoCloseable {
 
     private final Path directory;
     private final List<Member> members = new ArrayList<>();
+    private final ClusterCreator creator = new ClusterCreator(new FileLocks(), new LocalDisk(), new RandomUuids());
     /** How members reach each other: tcp, ssl, or unix with the beginning of a file name. */
     private String scheme;
     private final List<String> options;
@@ -65,13 +74,13 @@ final class Cluster implements AutoCloseable {
      */
     static Cluster begin(Path directory, Path contents, String scheme, List<String> options) {
         Cluster cluster = new Cluster(directory, scheme, options);
-        cluster.add(cluster.file(0), "create-cluster", contents.toString());
-        return cluster;
+        cluster.add((file, address) -> tool("create-cluster", file.toString(), contents.toString(), address).output());
+        return cluster.grown(1);
     }
 
     /** Makes a cluster of so many servers with an empty ledger. */
     static Cluster ofLedger(Path directory, int count) {
-        return begin(directory, LedgerSchema.in(directory)).grown(count);
+        return ofLedger(directory, count, MemberIdentity.ELECTION_TIMER_DEFAULT_MS);
     }
 
     /** The same, but nobody takes a leader for dead that is only slow. */
@@ -81,7 +90,7 @@ final class Cluster implements AutoCloseable {
 
     static Cluster ofLedger(Path directory, int count, int electionTimerMs) {
         Cluster cluster = new Cluster(directory, "tcp", List.of());
-        cluster.add(cluster.file(0), "create-cluster", "--election-timer=" + electionTimerMs, LedgerSchema.in(directory).toString());
+        cluster.addFounder(electionTimerMs);
         return cluster.grown(count);
     }
 
@@ -89,7 +98,7 @@ final class Cluster implements AutoCloseable {
     static Cluster withSickDisks(Path directory, int count, int electionTimerMs) {
         Cluster cluster = new Cluster(directory, "tcp", List.of());
         cluster.hasSickDisks = true;
-        cluster.add(cluster.file(0), "create-cluster", "--election-timer=" + electionTimerMs, LedgerSchema.in(directory).toString());
+        cluster.addFounder(electionTimerMs);
         return cluster.grown(count);
     }
 
@@ -99,6 +108,7 @@ final class Cluster implements AutoCloseable {
 
     private Cluster grown(int count) {
         try {
+            awaitConnected(0);
             while (members.size() < count) {
                 join();
             }
@@ -115,14 +125,17 @@ final class Cluster implements AutoCloseable {
         return (Files.isDirectory(disk) ? disk : directory).resolve("member-" + number + ".db");
     }
 
-    private int add(Path file, String command, String... words) {
+    private void addFounder(int electionTimerMs) {
+        byte[] schema = LedgerSchema.TEXT.getBytes(StandardCharsets.UTF_8);
+        add((file, address) -> creator.create(file, SchemaReader.read(schema), EphemeralColumns.NONE, null, address, electionTimerMs));
+    }
+
+    /** @param createFile takes the new member's file and address */
+    private int add(BiConsumer<Path, String> createFile) {
         int number = members.size();
+        Path file = file(number);
         String address = scheme + (scheme.startsWith("unix:") ? "member-" + number + ".raft" : ":127.0.0.1:" + Ports.free());
-        Program tool = tool(command, file.toString()).with(words).with(address);
-        if (command.equals("join-cluster")) {
-            members.forEach(member -> tool.with(member.address));
-        }
-        tool.output();
+        createFile.accept(file, address);
         Endpoint.Tcp clients = new Endpoint.Tcp(Ports.free());
         ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).name("member-" + number).database(file).listen(clients).options(options)
                 .environment(hasSickDisks ? disk(number).environment() : Map.of()).start();
@@ -144,7 +157,7 @@ final class Cluster implements AutoCloseable {
 
     /** The same, but returns when the server looks for the cluster. */
     int beginToJoin() {
-        return add(file(members.size()), "join-cluster", "Ledger");
+        return add((file, address) -> creator.join(file, "Ledger", address, members.stream().map(Member::address).toList(), null, null));
     }
 
     static Program tool(String... words) {

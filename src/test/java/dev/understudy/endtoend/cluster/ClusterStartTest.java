@@ -94,13 +94,14 @@ class ClusterStartTest {
         Path schema = LedgerSchema.in(directory);
         Path first = directory.resolve("db");
         String address = "unix:" + first + ".raft";
-        Cluster.tool("create-cluster", first.toString(), schema.toString(), address).output();
+        Cluster.tool("create-cluster", "--election-timer=5000", first.toString(), schema.toString(), address).output();
         Path second = directory.resolve("other");
         Cluster.tool("join-cluster", second.toString(), "Ledger", "unix:" + second + ".raft", address).output();
         try (ServerProcess one = ServerProcess.plan(ServerKind.OURS, directory).name("one").database(first).start();
                 ServerProcess other = ServerProcess.plan(ServerKind.OURS, directory).name("two").database(second).start()) {
             Program status = Program.of(ServerKind.PEER.appctl(), "-t", other.control().toString(), "cluster/status", "Ledger");
             Waiting.until(Cluster.LIMIT, () -> status.output().contains("\nStatus: cluster member\n"), () -> one.tail() + other.tail());
+            Waiting.until(Cluster.LIMIT, () -> status.output().contains("\nElection timer: 5000\n"), status::output);
         }
         assertTrue(Cluster.tool("show-log", first.toString()).output().contains("Ledger"));
     }

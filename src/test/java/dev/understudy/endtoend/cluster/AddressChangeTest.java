@@ -77,8 +77,7 @@ class AddressChangeTest {
             assertEquals("nobody", Files.getOwner(file).getName());
             assertEquals(address(cluster, 1, 4), Program.of(ServerKind.PEER.tool(), "db-local-address", file.toString()).output().strip());
             Program.of(ServerKind.PEER.tool(), "check-cluster", cluster.member(0).file().toString(), file.toString()).output();
-            cluster.server(0).start();
-            cluster.server(1).start();
+            cluster.start(0, 1);
             awaitAddresses(cluster, 3, 4);
 
             cluster.server(1).kill();

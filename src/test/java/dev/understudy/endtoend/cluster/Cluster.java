@@ -32,6 +32,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 
 /** Servers on the loopback that have one database in common, called by numbers from 0. */
@@ -185,6 +188,13 @@ final class Cluster implements AutoCloseable {
 
     ServerProcess server(int number) {
         return members.get(number).server;
+    }
+
+    /** Starts stopped members at the same time, because a member without a majority delays its start by seconds. */
+    void start(int... numbers) {
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            Arrays.stream(numbers).mapToObj(number -> CompletableFuture.runAsync(server(number)::start, threads)).toList().forEach(CompletableFuture::join);
+        }
     }
 
     int size() {

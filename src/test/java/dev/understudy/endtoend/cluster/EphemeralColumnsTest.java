@@ -87,8 +87,6 @@ class EphemeralColumnsTest {
         for (int i = 0; i < 3; i++) {
             cluster.server(i).kill();
         }
-        for (int i = 0; i < 3; i++) {
-            cluster.server(i).start();
-        }
+        cluster.start(0, 1, 2);
     }
 }

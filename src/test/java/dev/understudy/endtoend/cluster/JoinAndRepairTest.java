@@ -221,8 +221,7 @@ class JoinAndRepairTest {
             cluster.server(0).kill();
             cluster.server(1).kill();
             Path log = cluster.loseEnd(1);
-            cluster.server(1).start();
-            cluster.server(2).start();
+            cluster.start(1, 2);
             // Member 2 would win these elections with the vote of the damaged member.
             cluster.control(2, "vlog/set", "ratis:file:info");
             Waiting.until(Cluster.LIMIT, () -> LOST_ELECTION.matcher(cluster.server(2).logText()).results().count() >= 2, cluster.server(2)::tail);

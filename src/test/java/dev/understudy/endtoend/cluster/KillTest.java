@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,11 +41,8 @@ class KillTest {
             cluster.server(1).kill();
             cluster.server(2).kill();
             writers.stop();
-            for (int i = 0; i < 3; i++) {
-                // The first one waits for a majority.
-                cluster.server(i).start();
-            }
-            cluster.awaitConnected(2);
+            cluster.start(0, 1, 2);
+            IntStream.range(0, 3).forEach(cluster::awaitConnected);
             assertTrue(writers.acknowledged() > 0);
             Set<Ledger.Entry> entries = cluster.entries(cluster.leader());
             assertEquals(List.of(), writers.missing(entries));

@@ -125,7 +125,7 @@ class OneFileTest {
                 cluster.server(leader).kill();
             }
             others.forEach(other -> cluster.server(other).kill());
-            others.forEach(other -> cluster.server(other).start());
+            cluster.start(others.getFirst(), others.getLast());
             cluster.write(cluster.leader(), 1, 1);
             cluster.server(leader).start();
             Waiting.until(Cluster.LIMIT, () -> !Files.readString(file).contains("\"writer\":777777"), () -> cluster.server(leader).tail());

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class KillTest {
     private static final int ROUNDS = 4;
+    /** About as long as a commit, so that a kill meets writes in flight while the log stays short. */
+    private static final int REST_MS = 10;
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @TempDir
@@ -26,7 +28,7 @@ class KillTest {
 
     @Test
     void nothingAcknowledgedIsLostWhenLeadersAreKilled() {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3); Writers writers = new Writers(cluster.forClients(), 4, 1, 8, PATIENCE, 0)) {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3); Writers writers = new Writers(cluster.forClients(), 4, 1, 8, PATIENCE, REST_MS)) {
             writers.start();
             Waiting.until(Cluster.LIMIT, writers::allWrite, () -> "nobody writes: " + writers.refusals());
             for (int round = 0; round < ROUNDS; round++) {

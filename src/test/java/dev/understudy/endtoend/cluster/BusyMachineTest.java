@@ -2,6 +2,7 @@ package dev.understudy.endtoend.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.understudy.support.JsonRpcClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,10 +21,12 @@ class BusyMachineTest {
 
     @Test
     void aMemberWithThousandsOfEntriesToApplyServesThem(@TempDir Path directory) throws IOException {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+        try (Cluster cluster = Cluster.ofPatientLedger(directory, 3)) {
             // One after the other, so that each is an entry of its own.
-            for (int serial = 0; serial < ENTRIES; serial++) {
-                cluster.write(0, 1, serial);
+            try (JsonRpcClient client = cluster.server(cluster.leader()).connect()) {
+                for (int serial = 0; serial < ENTRIES; serial++) {
+                    client.transact("['Ledger',{'op':'insert','table':'Entry','row':{'writer':1,'serial':" + serial + "}}]");
+                }
             }
             cluster.server(2).kill();
             List<Thread> load = Stream.generate(() -> Thread.ofPlatform().daemon().start(BusyMachineTest::spin))

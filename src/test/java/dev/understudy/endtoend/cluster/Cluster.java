@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 
 /** Servers on the loopback that have one database in common, called by numbers from 0. */
 final class Cluster implements AutoCloseable {
@@ -195,6 +196,19 @@ final class Cluster implements AutoCloseable {
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             Arrays.stream(numbers).mapToObj(number -> CompletableFuture.runAsync(server(number)::start, threads)).toList().forEach(CompletableFuture::join);
         }
+    }
+
+    /** Prepares a shared cluster for the next test: all members run, are healthy, and have an empty ledger. */
+    void reset() {
+        start(IntStream.range(0, size()).filter(number -> !server(number).isAlive()).toArray());
+        IntStream.range(0, size()).forEach(this::awaitConnected);
+        try (JsonRpcClient client = server(leader()).connect()) {
+            client.transact("['Ledger',{'op':'delete','table':'Entry','where':[]}]");
+        }
+        IntStream.range(0, size()).forEach(number -> {
+            Waiting.until(LIMIT, () -> entries(number).isEmpty(), server(number)::tail);
+            awaitOk(number);
+        });
     }
 
     int size() {

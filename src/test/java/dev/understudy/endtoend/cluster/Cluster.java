@@ -18,6 +18,7 @@ import dev.understudy.support.pair.Ledger;
 import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.SickDisk;
 import dev.understudy.support.pair.Waiting;
+import dev.understudy.support.pair.Writers;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -266,6 +267,11 @@ final class Cluster implements AutoCloseable {
             return false;
         }, () -> "nobody leads");
         return leader[0];
+    }
+
+    static void awaitWrites(Writers writers) {
+        int before = writers.acknowledged();
+        Waiting.until(LIMIT, () -> writers.acknowledged() > before + 20, () -> "no writes: " + writers.refusals());
     }
 
     /** All that writers wrote and this server shows. */

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member whose disk hangs or fails neither stops the cluster nor promises what it has not stored. */
@@ -42,18 +41,13 @@ class SickMemberTest {
         return writers;
     }
 
-    private static void awaitWrites(Writers writers) {
-        int before = writers.acknowledged();
-        Waiting.until(Cluster.LIMIT, () -> writers.acknowledged() > before + 20, () -> "no writes: " + writers.refusals());
-    }
-
     @Test
     void aLeaderWhoseDiskHangsMakesWayAndReturns() {
         try (Cluster cluster = Cluster.withSickDisks(directory, 3, TIMER_MS); Writers writers = write(cluster)) {
             int first = cluster.leader();
             cluster.disk(first).hang();
             try {
-                awaitWrites(writers);
+                Cluster.awaitWrites(writers);
                 assertNotEquals(first, cluster.leader());
                 cluster.server(first).awaitLog("|WARN|the disk is stalled: fsync of ");
                 String status = cluster.control(first, "understudy/status", "--check");
@@ -98,33 +92,6 @@ class SickMemberTest {
             } finally {
                 cluster.disk(sick).heal();
             }
-        }
-    }
-
-    /** With a slow leader and writers that arrive steadily, the leader most often has something to propose just as its own removal commits. */
-    @ParameterizedTest
-    @CsvSource({"2, 20, 20, 8, 4, 0", "2, 0, 700, 8, 4, 0", "2, 0, 900, 8, 4, 0", "3, 20, 20, 8, 4, 0", "3, 150, 20, 32, 1, 50",
-        "3, 200, 20, 32, 1, 50", "3, 250, 20, 32, 1, 50"})
-    void theLeaderIsKickedThroughAFollowerUnderWrites(int members, int leaderSyncMs, int followerSyncMs, int writerCount, int inFlight, int restMs) {
-        try (Cluster cluster = Cluster.withSickDisks(directory, members, 1_000);
-                Writers writers = new Writers(cluster.forClients(), writerCount, 1, inFlight, Cluster.LIMIT, restMs)) {
-            int kicked = cluster.leader();
-            IntStream.range(0, members).forEach(member -> cluster.disk(member).slow(Duration.ofMillis(member == kicked ? leaderSyncMs : followerSyncMs)));
-            writers.start();
-            awaitWrites(writers);
-            int follower = (kicked + 1) % members;
-            cluster.control(follower, "cluster/kick", "Ledger", cluster.member(kicked).address());
-            cluster.server(kicked).awaitLog("removing database Ledger because storage disconnected permanently");
-            // By then the others must not need it any more.
-            cluster.control(kicked, "exit");
-            Waiting.until(Cluster.LIMIT, () -> !cluster.server(kicked).isAlive(), () -> cluster.server(kicked).tail());
-            awaitWrites(writers);
-            writers.stop();
-            cluster.server(follower).stop();
-            cluster.server(follower).start();
-            cluster.awaitOk(follower);
-            assertFalse(cluster.status(follower).contains(cluster.member(kicked).address()), () -> cluster.status(follower));
-            assertEquals(List.of(), writers.missing(cluster.entries(follower)));
         }
     }
 

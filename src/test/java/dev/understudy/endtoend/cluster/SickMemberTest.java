@@ -62,35 +62,22 @@ class SickMemberTest {
     }
 
     @Test
-    void aFollowerWhoseDiskHangsSendsItsClientsAwayAndCanBeEnded() {
+    void aFollowerWhoseDiskHangsBlocksARemovalSendsItsClientsAwayAndCanBeEnded() {
         try (Cluster cluster = Cluster.withSickDisks(directory, 3, TIMER_MS)) {
             int leader = cluster.leader();
             int follower = (leader + 1) % 3;
             cluster.disk(follower).hang();
             try {
+                Program.Outcome kick = Program.of(ServerKind.OURS.appctl(), "-t", cluster.server(leader).control().toString(), "cluster/kick", "Ledger",
+                        cluster.member((leader + 2) % 3).address()).run();
+                assertTrue(kick.status() != 0 && kick.err().contains("no majority") && kick.err().contains(cluster.member(follower).address()),
+                        kick.toString());
                 cluster.write(leader, 1, 1);
                 Waiting.until(Cluster.LIMIT, () -> !cluster.row(follower).path("connected").asBoolean(true), () -> cluster.server(follower).tail());
                 cluster.control(follower, "exit");
                 Waiting.until(Cluster.LIMIT, () -> !cluster.server(follower).isAlive(), () -> cluster.server(follower).tail());
             } finally {
                 cluster.disk(follower).heal();
-            }
-        }
-    }
-
-    @Test
-    void aRemovalIsRefusedWhileTheRemainingMajorityCannotCommit() {
-        try (Cluster cluster = Cluster.withSickDisks(directory, 3, TIMER_MS)) {
-            int leader = cluster.leader();
-            int sick = (leader + 1) % 3;
-            cluster.disk(sick).hang();
-            try {
-                Program.Outcome kick = Program.of(ServerKind.OURS.appctl(), "-t", cluster.server(leader).control().toString(), "cluster/kick", "Ledger",
-                        cluster.member((leader + 2) % 3).address()).run();
-                assertTrue(kick.status() != 0 && kick.err().contains("no majority") && kick.err().contains(cluster.member(sick).address()), kick.toString());
-                cluster.write(leader, 1, 1);
-            } finally {
-                cluster.disk(sick).heal();
             }
         }
     }

@@ -18,6 +18,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -38,38 +40,40 @@ class JoinAndRepairTest {
     @TempDir
     Path directory;
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aListenerOutlivesAPauseOfTheLeader(boolean isRepaired) throws IOException {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
-            int leader = cluster.leader();
-            int listener = addListener(cluster);
-            if (isRepaired) {
-                damageAndRepair(cluster, listener);
-            }
-            signal(cluster, leader, "-STOP");
-            // The other voter reports this after several election timeouts, which the listener has then gone through too.
-            int voter = 3 - leader - listener;
-            Waiting.until(Cluster.LIMIT, () -> !cluster.row(voter).path("connected").asBoolean(true), () -> cluster.status(voter));
-            signal(cluster, leader, "-CONT");
-            cluster.write(cluster.leader(), 1, 1);
-            cluster.awaitConnected(listener);
-            Waiting.until(Cluster.LIMIT, () -> cluster.entries(listener).equals(WRITTEN), () -> cluster.server(listener).tail());
-            cluster.awaitOk(listener);
-        }
-    }
-
     @Test
-    void aRepairedListenerAnswersTheOthersAndHoldsUpNoJoin() throws IOException {
+    void aListenerOutlivesPausesOfTheLeaderAndRepairsAndHoldsUpNoJoin() throws IOException {
         try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
             int listener = addListener(cluster);
+            checkPauseOfLeader(cluster, listener, 1);
+            damageAndRepair(cluster, listener);
+            checkPauseOfLeader(cluster, listener, 2);
+
+            // Repair it again, because an election resets what the leader knows of the listener.
             damageAndRepair(cluster, listener);
             cluster.awaitOk(cluster.leader());
             cluster.server(listener).stop();
-            cluster.write(cluster.join(), 1, 1);
+            cluster.write(cluster.join(), 1, 3);
             cluster.server(listener).start();
-            Waiting.until(Cluster.LIMIT, () -> cluster.entries(listener).equals(WRITTEN), () -> cluster.server(listener).tail());
+            awaitEntries(cluster, listener, 3);
         }
+    }
+
+    private static void checkPauseOfLeader(Cluster cluster, int listener, int serial) {
+        int leader = cluster.leader();
+        signal(cluster, leader, "-STOP");
+        // The other voter reports this after several election timeouts, which the listener has then gone through too.
+        int voter = 3 - leader - listener;
+        Waiting.until(Cluster.LIMIT, () -> !cluster.row(voter).path("connected").asBoolean(true), () -> cluster.status(voter));
+        signal(cluster, leader, "-CONT");
+        cluster.write(cluster.leader(), 1, serial);
+        awaitEntries(cluster, listener, serial);
+        cluster.awaitOk(listener);
+    }
+
+    private static void awaitEntries(Cluster cluster, int member, int lastSerial) {
+        Set<Ledger.Entry> written = IntStream.rangeClosed(1, lastSerial).mapToObj(serial -> new Ledger.Entry(1, serial)).collect(Collectors.toSet());
+        cluster.awaitConnected(member);
+        Waiting.until(Cluster.LIMIT, () -> cluster.entries(member).equals(written), cluster.server(member)::tail);
     }
 
     /** Turns a follower into a listener, and returns its number. */
@@ -87,6 +91,7 @@ class JoinAndRepairTest {
 
     private static void damageAndRepair(Cluster cluster, int listener) throws IOException {
         cluster.server(listener).stop();
+        Files.delete(cluster.server(listener).log());
         cluster.loseEnd(listener);
         cluster.server(listener).start();
         cluster.server(listener).awaitLog("|WARN|Ledger: repairing itself: ");

@@ -69,27 +69,6 @@ class ClusterStartTest {
     }
 
     @Test
-    void aMemberThatLostItsLogDoesNotHelpToForgetAWrite() throws IOException {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
-            cluster.server(2).stop();
-            cluster.write(0, 1, 1);
-            cluster.server(0).kill();
-            cluster.server(1).kill();
-            Path log = cluster.loseEnd(1);
-            Program.Outcome refusal = ServerProcess.plan(ServerKind.OURS, directory).database(cluster.member(1).file()).option("--no-self-repair")
-                    .startAndFail();
-            assertTrue(refusal.status() == 1 && refusal.err().contains(log + ": is damaged: ") && refusal.err().contains("join-cluster"),
-                    refusal.toString());
-            Program.Outcome check = Cluster.tool("check-cluster", cluster.member(1).file().toString()).run();
-            assertTrue(check.status() == 1 && check.err().contains(log.toString()), check.toString());
-            cluster.server(2).start();
-            cluster.server(0).start();
-            cluster.awaitConnected(2);
-            assertEquals(Set.of(new Ledger.Entry(1, 1)), cluster.entries(2));
-        }
-    }
-
-    @Test
     void theSocketOfAMemberMayBeCalledAsTheDirectoryOfFormatOne() {
         Path schema = LedgerSchema.in(directory);
         Path first = directory.resolve("db");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
+import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.Ledger;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
@@ -226,6 +227,12 @@ class JoinAndRepairTest {
             cluster.server(0).kill();
             cluster.server(1).kill();
             Path log = cluster.loseEnd(1);
+            Program.Outcome refusal = ServerProcess.plan(ServerKind.OURS, directory).database(cluster.member(1).file()).option("--no-self-repair")
+                    .startAndFail();
+            assertTrue(refusal.status() == 1 && refusal.err().contains(log + ": is damaged: ") && refusal.err().contains("join-cluster"),
+                    refusal.toString());
+            Program.Outcome check = Cluster.tool("check-cluster", cluster.member(1).file().toString()).run();
+            assertTrue(check.status() == 1 && check.err().contains(log.toString()), check.toString());
             cluster.start(1, 2);
             // Member 2 would win these elections with the vote of the damaged member.
             cluster.control(2, "vlog/set", "ratis:file:info");
@@ -237,6 +244,8 @@ class JoinAndRepairTest {
             cluster.server(0).start();
             cluster.awaitOk(1);
             assertEquals(WRITTEN, cluster.entries(1));
+            cluster.awaitConnected(2);
+            assertEquals(WRITTEN, cluster.entries(2));
         }
     }
 

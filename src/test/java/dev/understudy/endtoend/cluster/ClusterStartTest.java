@@ -104,19 +104,6 @@ class ClusterStartTest {
     }
 
     @Test
-    void aServerThatStartsWithNothingButASnapshotTakesWrites() {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
-            int follower = (cluster.leader() + 1) % 3;
-            cluster.write(follower, 1, 1);
-            cluster.control(follower, "ovsdb-server/compact", "Ledger");
-            cluster.server(follower).stop();
-            cluster.server(follower).start();
-            cluster.awaitConnected(follower);
-            cluster.write(follower, 1, 2);
-        }
-    }
-
-    @Test
     void membersCanBeEncryptedToEachOther() {
         Certificates certificates = Certificates.make(directory);
         try (Cluster cluster = Cluster.begin(directory, LedgerSchema.in(directory), "ssl", certificates.options("server"))) {

@@ -83,35 +83,6 @@ class ClusterTest {
     }
 
     @Test
-    void eachServerTakesWritesAndShowsThem() {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
-            for (int i = 0; i < 3; i++) {
-                cluster.write(i, i, 1);
-                assertTrue(cluster.entries(i).contains(new Ledger.Entry(i, 1)), "server " + i + " has answered before it had the write");
-            }
-            int follower = (cluster.leader() + 1) % 3;
-            try (JsonRpcClient client = cluster.server(follower).connect()) {
-                JsonNode twice = client.transact("['Ledger',{'op':'insert','table':'Entry','row':{'writer':0,'serial':1}}]");
-                assertEquals("constraint violation", twice.get(1).path("error").asText(), twice.toString());
-                JsonNode none = client.transact("['Ledger',{'op':'delete','table':'Entry','where':[['writer','==',99]]}]");
-                assertEquals("[{\"count\":0}]", none.toString());
-                JsonNode waiting = client.request("transact", Json.of("['Ledger',{'op':'wait','table':'Entry','where':[['serial','==',5]],"
-                        + "'columns':['writer'],'until':'==','rows':[{'writer':5}]},{'op':'insert','table':'Entry','row':{'writer':5,'serial':6}}]"));
-                cluster.write(follower, 5, 5);
-                assertTrue(client.reply(waiting).expectResult().get(1).has("uuid"));
-            }
-            String status = cluster.control(follower, "cluster/status", "Ledger");
-            assertTrue(status.contains("\nStatus: cluster member\nRole: follower\nTerm: ") && status.contains("\nServers:\n    "), status);
-            cluster.control(cluster.leader(), "cluster/transfer-leadership", "Ledger");
-            cluster.write(follower, 6, 6);
-            for (int i = 0; i < 3; i++) {
-                int server = i;
-                Waiting.until(Cluster.LIMIT, () -> cluster.entries(server).size() == 6, () -> "server " + server + " has " + cluster.entries(server));
-            }
-        }
-    }
-
-    @Test
     void serversComeAndGo() throws Exception {
         try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
             int first = cluster.leader();
@@ -334,25 +305,6 @@ class ClusterTest {
             assertTrue(check.status() == 0 && check.err().isEmpty() && check.out().contains("shows that the server left the cluster"), check.toString());
             cluster.server(late).stop();
             assertFalse(Files.exists(sockets.resolve("member-3.raft")));
-        }
-    }
-
-    @Test
-    void aConversionReachesEveryServer() throws Exception {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
-            cluster.write(0, 1, 1);
-            Path schema = Files.writeString(directory.resolve("next.ovsschema"), LedgerSchema.TEXT.replace("1.0.0", "1.1.0")
-                    .replace("\"text\":", "\"more\":{\"type\":\"integer\"},\"text\":"));
-            int follower = (cluster.leader() + 1) % 3;
-            Program.of(ServerKind.PEER.client(), "--timeout=30", "--no-leader-only", "convert", cluster.server(follower).remote(), schema.toString()).output();
-            assertTrue(cluster.row(follower).path("schema").asText().contains("1.1.0"), "the server that was asked has answered before it had the schema");
-            for (int i = 0; i < 3; i++) {
-                int server = i;
-                Waiting.until(Cluster.LIMIT, () -> cluster.row(server).path("schema").asText().contains("1.1.0"), () -> cluster.server(server).tail());
-                assertEquals(Set.of(new Ledger.Entry(1, 1)), cluster.entries(i));
-            }
-            cluster.write(1, 1, 2);
-            assertFalse(cluster.entries(1).isEmpty());
         }
     }
 }

@@ -17,7 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OneFileTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int COPIES = 6;
+    private static final int WRITES_PER_COPY = 300;
 
     @TempDir
     Path directory;
@@ -54,16 +57,23 @@ class OneFileTest {
         try (Cluster cluster = Cluster.ofLedger(directory, 1); Writers writers = new Writers(cluster.forClients(), 2, 1, 4, PATIENCE, 5)) {
             writers.start();
             Waiting.until(Cluster.LIMIT, writers::allWrite, () -> "nobody writes: " + writers.refusals());
-            Path copy = directory.resolve("copy.db");
-            for (int round = 0; round < COPIES; round++) {
+            Map<Path, Set<Ledger.Entry>> copies = new LinkedHashMap<>();
+            for (int round = 1; round <= COPIES; round++) {
+                int due = round * WRITES_PER_COPY;
+                Waiting.until(Cluster.LIMIT, () -> writers.acknowledged() >= due, () -> "no writes: " + writers.refusals());
+                Path copy = directory.resolve("copy-" + round + ".db");
                 CompletableFuture<String> compaction = CompletableFuture.supplyAsync(() -> cluster.control(0, "ovsdb-server/compact", "Ledger"));
-                Set<Ledger.Entry> before = cluster.entries(0);
+                copies.put(copy, cluster.entries(0));
                 Program.of("cp", cluster.member(0).file().toString(), copy.toString()).output();
                 compaction.join();
+            }
+            writers.stop();
+            for (Map.Entry<Path, Set<Ledger.Entry>> copy : copies.entrySet()) {
                 for (ServerKind tool : ServerKind.values()) {
-                    assertTrue(entriesOfCopy(tool, copy).containsAll(before), tool + " misses rows");
+                    assertTrue(entriesOfCopy(tool, copy.getKey()).containsAll(copy.getValue()), tool + " misses rows");
                 }
             }
+            Path copy = directory.resolve("copy-" + COPIES + ".db");
             for (String command : List.of("db-name", "db-cid", "db-sid", "db-local-address", "db-is-clustered", "show-log")) {
                 assertEquals(Program.of(ServerKind.PEER.tool(), command, copy.toString()).output(), Cluster.tool(command, copy.toString()).output(), command);
             }

@@ -28,7 +28,7 @@ class ClusterLocksTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        cluster = Cluster.ofLedger(directory, 3);
+        cluster = Cluster.ofPatientLedger(directory, 3);
     }
 
     @AfterAll

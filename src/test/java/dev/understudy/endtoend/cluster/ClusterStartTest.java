@@ -59,11 +59,13 @@ class ClusterStartTest {
             Files.write(log, erase(whole, "\"serial\":49,"));
             Files.write(MemberHint.of(log), hint);
             cluster.server(0).start();
+            cluster.awaitConnected(0);
             cluster.server(0).awaitLog(log + ": write torn at offset ");
             cluster.write(0, 1, 49);
             assertEquals(49, cluster.entries(0).size());
             cluster.server(0).kill();
             cluster.server(0).start();
+            cluster.awaitConnected(0);
             assertEquals(49, cluster.entries(0).size());
         }
     }
@@ -109,7 +111,7 @@ class ClusterStartTest {
         try (Cluster cluster = Cluster.begin(directory, LedgerSchema.in(directory), "ssl", certificates.options("server"))) {
             int second = cluster.join();
             cluster.write(second, 1, 1);
-            assertEquals(Set.of(new Ledger.Entry(1, 1)), cluster.entries(0));
+            Waiting.until(Cluster.LIMIT, () -> cluster.entries(0).equals(Set.of(new Ledger.Entry(1, 1))), () -> cluster.server(0).tail());
         }
     }
 
@@ -153,6 +155,7 @@ class ClusterStartTest {
             cluster.server(0).stop();
             try (ServerSocket taken = new ServerSocket(cluster.member(0).port(), 1, InetAddress.getLoopbackAddress())) {
                 cluster.server(0).start();
+                cluster.awaitConnected(0);
                 cluster.write(0, taken.getLocalPort(), 1);
                 cluster.server(0).awaitLog(": listen failed (Address already in use)");
             }

@@ -84,7 +84,7 @@ class ClusterTest {
 
     @Test
     void serversComeAndGo() throws Exception {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+        try (Cluster cluster = Cluster.ofPatientLedger(directory, 3)) {
             int first = cluster.leader();
             for (int i = 0; i < 50; i++) {
                 cluster.write(first, 1, i);
@@ -152,7 +152,7 @@ class ClusterTest {
 
     @Test
     void aListenerHasTheDatabaseAndDoesNotCount() {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+        try (Cluster cluster = Cluster.ofPatientLedger(directory, 3)) {
             int leader = cluster.leader();
             int listener = (leader + 1) % 3;
             assertTrue(refusal(cluster, listener, "cluster/add-listener", "Ledger", cluster.member(leader).address()).startsWith("server is the leader"));
@@ -185,8 +185,8 @@ class ClusterTest {
                     refusal(cluster, leader, "cluster/change-election-timer", "Ledger", "2001"));
             for (int timerMs = 2_000; timerMs < 600_000; timerMs *= 2) {
                 assertEquals("change of election timer initiated.\n", cluster.control(leader, "cluster/change-election-timer", "Ledger", timerMs + "ms"));
+                awaitTimer(cluster, timerMs);
             }
-            awaitTimer(cluster, 512_000);
             // What is committed is told at once, however long the leader might be silent now.
             cluster.write(follower, 1, 0);
             // With the timer before this one, nobody would miss the leader for minutes.
@@ -207,11 +207,8 @@ class ClusterTest {
 
     @Test
     void aLeaderThatGivesTheDatabaseUpHandsOverFirst() {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+        try (Cluster cluster = Cluster.ofLedger(directory, 3, 512_000)) {
             int leader = cluster.leader();
-            for (int timerMs = 2_000; timerMs < 600_000; timerMs *= 2) {
-                cluster.control(leader, "cluster/change-election-timer", "Ledger", timerMs + "ms");
-            }
             awaitTimer(cluster, 512_000);
             cluster.control(leader, "ovsdb-server/remove-db", "Ledger");
             // Without that, nobody would miss the leader for minutes.
@@ -262,6 +259,7 @@ class ClusterTest {
             assertTrue(recovery.status() == 0 && recovery.err().contains("writes that only other members had are lost"), recovery.toString());
             assertNotEquals(before, Cluster.tool("db-cid", file).output());
             cluster.server(0).start();
+            cluster.awaitConnected(0);
             cluster.write(0, 1, 2);
             assertEquals(Set.of(new Ledger.Entry(1, 1), new Ledger.Entry(1, 2)), cluster.entries(0));
             cluster.server(1).start();

@@ -59,7 +59,7 @@ class FailureScenariosTest {
 
     @Test
     void whoeverCrashesAtWhateverMomentNothingAcknowledgedIsLost() {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+        try (Cluster cluster = Cluster.ofPatientLedger(directory, 3)) {
             for (String scenario : List.of("crash-before-sending-append-request", "crash-after-sending-append-request",
                     "crash-before-sending-execute-command-reply", "crash-after-sending-execute-command-reply")) {
                 int leader = cluster.leader();

@@ -185,6 +185,8 @@ class MemberLifeTest {
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
             for (int timerMs = 2_000; timerMs <= 16_000; timerMs *= 2) {
                 cluster.control(0, "cluster/change-election-timer", "Ledger", Integer.toString(timerMs));
+                String line = "\nElection timer: " + timerMs + "\n";
+                Waiting.until(Cluster.LIMIT, () -> status(cluster, 0).contains(line), () -> status(cluster, 0));
             }
             Pattern term = Pattern.compile("\nTerm: \\d+\n");
             String before = term.matcher(status(cluster, 0)).results().findFirst().orElseThrow().group();

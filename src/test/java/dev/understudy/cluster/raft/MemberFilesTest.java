@@ -34,7 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 class MemberFilesTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final UuidAtom CLUSTER = UuidAtom.of(7, 7);
-    private static final int TIMER_MS = 1_000;
+    /** Long, so that the leader changes only when the test transfers the lead. */
+    private static final int TIMER_MS = 10_000;
+    /** Short, because each restart waits for an election. */
+    private static final int RESTART_TIMER_MS = 300;
 
     @TempDir
     Path directory;
@@ -80,7 +83,7 @@ class MemberFilesTest {
 
     private Member member(Path place, int number, boolean wasMember, Numbers numbers) throws IOException {
         return new Member(new MemberSettings(CLUSTER, id(number), addresses.get(number), place, place.resolve("m" + number), wasMember,
-                !wasMember && number == 0, TIMER_MS, null), numbers, Member.NOTHING_TOLD);
+                !wasMember && number == 0, wasMember ? RESTART_TIMER_MS : TIMER_MS, null), numbers, Member.NOTHING_TOLD);
     }
 
     private static Member leader(Member... members) {
@@ -97,13 +100,21 @@ class MemberFilesTest {
         return leader[0];
     }
 
+    /** Proposes each number once per term, because an election may drop it. */
     private static void write(Member[] members, Numbers[] told, int from, int to) {
         for (int i = from; i <= to; i++) {
             int number = i;
             byte[] text = Integer.toString(i).getBytes(StandardCharsets.US_ASCII);
-            Waiting.until(LIMIT, () -> leader(members).propose(leader(members).term(), text) != Member.NOT_TAKEN, () -> "not taken: " + number);
+            long[] proposedIn = {-1};
+            Waiting.until(LIMIT, () -> {
+                Member leader = leader(members);
+                long term = leader.term();
+                if (term != proposedIn[0] && leader.propose(term, text) != Member.NOT_TAKEN) {
+                    proposedIn[0] = term;
+                }
+                return Stream.of(told).allMatch(one -> one.told.contains(number));
+            }, () -> "not told: " + number);
         }
-        Waiting.until(LIMIT, () -> Stream.of(told).allMatch(one -> one.told.contains(to)), () -> "not told: " + to);
     }
 
     private static void copy(Path from, Path to) throws IOException {

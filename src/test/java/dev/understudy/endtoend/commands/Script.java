@@ -12,6 +12,7 @@ import java.util.Set;
  * set: a line of shell, run once with the peer's programs before the cases of the section
  * serve: a line of shell, run once with the programs of the server's side; what it leaves running is stopped at the end
  * also: ours on the peer's server      for a section in which our programs meet the peer's server too, which takes its time
+ * only: the peer's programs            for a section that tests the server alone; saves a JVM for each command line
  * [the name of a case]
  * set: a line of shell, run with the peer's programs in the case's own directory
  * $ the command line under test

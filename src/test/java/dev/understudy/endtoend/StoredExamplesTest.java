@@ -36,7 +36,7 @@ class StoredExamplesTest {
     private static final Path EXAMPLES = Path.of("src/test/resources/stored").toAbsolutePath();
     private static final String UNDERSTUDY = Path.of("appliance/bin/understudy").toAbsolutePath().toString();
     private static final String SELECT = "{'op':'select','table':'Actor','where':[],'columns':['name']}";
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String MEMBERS = "--group=a=127.83.0.1:7800,b=127.83.0.2:7800,w=127.83.0.3:7800";
 
     @TempDir

@@ -75,29 +75,43 @@ class InterchangeTest {
     @ParameterizedTest(name = "file made by {0}, served by {1}")
     @MethodSource("makersAndServers")
     void everyProgramUnderstandsEveryOther(ServerKind maker, ServerKind kind) throws IOException {
+        // Once for each server is enough: clients never see the file, and the server has rewritten it before the tools examine it.
+        boolean comparesPrograms = maker != kind;
         Path file = DatabaseFile.create(maker, directory, "harbour", SCHEMA);
         try (ServerProcess server = ServerProcess.plan(kind, directory).database(file).start()) {
             for (ServerKind sailor : ServerKind.values()) {
                 Program.of(sailor.client(), "transact", server.remote(), SAIL_IN.formatted(sailor, sailor)).output();
             }
-            for (List<String> question : QUESTIONS) {
-                assertSame(ServerKind.PEER.client(), ServerKind.OURS.client(), addressed(question, server.remote()));
+            if (comparesPrograms) {
+                compareClients(server);
+                backupsAreFilesOfBoth(server);
             }
-            for (List<String> command : COMMANDS) {
-                List<String> words = new ArrayList<>(List.of("-t", server.control().toString()));
-                words.addAll(command);
-                assertSame(ServerKind.PEER.appctl(), ServerKind.OURS.appctl(), words);
-            }
-            backupsAreFilesOfBoth(server);
             assertEquals("", Program.of(other(kind).appctl(), "-t", server.control().toString(), "exit").output());
         }
-        Map<String, String> names = Map.of("FILE", file.toString(), "SCHEMA", directory.resolve("harbour.ovsschema").toString());
-        for (List<String> examination : EXAMINATIONS) {
-            assertSame(ServerKind.PEER.tool(), ServerKind.OURS.tool(), examination.stream().map(word -> names.getOrDefault(word, word)).toList());
+        if (comparesPrograms) {
+            compareTools(file);
         }
         Program.of(other(maker).tool(), "compact", file.toString()).output();
         try (ServerProcess server = ServerProcess.plan(other(kind), directory).name("second").database(file).start()) {
             assertTrue(Program.of(maker.client(), "transact", server.remote(), SHIPS).output().contains("OURS"));
+        }
+    }
+
+    private static void compareClients(ServerProcess server) {
+        for (List<String> question : QUESTIONS) {
+            assertSame(ServerKind.PEER.client(), ServerKind.OURS.client(), addressed(question, server.remote()));
+        }
+        for (List<String> command : COMMANDS) {
+            List<String> words = new ArrayList<>(List.of("-t", server.control().toString()));
+            words.addAll(command);
+            assertSame(ServerKind.PEER.appctl(), ServerKind.OURS.appctl(), words);
+        }
+    }
+
+    private void compareTools(Path file) {
+        Map<String, String> names = Map.of("FILE", file.toString(), "SCHEMA", directory.resolve("harbour.ovsschema").toString());
+        for (List<String> examination : EXAMINATIONS) {
+            assertSame(ServerKind.PEER.tool(), ServerKind.OURS.tool(), examination.stream().map(word -> names.getOrDefault(word, word)).toList());
         }
     }
 

@@ -11,6 +11,7 @@ import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
 import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,6 +28,11 @@ class OfflineTest {
             {"name":"list","version":"1.0.0","tables":{"Item":{"isRoot":true,"columns":{"name":{"type":"string"}}}}}
             """;
     private static final String NOTHING_SEEN = "00000000-0000-0000-0000-000000000000";
+
+    /** The file that each test copies, and the IDs of its two transactions. */
+    private static Path original;
+    private static String first;
+    private static String last;
 
     @TempDir
     Path directory;
@@ -59,17 +65,24 @@ class OfflineTest {
         void run();
     }
 
-    /** Inserts a and b, lets something be done to the file, and returns what a client is told that saw the last of them, and one that did not. */
-    private Resumption[] afterwards(Interlude interlude) throws Exception {
-        file = DatabaseFile.create(ServerKind.underTest(), directory, "list", SCHEMA);
-        try (ServerProcess server = ServerProcess.plan(ServerKind.underTest(), directory).database(file).start()) {
+    @BeforeAll
+    static void insertTwoRows(@TempDir Path home) throws Exception {
+        original = DatabaseFile.create(ServerKind.underTest(), home, "list", SCHEMA);
+        try (ServerProcess server = ServerProcess.plan(ServerKind.underTest(), home).database(original).start()) {
             insert(server, "a");
-            String first = resume(server, NOTHING_SEEN).last();
+            first = resume(server, NOTHING_SEEN).last();
             insert(server, "b");
-            String last = resume(server, NOTHING_SEEN).last();
+            last = resume(server, NOTHING_SEEN).last();
             server.stop();
-            interlude.run();
-            server.start();
+        }
+    }
+
+    /** Lets something be done to a file with a and b, and returns what a client is told that saw the last of them, and one that did not. */
+    private Resumption[] afterwards(Interlude interlude) throws Exception {
+        Program.of("cp", "-a", original.getParent() + "/.", directory.toString()).output();
+        file = directory.resolve(original.getFileName());
+        interlude.run();
+        try (ServerProcess server = ServerProcess.plan(ServerKind.underTest(), directory).database(file).start()) {
             return new Resumption[] {resume(server, last), resume(server, first), new Resumption(true, last, 0)};
         }
     }

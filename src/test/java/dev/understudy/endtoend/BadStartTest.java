@@ -13,6 +13,7 @@ import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
+import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -197,18 +198,10 @@ class BadStartTest {
         }
     }
 
+    /** More are in {@code src/test/resources/commands/server.txt}. */
     @Test
     void wrongOptions() {
         Path file = database("options");
-        Path twin = database("twin");
-        refusesOptions("frob", "--frob");
-        refusesOptions("duplicate", file.toString(), twin.toString());
-        refusesOptions("foo", file.toString(), "-vfoo:bar");
-        refusesOptions("Nowhere", file.toString(), "--remote=db:db,Nowhere,x");
-        refusesOptions("nowhere", file.toString(), "--remote=db:db,Thing,nowhere");
-        refusesOptions("db:db,Thing", file.toString(), "--remote=db:db,Thing");
-        refusesOptions("argument", file.toString(), "--remote");
-        refusesOptions("argument", file.toString(), "--sync-from");
         refusesOptions("ambiguous", file.toString(), "--sync=x");
         refusesOptions("allow", file.toString(), "--active=x");
         refusesOptions("allow", file.toString(), "--monitor=x");
@@ -219,7 +212,6 @@ class BadStartTest {
         refusesOptions("nosuch", file.toString(), "--user=nobody:nosuch");
         refusesOptions("/nonexistent/p", file.toString(), "--pidfile=/nonexistent/p");
         refusesOptions("/nonexistent/c", file.toString(), "--unixctl=/nonexistent/c");
-        refusesOptions("status 3", file.toString(), "--run=exit 3");
         refusesOptions("Killed", file.toString(), "--run=kill -9 $$");
     }
 
@@ -240,7 +232,7 @@ class BadStartTest {
     @Test
     void aPortInUse() throws IOException {
         Path file = database("port");
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket taken = new ServerSocket(Ports.free(), 1, InetAddress.getLoopbackAddress())) {
             Endpoint.Tcp endpoint = new Endpoint.Tcp(taken.getLocalPort());
             try (ServerProcess server = ServerProcess.plan(ServerKind.underTest(), directory)
                     .database(file).listen(endpoint).start()) {

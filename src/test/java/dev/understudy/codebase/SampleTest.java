@@ -4,11 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Program;
+import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.Waiting;
-import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +40,7 @@ class SampleTest {
     @Test
     void whatThePairSaysThatOneCanDoWorksAtOnceAndAgain() throws Exception {
         String sample = Repository.ROOT.resolve("appliance/bin/sample").toString();
-        Program pair = Program.of(sample, Integer.toString(twoFreePorts()), directory.resolve("files").toString());
+        Program pair = Program.of(sample, Integer.toString(Ports.free()), directory.resolve("files").toString());
         pair.environment("XDG_RUNTIME_DIR", directory.toString());
         String watch = " > %1$s & until grep -s Hamlet %1$s; do kill -0 $!; sleep 0.1; done; kill $!; rm %1$s".formatted(directory.resolve("watched"));
         for (int time = 0; time < 3; time++) {
@@ -53,17 +50,6 @@ class SampleTest {
                         .map(line -> line.contains(" monitor ") ? line + watch : line).collect(Collectors.joining("\n"));
                 String said = Program.of("sh", "-euxc", commands).output();
                 assertTrue(said.contains("Hamlet") && said.contains("[{\"count\":1}]") && said.contains("handed over to"), said);
-            }
-        }
-    }
-
-    private static int twoFreePorts() throws IOException {
-        while (true) {
-            try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                new ServerSocket(first.getLocalPort() + 1, 1, InetAddress.getLoopbackAddress()).close();
-                return first.getLocalPort();
-            } catch (BindException | IllegalArgumentException taken) {
-                // The next one, then.
             }
         }
     }

@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
+import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,6 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,14 +40,27 @@ class LiveCopyTest {
             """;
     private static final String SELECT = "['ledger',{'op':'select','table':'Entry','where':[]}]";
 
+    /** Opens the copies, one at a time. */
+    private static ServerProcess restorer;
+
     @TempDir
     Path directory;
 
     private int acknowledged;
 
+    @BeforeAll
+    static void start(@TempDir Path home) {
+        restorer = ServerProcess.plan(ServerKind.OURS, home).option("--no-dbs").start();
+    }
+
+    @AfterAll
+    static void stop() {
+        restorer.close();
+    }
+
     @Test
     void standaloneServer() throws IOException {
-        Path file = create("a.db");
+        Path file = create("a");
         try (ServerProcess server = plan("a", file).start()) {
             checkCopies(server, server, file, false);
         }
@@ -51,8 +68,8 @@ class LiveCopyTest {
 
     @Test
     void bothServersOfAPair() throws IOException {
-        Path activeFile = create("a.db");
-        Path backupFile = create("b.db");
+        Path activeFile = create("a");
+        Path backupFile = create("b");
         try (ServerProcess active = plan("a", activeFile).option("--server-name=a").start();
                 ServerProcess backup = plan("b", backupFile).option("--server-name=b").option("--sync-from=" + active.remote()).start()) {
             checkCopies(active, backup, backupFile, false);
@@ -130,9 +147,12 @@ class LiveCopyTest {
                 JsonRpcClient client = server.connect()) {
             assertRows(transactions, client.transact(SELECT));
         }
-        try (ServerProcess server = ServerProcess.plan(ServerKind.OURS, elsewhere).database(standalone).start(); JsonRpcClient client = server.connect()) {
+        assertEquals("", Servers.control(restorer, "ovsdb-server/add-db", standalone.toString()));
+        try (JsonRpcClient client = restorer.connect()) {
             assertRows(transactions, client.transact(SELECT));
-            return Files.writeString(elsewhere.resolve("backup.db"), Program.of(ServerKind.PEER.client(), "backup", server.remote()).output());
+            return Files.writeString(elsewhere.resolve("backup.db"), Program.of(ServerKind.PEER.client(), "backup", restorer.remote()).output());
+        } finally {
+            Servers.control(restorer, "ovsdb-server/remove-db", "ledger");
         }
     }
 
@@ -144,10 +164,8 @@ class LiveCopyTest {
         return ServerProcess.plan(ServerKind.OURS, directory).name(name).database(file);
     }
 
-    private Path create(String name) throws IOException {
-        Path file = directory.resolve(name);
-        tool("create", file.toString(), schema());
-        return file;
+    private Path create(String name) {
+        return DatabaseFile.create(ServerKind.OURS, directory, name, SCHEMA);
     }
 
     private String schema() throws IOException {

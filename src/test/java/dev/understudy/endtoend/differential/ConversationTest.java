@@ -1,16 +1,22 @@
 package dev.understudy.endtoend.differential;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.Json;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
+import dev.understudy.support.pair.Servers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +31,25 @@ class ConversationTest {
     private static final int SESSIONS = 3;
 
     @TempDir
-    Path directory;
+    static Path directory;
+
+    /** The server under test, which gets a new database for each conversation. */
+    private static ServerProcess other;
+
+    @BeforeAll
+    static void start() {
+        other = ServerProcess.plan(ServerKind.underTest(), directory).name("second").option("--no-dbs").start();
+    }
+
+    @AfterEach
+    void removeDatabase() {
+        assertEquals("", Servers.control(other, "ovsdb-server/remove-db", "db"));
+    }
+
+    @AfterAll
+    static void stop() {
+        other.close();
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {"values", "conditions", "mutations", "operations", "references", "indexes", "waits",
@@ -34,8 +58,10 @@ class ConversationTest {
         List<String> lines = Files.readAllLines(Path.of("src/test/resources/conversations", name + ".txt")).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#")).toList();
         String schema = Json.of(lines.getFirst()).toString();
-        try (ServerProcess peer = server(ServerKind.PEER, "first", schema);
-                ServerProcess other = server(ServerKind.underTest(), "second", schema);
+        Path peerFile = DatabaseFile.create(ServerKind.PEER, directory, name + "-first", schema);
+        Path otherFile = DatabaseFile.create(ServerKind.underTest(), directory, name + "-second", schema);
+        assertEquals("", Servers.control(other, "ovsdb-server/add-db", otherFile.toString()));
+        try (ServerProcess peer = ServerProcess.plan(ServerKind.PEER, directory).name(name).database(peerFile).start();
                 Twins twins = new Twins(peer, other, "db", SESSIONS, new Renaming())) {
             List<String> wrong = new ArrayList<>();
             for (String line : lines.subList(1, lines.size())) {
@@ -51,11 +77,6 @@ class ConversationTest {
                 throw new Disagreement(wrong.size() + " disagreements\n" + String.join("\n\n", wrong));
             }
         }
-    }
-
-    private ServerProcess server(ServerKind kind, String name, String schema) {
-        return ServerProcess.plan(kind, directory).name(name)
-                .database(DatabaseFile.create(kind, directory, name, schema)).start();
     }
 
     private static void say(Twins twins, String line) {

@@ -5,6 +5,7 @@ import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.JsonRpcClient.Reply;
 import dev.understudy.support.ServerProcess;
+import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.Map;
  */
 final class Twins implements AutoCloseable {
     private static final long NOTICE_MS = 200;
+    private static final JsonNode BARRIER = Json.of("{'op':'comment','comment':'barrier'}");
 
     private final String database;
     private final List<JsonRpcClient> peers = new ArrayList<>();
@@ -99,6 +101,11 @@ final class Twins implements AutoCloseable {
     void reconnect(int session) {
         peers.get(session).close();
         others.get(session).close();
+        String remaining = "sessions:" + (peers.size() - 1);
+        for (ServerProcess server : List.of(peerServer, otherServer)) {
+            Waiting.until("the server notices the end of a session", () -> Servers.control(server, "memory/show").contains(remaining));
+        }
+        // A server stops counting a session just before it releases the session's locks and cancels its transactions.
         Waiting.pause(NOTICE_MS);
         peers.set(session, peerServer.connect());
         others.set(session, otherServer.connect());
@@ -134,8 +141,7 @@ final class Twins implements AutoCloseable {
         List<JsonNode> all = new ArrayList<>();
         for (int i = 0; i < peers.size(); i++) {
             if (i != asking) {
-                barrier(peers.get(i));
-                barrier(others.get(i));
+                barrier(peers.get(i), others.get(i));
             }
             List<JsonNode> fromPeer = peers.get(i).takeNotifications();
             fromPeer.forEach(message -> all.add(message.deepCopy()));
@@ -144,8 +150,11 @@ final class Twins implements AutoCloseable {
         return all;
     }
 
-    private void barrier(JsonRpcClient client) {
-        client.transact(Json.array(Json.text(database), Json.of("{'op':'comment','comment':'barrier'}")));
+    private void barrier(JsonRpcClient peer, JsonRpcClient other) {
+        JsonNode params = Json.array(Json.text(database), BARRIER);
+        JsonNode peerId = peer.request("transact", params);
+        other.transact(params);
+        peer.reply(peerId).expectResult();
     }
 
     /** Runs operations on both servers and leaves the comparison to the caller: first the peer's results. */

@@ -185,7 +185,7 @@ final class VotedFailover implements SharedRegisters {
             }
             ServerId active = roleStatus.register().epoch().active();
             return new SuccessionView(ReportedCopies.own(participation.self(), roleStatus), state(roleStatus), roleStatus.register(),
-                    sightOf(active.name(), roleStatus.register().epoch().number()), copies.backupsWithout(active), copies.isComplete() && copies.haveNoEpoch());
+                    sightOf(active, roleStatus), copies.backupsWithout(active), copies.isComplete() && copies.haveNoEpoch());
         }
 
         private static SuccessionView.State state(RoleStatus roleStatus) {
@@ -197,14 +197,16 @@ final class VotedFailover implements SharedRegisters {
             };
         }
 
-        private SuccessionView.Active sightOf(String name, long epoch) {
+        private SuccessionView.Active sightOf(ServerId active, RoleStatus own) {
+            String name = active.name();
             Member member = group.member(name);
             if (member == null || member.isSelf()) {
                 return SuccessionView.Active.PRESENT;
             }
             return switch (member.presence()) {
-                case PRESENT -> sightOf(member.publication().report(participation.database()), epoch);
-                case UNSEEN -> SuccessionView.Active.SILENT;
+                case PRESENT -> sightOf(member.publication().report(participation.database()), own.register().epoch().number());
+                // After a start, replication can resume seconds before the group has formed.
+                case UNSEEN -> own.isFollowing() && active.equals(own.source()) ? SuccessionView.Active.PRESENT : SuccessionView.Active.SILENT;
                 case SUSPECTED -> causes.get(name) == Suspicion.Cause.SILENT ? SuccessionView.Active.SILENT : SuccessionView.Active.GONE;
                 case LEFT -> SuccessionView.Active.GONE;
             };

@@ -1,5 +1,7 @@
 package dev.understudy.endtoend;
 
+import static org.junit.jupiter.api.Assertions.assertSame;
+
 import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
@@ -7,6 +9,7 @@ import dev.understudy.support.pair.Client;
 import dev.understudy.support.pair.Database;
 import dev.understudy.support.pair.Member;
 import dev.understudy.support.pair.Product;
+import dev.understudy.support.pair.Shell;
 import dev.understudy.support.pair.VotingPair;
 import dev.understudy.support.pair.Waiting;
 import dev.understudy.support.pair.Wiring;
@@ -17,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,7 +87,7 @@ class PartitionedClientsTest {
 
     /** Clients such as ovn-controller read from any server that says that it is connected. */
     @Test
-    @Order(1) // The other test leaves the pair partitioned.
+    @Order(1) // The test without an order leaves the pair partitioned.
     void aBackupSaysThatItIsNotConnectedUntilItFollowsAgain() throws IOException {
         Member backup = pair.backup();
         Waiting.until(LIMIT, () -> isConnected(backup), backup::toString);
@@ -91,6 +95,43 @@ class PartitionedClientsTest {
         Waiting.until(LIMIT, () -> !isConnected(backup), backup::toString);
         backup.host().reconnect();
         Waiting.until(LIMIT, () -> isConnected(backup), backup::toString);
+    }
+
+    @Test
+    @Order(2)
+    void aRestartedBackupTrustsReplicationUntilItHasSeenTheGroup() throws IOException {
+        // A server that has been a backup connects to its partner without the group's help.
+        pair.switchOver();
+        pair.awaitSettled();
+        Member active = pair.active();
+        Member backup = pair.backup();
+        backup.kill();
+        pair.commit(server -> LOG.transact(server, LOG.insertMark().replace("NUMBER", "0")));
+        filter(active, "add table mute; add chain mute out { type filter hook output priority 0; }; add rule mute out tcp sport %1$d drop; "
+                + "add rule mute out tcp dport %1$d drop");
+        try {
+            backup.start();
+            pair.awaitReady();
+            // The voters would agree on a failover long before this probe times out.
+            Waiting.until(LIMIT, () -> {
+                String status = backup.control("understudy/status");
+                return status.contains("PEER_PROBE") && !status.contains("is pending");
+            }, backup::toString);
+            pair.awaitReady();
+            assertSame(active, pair.active());
+
+            active.pause();
+            pair.takeOver();
+            pair.awaitWritable();
+        } finally {
+            active.resume();
+            filter(active, "delete table mute");
+        }
+    }
+
+    /** @param rules may refer to the group's port */
+    private static void filter(Member member, String rules) throws IOException {
+        Shell.run(Stream.concat(member.host().prefix().stream(), Stream.of("nft", rules.formatted(member.host().groupPort()))).toList());
     }
 
     private static boolean isConnected(Member member) throws IOException {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class VotingPair extends Pair {
     private static final String SECRET = "what nobody else knows, and is long enough\n";
     /** A busy machine causes an occasional failover. A pair that has more than this many fails the test. */
-    private static final int UNPLANNED_LIMIT_FAILOVERS = 3;
+    private static final int UNPLANNED_LIMIT_FAILOVERS = 1;
 
     private final Witness witness;
     private final List<String> options;
@@ -70,10 +70,7 @@ public final class VotingPair extends Pair {
         return !statuses.toString().contains("has not joined");
     }
 
-    /**
-     * Like {@link #awaitReady}, but both servers must also see the other two members. A server can be in sync seconds before that. Until then, it keeps
-     * asking the voters whether the active server is gone, and slow answers to their probes cause a failover.
-     */
+    /** Like {@link #awaitReady}, but both servers must also see the other two members. A server can be in sync seconds before that. */
     public void awaitSettled() throws IOException {
         for (Member member : members()) {
             Waiting.until(LIMIT, () -> {

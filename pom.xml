@@ -21,8 +21,11 @@
     <forkCount>3</forkCount>
     <!-- docs/testing.md describes the tags. -->
     <excludedGroups>long,alone,release</excludedGroups>
-    <!-- For the programs that tests start. Most end within seconds, before compiling would pay. Not relocating the archive saves a tenth of a start. -->
-    <server.jvm.options>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0</server.jvm.options>
+    <!-- For the programs that tests start. Most end within seconds, before compiling would pay.
+         The Serial collector saves a tenth of a start, and so does not relocating the archive. -->
+    <server.jvm.options>
+      -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
+    </server.jvm.options>
     <!-- For the JVMs of the tests. Only long tests gain from the optimizing compiler. -->
     <test.jvm.options>-XX:TieredStopAtLevel=1</test.jvm.options>
     <!-- The time of every file in the jar and in the packages, so that two builds of one commit give the same bytes. -->

@@ -133,7 +133,8 @@ public final class ServerProcess implements AutoCloseable {
             builder.environment().put("OVS_LOGDIR", directory.toString());
             builder.environment().put("OVS_DBDIR", directory.toString());
             // Tests that set options limit the memory, so they need the collector that we ship.
-            builder.environment().merge("UNDERSTUDY_JVM_OPTIONS", jvmOptions, (inherited, own) -> inherited.replace("-XX:+UseSerialGC", "") + " " + own);
+            builder.environment().merge("UNDERSTUDY_JVM_OPTIONS", jvmOptions,
+                    (inherited, own) -> own.isEmpty() ? inherited : inherited.replace("-XX:+UseSerialGC", "") + " " + own);
             builder.environment().putAll(environment);
             process = builder.start();
             // No server outlives a test run that is interrupted.

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * TLS for all remotes of the process. The files that the settings name are looked at before each handshake and read again when one of
- * them has changed; connections that are open stay, unless they are revoked. Files that cannot be used are complained about, and what was read before
+ * them has changed; open connections stay, unless revoked or made by gRPC. Files that cannot be used are complained about, and what was read before
  * stays in use. Nothing of TLS is loaded into the program before settings name a key or a TLS connection begins. Any thread may call.
  */
 public final class Tls {

@@ -288,6 +288,7 @@ class SickPairTest {
         } finally {
             witnessDisk.heal();
         }
+        Waiting.until(LIMIT, () -> status.output().contains("leads the voters") && !status.output().contains("the disk is stalled"), status::output);
         assertNothingIsLost();
         isIntact = true;
     }

@@ -7,6 +7,7 @@ import static dev.understudy.endtoend.PairStage.serials;
 import static dev.understudy.endtoend.PairStage.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -83,6 +84,7 @@ class VoteTest {
             Round.Outcome outcome = Round.playWhenInSync(pair, fault, number, random);
             assertEquals(List.of(), outcome.lost(), () -> fault + " lost some of " + outcome.acknowledged() + "; " + pair);
             assertTrue(outcome.copiesAreEqual(), () -> "copies differ after " + fault + "; " + pair);
+            assertSame(outcome.successor(), pair.active(), "the server that returned has taken over again");
             assertFalse(Contents.LEDGER.isWritable(pair.backup()), () -> "the backup takes writes; " + pair);
         }
     }

@@ -201,11 +201,18 @@ final class Cluster implements AutoCloseable {
 
     /** Prepares a shared cluster for the next test: all members run, are healthy, and have an empty ledger. */
     void reset() {
+        if (hasSickDisks) {
+            IntStream.range(0, size()).forEach(number -> disk(number).heal());
+        }
         start(IntStream.range(0, size()).filter(number -> !server(number).isAlive()).toArray());
         IntStream.range(0, size()).forEach(this::awaitConnected);
-        try (JsonRpcClient client = server(leader()).connect()) {
-            client.transact("['Ledger',{'op':'delete','table':'Entry','where':[]}]");
-        }
+        Waiting.until("a leader empties the ledger", () -> {
+            try (JsonRpcClient client = server(leader()).connect()) {
+                return client.transact("['Ledger',{'op':'delete','table':'Entry','where':[]}]").findValue("error") == null;
+            } catch (UncheckedIOException closed) {
+                throw closed.getCause();
+            }
+        });
         IntStream.range(0, size()).forEach(number -> {
             Waiting.until(LIMIT, () -> entries(number).isEmpty(), server(number)::tail);
             awaitOk(number);

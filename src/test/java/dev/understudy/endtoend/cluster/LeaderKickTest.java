@@ -64,13 +64,14 @@ class LeaderKickTest {
             cluster.control(kicked, "exit");
             Waiting.until(Cluster.LIMIT, () -> !cluster.server(kicked).isAlive(), () -> cluster.server(kicked).tail());
             Cluster.awaitWrites(writers);
-            running.forEach(member -> cluster.disk(member).heal());
             writers.stop();
             cluster.server(follower).stop();
             cluster.server(follower).start();
             cluster.awaitOk(follower);
             assertFalse(cluster.status(follower).contains(cluster.member(kicked).address()), () -> cluster.status(follower));
             assertEquals(List.of(), writers.missing(cluster.entries(follower)));
+        } finally {
+            running.forEach(member -> cluster.disk(member).heal());
         }
     }
 }

@@ -36,6 +36,7 @@ public final class Round {
     /**
      * How a round ended.
      *
+     * @param successor the server that was active after the fault, before the other one returned
      * @param acknowledged how many writes the writers were told to be done
      * @param lost those of them that are in the end not in the active server's database
      * @param secondsToNext from the fault to the first write that was acknowledged by who is active then
@@ -43,7 +44,7 @@ public final class Round {
      * @param copiesAreEqual whether in the end both servers show the same
      * @param refusals with what errors writes were refused
      */
-    public record Outcome(int acknowledged, List<Ledger.Entry> lost, double secondsToNext, double longestPauseMs, boolean copiesAreEqual,
+    public record Outcome(Member successor, int acknowledged, List<Ledger.Entry> lost, double secondsToNext, double longestPauseMs, boolean copiesAreEqual,
             Set<String> refusals) {}
 
     /**
@@ -146,7 +147,7 @@ public final class Round {
         Set<Ledger.Entry> active = Contents.entries(pair.active());
         Set<Ledger.Entry> present = new HashSet<>(survived);
         present.retainAll(active);
-        return new Outcome(writers.acknowledged(), writers.missing(present), writers.nanosToNext(mark, successor) / 1e9,
+        return new Outcome(pair.members().get(successor), writers.acknowledged(), writers.missing(present), writers.nanosToNext(mark, successor) / 1e9,
                 writers.longestPauseSince(mark) / 1e6, active.equals(Contents.entries(pair.backup())), writers.refusals());
     }
 }

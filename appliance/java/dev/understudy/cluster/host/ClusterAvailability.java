@@ -144,6 +144,10 @@ final class ClusterAvailability implements AutoCloseable {
             tellConnected();
             owner.connectedChanged(writer.served());
         }
+        if (isAvailable() && !isConnected) {
+            // Otherwise a read behind a deposed leader's last writes would wait until a majority is back.
+            writer.run(() -> writer.transactor().startPatientReads());
+        }
         if (!isAvailable() && hasJoined.getAsBoolean() && leader != null && !leader.equals(self.id())) {
             ask(leader);
         }

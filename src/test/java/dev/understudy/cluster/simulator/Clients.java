@@ -180,7 +180,14 @@ final class Clients {
         Map<String, Outcome> told = Map.copyOf(outcomes);
         int converted = version.get();
         try (JsonRpcClient client = node.connect()) {
-            JsonNode rows = call(client, "transact", "'" + database + "',{'op':'select','table':'t','where':[],'columns':['_uuid','k']}").result();
+            JsonRpcClient.Reply read = client.replyUnlessClosed(client.request("transact",
+                    Json.of("['" + database + "',{'op':'select','table':'t','where':[],'columns':['_uuid','k']}]")));
+            if (read == null) {
+                // A node that has crashed keeps its sockets until its next start.
+                trace.require(!node.isUp() || client.closedWithin(Duration.ZERO), () -> "READS: " + node + " does not answer a read of " + database);
+                throw new EOFException();
+            }
+            JsonNode rows = read.result();
             JsonNode schema = call(client, "get_schema", "'" + database + "'").result();
             if (rows == null || schema == null) {
                 return "RECOVERY: " + node + " does not serve " + database;

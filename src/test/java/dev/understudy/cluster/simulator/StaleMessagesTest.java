@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.support.Json;
+import dev.understudy.support.JsonRpcClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -87,6 +89,18 @@ class StaleMessagesTest extends Scenario {
         cluster.network.heal();
         assertEquals(Clients.Outcome.ACKNOWLEDGED, write.join());
         cluster.settle();
+    }
+
+    @Test
+    void aReadBehindTheLastWriteOfAnIsolatedLeaderIsAnswered() throws IOException {
+        begin(2);
+        try (JsonRpcClient writer = a.connect(); JsonRpcClient reader = a.connect()) {
+            cluster.network.isolate("a");
+            long last = a.state(X).member().last();
+            writer.request("transact", Json.of("['x',{'op':'insert','table':'t','row':{'k':'held'}}]"));
+            await("the write is in the leader's log", () -> a.state(X).member().last() > last);
+            assertEquals(Json.of("[{'rows':[]}]"), reader.transact("['x',{'op':'select','table':'t','where':[['k','==','held']]}]"));
+        }
     }
 
     @Test

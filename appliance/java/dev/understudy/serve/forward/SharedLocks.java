@@ -43,6 +43,7 @@ public final class SharedLocks {
     private final Map<String, Other> others = new ConcurrentHashMap<>();
     private volatile boolean leads;
     private long leadsSinceMs;
+    private long lookedAtMs;
     /** The last term whose leader has confirmed the holders here. */
     private long confirmedTerm;
     // What the leader was told last.
@@ -147,6 +148,11 @@ public final class SharedLocks {
             return;
         }
         long nowMs = database.nowMs();
+        if (nowMs - lookedAtMs > HOLD_LIMIT_MS) {
+            // This process has paused, so the others' silence proves nothing.
+            others.values().forEach(other -> other.heardAtMs = nowMs);
+        }
+        lookedAtMs = nowMs;
         if (leads != database.leads()) {
             leads = !leads;
             leadsSinceMs = nowMs;

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
+import dev.understudy.support.pair.Waiting;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lock has one holder, whichever servers of a cluster clients ask for it. */
 @Timeout(180)
@@ -86,8 +89,10 @@ class ClusterLocksTest {
         }
     }
 
-    @Test
-    void aHolderOnADeposedLeaderHearsThatAnotherClientHadTheLock() {
+    /** The longer pause exceeds the time after which a leader gives up on a silent member's clients. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5_000})
+    void aHolderOnADeposedLeaderHearsThatAnotherClientHadTheLock(int extraPauseMs) {
         int leader = cluster.leader();
         try (JsonRpcClient there = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect()) {
             assertTrue(asks(there, "lock"));
@@ -95,6 +100,7 @@ class ClusterLocksTest {
             signal(leader, "-STOP");
             awaits(anna, "locked");
             releaseAndTakeAnother(anna);
+            Waiting.pause(extraPauseMs);
             signal(leader, "-CONT");
             awaits(there, "stolen");
             awaits(there, "locked");

@@ -7,6 +7,7 @@ import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -187,10 +188,10 @@ public final class PeersAdministration implements PairAdministration {
         } else if (target != null) {
             return participation.switchOver(new ServerId(target));
         }
+        // A backup stops streaming for a moment when the servers change to another connection. The protocol decides whether it can take over.
         return participation.roleStatus().followers().stream()
-                .filter(follower -> !follower.isReplica() && follower.isStreaming()
-                        && participation.roleStatus().register().inSync().contains(follower.id()))
-                .max((a, b) -> Long.compare(a.held(), b.held()))
+                .filter(follower -> !follower.isReplica() && participation.roleStatus().register().inSync().contains(follower.id()))
+                .max(Comparator.comparing(FollowerStatus::isStreaming).thenComparingLong(FollowerStatus::held))
                 .map(best -> participation.switchOver(best.id()))
                 .orElseGet(() -> no("no backup is in sync"));
     }

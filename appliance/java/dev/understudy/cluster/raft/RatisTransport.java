@@ -215,7 +215,8 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
             member.ballots().granted(request.getCandidateTerm(), RaftPeerId.valueOf(request.getServerRequest().getReplyId()));
         }
         // Ratis would stop this member on the word of any leader, even one that runs alone on an old file.
-        return reply.toBuilder().clearShouldShutdown().build();
+        // It would also take a founder that has received no entry yet for one that has lost its log, and ignore its vote. MemberFiles detects a lost log.
+        return reply.toBuilder().clearShouldShutdown().clearLastEntry().build();
     }
 
     @Override

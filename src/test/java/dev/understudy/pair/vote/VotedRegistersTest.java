@@ -16,6 +16,7 @@ import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -71,7 +72,7 @@ class VotedRegistersTest {
             List<String> names = List.of("a", "b", "c");
             Register last = Register.NONE;
             for (int round = 0; round < 20; round++) {
-                List<Asked> asked = new java.util.ArrayList<>();
+                List<Asked> asked = new ArrayList<>();
                 for (String name : names) {
                     Epoch epoch = last.epoch().next(new ServerId(name));
                     Register next = new Register(last.version() + 1, epoch, new TreeSet<>(Set.of(new ServerId(name))), null);
@@ -157,6 +158,42 @@ class VotedRegistersTest {
                 trio.propose("a", "nb", first("a"));
                 assertEquals(VoterJoining.Way.FOUND, new VoterJoining(last, others).findWay(standIn::wasAskedBy));
             }
+        }
+    }
+
+    @Test
+    void aFounderThatHasReceivedNoEntryYetHelpsToElectALeader() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            foundBeside(trio, List.of("a", "b"), () -> {
+                trio.open("c");
+                Waiting.until("c has begun", () -> trio.get("c").status().state() == VoteStatus.State.SEEKING);
+                trio.close("c");
+            });
+            foundBeside(trio, List.of("c"), () -> {
+                trio.open("a");
+                trio.open("b");
+                trio.propose("a", "nb", first("a"));
+            });
+            String leader = trio.leader();
+            String other = leader.equals("a") ? "b" : "a";
+            Waiting.until("both know of the commit", () -> trio.get(other).status().registers().containsKey("nb"));
+            trio.close(leader);
+            trio.open("c");
+            assertEquals(first("a"), trio.read("c", "nb"));
+        }
+    }
+
+    /** Runs an action while some voters only say that they have no log. */
+    private static void foundBeside(Trio trio, List<String> empty, Trio.Action action) throws Exception {
+        List<EmptyMember> standIns = new ArrayList<>();
+        try {
+            for (String name : empty) {
+                VoteSettings settings = trio.settings(name, Trio.SECRET);
+                standIns.add(new EmptyMember(settings.member(settings.credentials(), false, false)));
+            }
+            action.run();
+        } finally {
+            standIns.forEach(EmptyMember::close);
         }
     }
 
@@ -258,8 +295,8 @@ class VotedRegistersTest {
         try (Trio trio = new Trio(directory)) {
             trio.openAll();
             assertEquals(first("a"), trio.propose("a", "nb", first("a")));
-            List<Voter> far = new java.util.ArrayList<>();
-            List<SlowLink> links = new java.util.ArrayList<>();
+            List<Voter> far = new ArrayList<>();
+            List<SlowLink> links = new ArrayList<>();
             for (Voter voter : trio.voters()) {
                 links.add(new SlowLink(voter.port(), 250));
                 far.add(new Voter(voter.name(), voter.host(), links.getLast().port()));

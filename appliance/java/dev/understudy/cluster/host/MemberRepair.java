@@ -161,6 +161,7 @@ final class MemberRepair {
         }
         Standing standing = inquiry.ask(null);
         if (standing.listing() == Standing.Listing.UNCONFIRMED) {
+            inquiry.listenForSuggestion();
             condemnation = condemnation == null || condemnation.isLogIntact ? null : condemnation;
             throw new IOException(isPossible() ? awaiting(damage) : damage.withAdvice(), damage);
         } else if (standing.listing() == Standing.Listing.UNLISTED && hasJoined()) {

@@ -2,6 +2,7 @@ package dev.understudy.cluster.host;
 
 import dev.understudy.cluster.file.LogMark;
 import dev.understudy.cluster.file.MemberSummary;
+import dev.understudy.cluster.raft.CallerWatch;
 import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.cluster.raft.MemberSettings;
 import java.io.IOException;
@@ -35,6 +36,11 @@ final class StandingInquiry {
     /** Names the address to try first, which the file need not know. */
     void suggest(String address) {
         suggested = address;
+    }
+
+    /** The others may all have moved, but they still call this server. Only for a stopped member. Blocks. */
+    void listenForSuggestion() {
+        CallerWatch.awaitCaller(settings.get()).ifPresent(this::suggest);
     }
 
     /**

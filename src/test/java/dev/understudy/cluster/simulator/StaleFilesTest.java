@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -147,5 +148,19 @@ class StaleFilesTest extends Scenario {
         kick(d, a);
         putBack(c, old, true);
         cluster.settle();
+    }
+
+    @Test
+    void aDamagedMemberFindsPartnersThatHaveAllMoved() throws IOException {
+        begin(3);
+        byte[] old = c.image(X).file();
+        write(c);
+        c.kill(1);
+        for (Node node : List.of(a, b)) {
+            node.server().clustering().changeAddress(X, node.address(X) + "2");
+        }
+        putBack(c, old, true);
+        cluster.settle();
+        assertEquals(1, Quarantine.list(c.state(X).path().getParent(), "").size());
     }
 }

@@ -1,0 +1,46 @@
+package dev.understudy.cluster.raft;
+
+import dev.understudy.net.rpc.Call;
+import dev.understudy.net.rpc.Network;
+import dev.understudy.net.rpc.Responder;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Listens at a stopped member's address, to learn where the members that call it are. It refuses every request. */
+public final class CallerWatch implements Responder {
+    /** Several times the pause between a leader's attempts. */
+    private static final int LISTEN_LIMIT_MS = 500;
+
+    private final MemberSettings settings;
+    private final CompletableFuture<String> caller = new CompletableFuture<>();
+
+    private CallerWatch(MemberSettings settings) {
+        this.settings = settings;
+    }
+
+    /** The address of the first member that calls. Blocks. */
+    public static Optional<String> awaitCaller(MemberSettings settings) {
+        CallerWatch watch = new CallerWatch(settings);
+        try (Network.Listener port = settings.listener(watch)) {
+            port.open();
+            return Optional.ofNullable(watch.caller.completeOnTimeout(null, LISTEN_LIMIT_MS, TimeUnit.MILLISECONDS).join());
+        }
+    }
+
+    @Override
+    public CompletableFuture<byte[]> answer(Call call, byte[] request) throws IOException {
+        Envelope envelope = Envelope.of(request);
+        MessageGate.requireAddressed(settings, call, envelope, request);
+        if (envelope != null && !envelope.sender().isEmpty()) {
+            caller.complete(envelope.address());
+        }
+        throw new IOException("this server is waiting to repair its file");
+    }
+
+    @Override
+    public void disconnected() {
+        // It follows no leader.
+    }
+}

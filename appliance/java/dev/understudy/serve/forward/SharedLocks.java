@@ -44,6 +44,8 @@ public final class SharedLocks {
     private volatile boolean leads;
     private long leadsSinceMs;
     private long lookedAtMs;
+    /** After a pause, a leader grants nothing until it has had time to hear of a successor. */
+    private long doubtsUntilMs = Long.MIN_VALUE;
     /** The last term whose leader has confirmed the holders here. */
     private long confirmedTerm;
     // What the leader was told last.
@@ -144,15 +146,19 @@ public final class SharedLocks {
         if (database == null) {
             others.values().forEach(Other::leave);
             others.clear();
+            table.expireWhen(() -> false);
             table.setDecidedElsewhere(false);
             return;
         }
         long nowMs = database.nowMs();
-        if (nowMs - lookedAtMs > HOLD_LIMIT_MS) {
+        if (leads && nowMs - lookedAtMs > HOLD_LIMIT_MS) {
             // This process has paused, so the others' silence proves nothing.
             others.values().forEach(other -> other.heardAtMs = nowMs);
+            doubtsUntilMs = nowMs + GATHERING_LIMIT_MS;
+            table.setDecidedElsewhere(true);
         }
         lookedAtMs = nowMs;
+        table.expireWhen(() -> database.nowMs() - nowMs > HOLD_LIMIT_MS);
         if (leads != database.leads()) {
             leads = !leads;
             leadsSinceMs = nowMs;
@@ -173,7 +179,7 @@ public final class SharedLocks {
                 }
                 return isSilent;
             });
-            table.setDecidedElsewhere(nowMs - leadsSinceMs < GATHERING_LIMIT_MS && database.lacksReport(this::hasReported));
+            table.setDecidedElsewhere(nowMs < doubtsUntilMs || nowMs - leadsSinceMs < GATHERING_LIMIT_MS && database.lacksReport(this::hasReported));
             if (nowMs - leadsSinceMs > SILENCE_LIMIT_MS) {
                 table.noteReleases(false);
             }

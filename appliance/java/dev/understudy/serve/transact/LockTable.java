@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * The locks of the server (RFC 7047 section 4.1.8 to 4.1.10): one name space for all databases. Of those who want a lock the first in line
@@ -77,6 +78,7 @@ public final class LockTable {
     private boolean suspended;
     /** Whether whoever holds a lock keeps it, and others get one only when {@link #decided} says so. */
     private boolean decidedElsewhere;
+    private BooleanSupplier isExpired = () -> false;
     private Runnable listener = () -> {};
     /** The locks that a holder has released since {@link #noteReleases}; null while that is not recorded. */
     private Set<String> released;
@@ -91,7 +93,13 @@ public final class LockTable {
         listener.run();
     }
 
+    /** Once the condition holds, another server may decide, as after {@link #setDecidedElsewhere}. It is tested before each grant. */
+    public synchronized void expireWhen(BooleanSupplier condition) {
+        isExpired = condition;
+    }
+
     private boolean isFirstComeFirstServed() {
+        decidedElsewhere |= isExpired.getAsBoolean();
         return !suspended && !decidedElsewhere;
     }
 

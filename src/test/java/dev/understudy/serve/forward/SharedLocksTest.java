@@ -1,0 +1,123 @@
+package dev.understudy.serve.forward;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.serve.transact.LockTable;
+import dev.understudy.serve.transact.ServedDatabase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Predicate;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A leader's locks, with a clock that the test sets. */
+class SharedLocksTest implements SharedLocks.Decider {
+    private final LockTable table = new LockTable();
+    private final Recorder holder = new Recorder(new ArrayList<>());
+    private final Recorder waiter = new Recorder(new ArrayList<>());
+    private long nowMs;
+    private boolean leads = true;
+
+    private record Recorder(List<String> heard) implements LockTable.Client {
+        @Override
+        public void locked(String lock) {
+            heard.add("locked");
+        }
+
+        @Override
+        public void stolen(String lock) {
+            heard.add("stolen");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLeaderThatHasPausedGrantsNothingUntilItCouldHearOfASuccessor(boolean stillLeads) {
+        ScheduledExecutorService noTimer = Executors.newSingleThreadScheduledExecutor();
+        noTimer.shutdown();
+        SharedLocks locks = new SharedLocks(table, noTimer, () -> this);
+        locks.look();
+        locks.look();
+        assertTrue(table.lock(holder, "L", false));
+        assertFalse(table.lock(waiter, "L", false));
+        nowMs += 7_000;
+        table.unlock(holder, "L");
+        locks.look();
+        assertEquals(List.of(), waiter.heard);
+        leads = stillLeads;
+        nowMs += 1_000;
+        locks.look();
+        assertEquals(stillLeads ? List.of("locked") : List.of(), waiter.heard);
+    }
+
+    @Override
+    public boolean leads() {
+        return leads;
+    }
+
+    @Override
+    public long nowMs() {
+        return nowMs;
+    }
+
+    @Override
+    public String otherLeader() {
+        return null;
+    }
+
+    @Override
+    public long term() {
+        return 1;
+    }
+
+    @Override
+    public boolean isCurrent() {
+        return true;
+    }
+
+    @Override
+    public boolean lacksReport(Predicate<String> hasReported) {
+        return false;
+    }
+
+    @Override
+    public String id() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public String origin() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<byte[]> ask(String server, byte[] message) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void run(Runnable action) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void later(Runnable action) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public MemoryBudget budget() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ServedDatabase served() {
+        throw new UnsupportedOperationException();
+    }
+}

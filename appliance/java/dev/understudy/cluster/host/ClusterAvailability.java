@@ -144,7 +144,7 @@ final class ClusterAvailability implements AutoCloseable {
             tellConnected();
             owner.connectedChanged(writer.served());
         }
-        if (isAvailable() && !isConnected) {
+        if (isAvailable()) {
             // Otherwise a read behind a deposed leader's last writes would wait until a majority is back.
             writer.run(() -> writer.transactor().startPatientReads());
         }

@@ -230,14 +230,15 @@ public final class Batch {
         }
     }
 
-    /** Takes out the transactions that only read, but for those of some clients. */
-    List<PendingTransaction> takeReads(Set<PendingTransaction.Client> butNotOf) {
+    /** Takes out the transactions that only read, unless their client has written before. Adds the writers of this batch to the set. */
+    List<PendingTransaction> takeReads(Set<PendingTransaction.Client> writers) {
         List<PendingTransaction> reads = new ArrayList<>();
         for (Iterator<Executed> all = executed.iterator(); all.hasNext(); ) {
             Executed one = all.next();
             PendingTransaction transaction = one.transaction();
-            if (!one.isChange() && transaction != null && !butNotOf.contains(transaction.client())
-                    && OperationSurvey.onlyReads(transaction.params())) {
+            if (transaction != null && one.isChange()) {
+                writers.add(transaction.client());
+            } else if (transaction != null && !writers.contains(transaction.client()) && OperationSurvey.onlyReads(transaction.params())) {
                 reads.add(transaction);
                 all.remove();
             }

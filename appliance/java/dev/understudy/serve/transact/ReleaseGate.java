@@ -218,8 +218,9 @@ public final class ReleaseGate {
     /** Takes out the transactions that only read and wait for no change of their own client. */
     List<PendingTransaction> takeReads() {
         List<PendingTransaction> reads = new ArrayList<>();
+        Set<PendingTransaction.Client> earlierWriters = new HashSet<>();
         for (Held one : held) {
-            reads.addAll(one.batch().takeReads(writers()));
+            reads.addAll(one.batch().takeReads(earlierWriters));
         }
         return reads;
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
@@ -99,7 +100,9 @@ class StaleMessagesTest extends Scenario {
             long last = a.state(X).member().last();
             writer.request("transact", Json.of("['x',{'op':'insert','table':'t','row':{'k':'held'}}]"));
             await("the write is in the leader's log", () -> a.state(X).member().last() > last);
-            assertEquals(Json.of("[{'rows':[]}]"), reader.transact("['x',{'op':'select','table':'t','where':[['k','==','held']]}]"));
+            JsonNode read = reader.request("transact", Json.of("['x',{'op':'select','table':'t','where':[['k','==','held']]}]"));
+            reader.request("transact", Json.of("['x',{'op':'insert','table':'t','row':{'k':'later'}}]"));
+            assertEquals(Json.of("[{'rows':[]}]"), reader.reply(read).result());
         }
     }
 

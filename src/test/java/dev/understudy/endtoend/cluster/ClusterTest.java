@@ -41,6 +41,7 @@ class ClusterTest {
             cluster.write(0, 1, 2);
             cluster.server(0).kill();
             cluster.server(0).start();
+            cluster.awaitConnected(0);
             assertEquals(Set.of(new Ledger.Entry(1, 1), new Ledger.Entry(1, 2)), cluster.entries(0));
             JsonNode row = cluster.row(0);
             assertEquals("clustered true true", row.get("model").asText() + " " + row.get("leader") + " " + row.get("connected"));

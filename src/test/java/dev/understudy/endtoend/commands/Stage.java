@@ -1,5 +1,7 @@
 package dev.understudy.endtoend.commands;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import dev.understudy.endtoend.commands.Script.Case;
 import dev.understudy.endtoend.commands.Script.Section;
 import dev.understudy.endtoend.commands.Script.Step;
@@ -98,6 +100,8 @@ final class Stage {
                 process.destroyForcibly();
                 return Ending.of(Ending.HUNG, running.outSoFar(), running.errSoFar(), names);
             }
+            // A wait that times out on both sides would compare equal.
+            assertFalse(running.errSoFar().contains("waited in vain"), running::errSoFar);
             return Ending.of(process.exitValue(), running.outSoFar(), running.errSoFar(), names);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.Pki;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;

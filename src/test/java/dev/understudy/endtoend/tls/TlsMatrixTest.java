@@ -3,6 +3,7 @@ package dev.understudy.endtoend.tls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.Pki;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Ports;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.understudy.endtoend.tls.Pki;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsSettings;
+import dev.understudy.support.Pki;
 import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;

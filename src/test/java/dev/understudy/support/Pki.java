@@ -1,26 +1,25 @@
-package dev.understudy.endtoend.tls;
+package dev.understudy.support;
 
-import dev.understudy.support.Program;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Makes NAME.key and NAME.pem with openssl, with any key, validity and extensions. */
 public record Pki(Path directory) {
-    static final String RSA = "-algorithm RSA";
-    static final String P256 = curve("P-256");
-    static final String CA = "basicConstraints=critical,CA:TRUE";
-    static final String LEAF = "basicConstraints=CA:FALSE";
+    public static final String RSA = "-algorithm RSA";
+    public static final String P256 = curve("P-256");
+    public static final String CA = "basicConstraints=critical,CA:TRUE";
+    public static final String LEAF = "basicConstraints=CA:FALSE";
 
-    static String curve(String name) {
+    public static String curve(String name) {
         return "-algorithm EC -pkeyopt ec_paramgen_curve:" + name;
     }
 
-    static String rsa(int bits) {
+    public static String rsa(int bits) {
         return RSA + " -pkeyopt rsa_keygen_bits:" + bits;
     }
 
-    void shell(String script) {
+    public void shell(String script) {
         Program.of("sh", "-ec", script).in(directory).output();
     }
 
@@ -36,7 +35,7 @@ public record Pki(Path directory) {
      * @param options of {@code openssl ca}
      * @param extensions none for version 1
      */
-    String make(String name, String issuer, String key, String options, String... extensions) {
+    public String make(String name, String issuer, String key, String options, String... extensions) {
         shell((key.startsWith("-") ? "openssl genpkey " + key + " -out " : "cp " + key + ".key ") + name + ".key; "
                 + "openssl req -new -key %s.key -subj /CN=%s -out request; ".formatted(name, name.replaceFirst("@.*", ""))
                 + "echo '" + String.join("\n", extensions) + "' > extensions; " + ca(issuer) + "-in request -out " + name + ".pem " + options
@@ -62,7 +61,7 @@ public record Pki(Path directory) {
         return directory.resolve(name).toString();
     }
 
-    List<String> options(String name, String trusted) {
+    public List<String> options(String name, String trusted) {
         return List.of("--private-key=" + file(name + ".key"), "--certificate=" + file(name + ".pem"), "--ca-cert=" + file(trusted + ".pem"));
     }
 }

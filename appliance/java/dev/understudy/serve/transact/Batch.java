@@ -221,10 +221,15 @@ public final class Batch {
         }
     }
 
-    /** Adds the clients whose changes these are. */
+    /** Whether its client's later reads must see the state in which it ran. That also holds for a wait, and for a write that changed nothing. */
+    private static boolean ordersReads(Executed one) {
+        return one.transaction() != null && (one.isChange() || !OperationSurvey.onlyReads(one.transaction().params()));
+    }
+
+    /** Adds the clients that do more here than read. */
     void addWriters(Set<PendingTransaction.Client> clients) {
         for (Executed one : executed) {
-            if (one.isChange() && one.transaction() != null) {
+            if (ordersReads(one)) {
                 clients.add(one.transaction().client());
             }
         }
@@ -236,9 +241,9 @@ public final class Batch {
         for (Iterator<Executed> all = executed.iterator(); all.hasNext(); ) {
             Executed one = all.next();
             PendingTransaction transaction = one.transaction();
-            if (transaction != null && one.isChange()) {
+            if (ordersReads(one)) {
                 writers.add(transaction.client());
-            } else if (transaction != null && !writers.contains(transaction.client()) && OperationSurvey.onlyReads(transaction.params())) {
+            } else if (transaction != null && !writers.contains(transaction.client())) {
                 reads.add(transaction);
                 all.remove();
             }

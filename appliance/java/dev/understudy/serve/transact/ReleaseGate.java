@@ -188,7 +188,7 @@ public final class ReleaseGate {
         held.getLast().batch().afterwards(action);
     }
 
-    /** Whether changes of a client are held. */
+    /** Whether a transaction of a client is held that does more than read. */
     boolean holdsChangesOf(PendingTransaction.Client client) {
         return writers().contains(client);
     }

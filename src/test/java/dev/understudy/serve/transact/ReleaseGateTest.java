@@ -115,6 +115,19 @@ class ReleaseGateTest {
     }
 
     @Test
+    void aReadDoesNotOvertakeItsClientsUpdateThatChangedNothing() {
+        theatre.insert("writer", 1);
+        theatre.submit("updater", "{'op':'update','table':'a','where':[],'row':{'k':1}}");
+        theatre.submit("updater", SELECT);
+        theatre.run();
+        theatre.nowMs += ReleaseGate.READERS_PATIENCE_MS;
+        theatre.model.execute(transactor::startPatientReads, theatre.thread);
+        theatre.submit("updater", SELECT);
+        assertEquals(List.of(), theatre.run());
+        assertEquals(List.of("3 " + rows("1"), "4 " + rows("1")), release(1).subList(3, 5));
+    }
+
+    @Test
     void aMonitorBeginsWithWhatIsReleased() {
         theatre.insert(1);
         theatre.run();

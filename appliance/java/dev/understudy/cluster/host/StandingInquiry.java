@@ -40,7 +40,11 @@ final class StandingInquiry {
 
     /** The others may all have moved, but they still call this server. Only for a stopped member. Blocks. */
     void listenForSuggestion() {
-        CallerWatch.awaitCaller(settings.get()).ifPresent(this::suggest);
+        try {
+            CallerWatch.awaitCaller(settings.get()).ifPresent(this::suggest);
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /**

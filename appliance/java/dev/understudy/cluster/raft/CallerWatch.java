@@ -5,6 +5,8 @@ import dev.understudy.net.rpc.Network;
 import dev.understudy.net.rpc.Responder;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -14,18 +16,18 @@ public final class CallerWatch implements Responder {
     private static final int LISTEN_LIMIT_MS = 500;
 
     private final MemberSettings settings;
-    private final CompletableFuture<String> caller = new CompletableFuture<>();
+    private final BlockingQueue<String> caller = new ArrayBlockingQueue<>(1);
 
     private CallerWatch(MemberSettings settings) {
         this.settings = settings;
     }
 
     /** The address of the first member that calls. Blocks. */
-    public static Optional<String> awaitCaller(MemberSettings settings) {
+    public static Optional<String> awaitCaller(MemberSettings settings) throws InterruptedException {
         CallerWatch watch = new CallerWatch(settings);
         try (Network.Listener port = settings.listener(watch)) {
             port.open();
-            return Optional.ofNullable(watch.caller.completeOnTimeout(null, LISTEN_LIMIT_MS, TimeUnit.MILLISECONDS).join());
+            return Optional.ofNullable(watch.caller.poll(LISTEN_LIMIT_MS, TimeUnit.MILLISECONDS));
         }
     }
 
@@ -34,7 +36,7 @@ public final class CallerWatch implements Responder {
         Envelope envelope = Envelope.of(request);
         MessageGate.requireAddressed(settings, call, envelope, request);
         if (envelope != null && !envelope.sender().isEmpty()) {
-            caller.complete(envelope.address());
+            caller.offer(envelope.address());
         }
         throw new IOException("this server is waiting to repair its file");
     }

@@ -151,14 +151,16 @@ public final class SharedLocks {
             return;
         }
         long nowMs = database.nowMs();
-        if (leads && nowMs - lookedAtMs > HOLD_LIMIT_MS) {
+        // A sole member can have no successor.
+        boolean isContested = !others.isEmpty();
+        if (isContested && nowMs - lookedAtMs > HOLD_LIMIT_MS) {
             // This process has paused, so the others' silence proves nothing.
             others.values().forEach(other -> other.heardAtMs = nowMs);
             doubtsUntilMs = nowMs + GATHERING_LIMIT_MS;
             table.setDecidedElsewhere(true);
         }
         lookedAtMs = nowMs;
-        table.expireWhen(() -> database.nowMs() - nowMs > HOLD_LIMIT_MS);
+        table.expireWhen(() -> isContested && database.nowMs() - nowMs > HOLD_LIMIT_MS);
         if (leads != database.leads()) {
             leads = !leads;
             leadsSinceMs = nowMs;

@@ -93,7 +93,7 @@ public final class LockTable {
         listener.run();
     }
 
-    /** Once the condition holds, another server may decide, as after {@link #setDecidedElsewhere}. It is tested before each grant. */
+    /** Once the condition holds, another server may decide, as after {@link #setDecidedElsewhere}. A steal still succeeds. */
     public synchronized void expireWhen(BooleanSupplier condition) {
         isExpired = condition;
     }

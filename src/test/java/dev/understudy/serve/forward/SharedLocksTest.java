@@ -5,14 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.data.json.JsonReader;
 import dev.understudy.serve.transact.LockTable;
 import dev.understudy.serve.transact.ServedDatabase;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,21 +42,38 @@ class SharedLocksTest implements SharedLocks.Decider {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aLeaderThatHasPausedGrantsNothingUntilItCouldHearOfASuccessor(boolean stillLeads) {
+        SharedLocks locks = unlockAfterAPause(true);
+        assertEquals(List.of(), waiter.heard);
+        leads = stillLeads;
+        nowMs += 1_000;
+        locks.look();
+        assertEquals(stillLeads ? List.of("locked") : List.of(), waiter.heard);
+    }
+
+    @Test
+    void aSoleMemberGrantsRightAfterAPause() {
+        unlockAfterAPause(false);
+        assertEquals(List.of("locked"), waiter.heard);
+    }
+
+    private SharedLocks unlockAfterAPause(boolean hasPartner) {
         ScheduledExecutorService noTimer = Executors.newSingleThreadScheduledExecutor();
         noTimer.shutdown();
         SharedLocks locks = new SharedLocks(table, noTimer, () -> this);
         locks.look();
+        if (hasPartner) {
+            JsonReader report = new JsonReader("{\"locks\":[\"b\",\"start\",1]}".getBytes(StandardCharsets.UTF_8));
+            report.beginObject();
+            report.nextMember();
+            locks.take(this, report);
+        }
         locks.look();
         assertTrue(table.lock(holder, "L", false));
         assertFalse(table.lock(waiter, "L", false));
         nowMs += 7_000;
         table.unlock(holder, "L");
         locks.look();
-        assertEquals(List.of(), waiter.heard);
-        leads = stillLeads;
-        nowMs += 1_000;
-        locks.look();
-        assertEquals(stillLeads ? List.of("locked") : List.of(), waiter.heard);
+        return locks;
     }
 
     @Override

@@ -90,7 +90,13 @@ class BadClientsTest {
     private void play(Deployment.Kind kind, int heapMib) throws IOException {
         SplittableRandom random = new SplittableRandom(31 * Seed.of(BadClientsTest.class) + kind.ordinal());
         deployment.start(kind, directory, contents, heapMib);
-        List<String> roles = deployment.roles();
+        List<String> roles = new ArrayList<>();
+        // A member that has just joined may be in a pre-vote, which the others refuse.
+        Waiting.until(Deployment.LIMIT, () -> {
+            roles.clear();
+            roles.addAll(deployment.roles());
+            return roles.stream().noneMatch(role -> role.startsWith("promoting"));
+        }, roles::toString);
         List<Future<?>> good = new ArrayList<>();
         for (ServerProcess server : deployment.servers()) {
             good.add(startGoodClient(server, kind != Deployment.Kind.PAIR_WITH_WITNESS || server == deployment.leader()));

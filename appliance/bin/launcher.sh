@@ -179,7 +179,7 @@ start() {
 # docs/decisions/jvm-options.md says what each option is worth.
 #
 # A class archive fits only a JVM with the options that link-classes gave it.
-common="-XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED -XX:-UsePerfData --sun-misc-unsafe-memory-access=allow"
+common="--enable-native-access=ALL-UNNAMED -XX:-UsePerfData --sun-misc-unsafe-memory-access=allow"
 
 # A tool ends soon, so it gets the collector and the compiler that start fastest. The properties spare it a search of all jars.
 tool="$common -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=70 -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"

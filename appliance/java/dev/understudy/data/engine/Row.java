@@ -87,7 +87,7 @@ public final class Row {
 
     /** The heap that this takes without its values. */
     long ownBytes() {
-        return 32 + 24 + 16 + 4L * columns.length;
+        return 40 + 32 + 20 + 4L * columns.length;
     }
 
     /** An estimate of the heap that this takes if it shares nothing, in bytes. */

@@ -297,7 +297,7 @@ public final class AtomMap implements Datum {
 
     @Override
     public long footprintBytes() {
-        return isEmpty() ? 0 : atomBytes() + (pairs != null ? 36 : 80 + 28L * many.chunks.length);
+        return isEmpty() ? 0 : atomBytes() + (pairs != null ? 40 : 96 + 32L * many.chunks.length);
     }
 
     private long atomBytes() {

@@ -341,7 +341,7 @@ public final class AtomSet implements Datum {
 
     @Override
     public long footprintBytes() {
-        return size == 0 ? 0 : 36 + 20L * chunks.length + atomBytes;
+        return size == 0 ? 0 : 48 + 24L * chunks.length + atomBytes;
     }
 
     @Override

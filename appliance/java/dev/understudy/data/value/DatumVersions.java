@@ -5,7 +5,7 @@ public final class DatumVersions {
     /** Smaller sets and maps are replaced as a whole. */
     private static final int SHARED_MIN_ELEMENTS = 16;
     private static final int REFERENCE_BYTES = 4;
-    private static final int NUMBER_BYTES = 16;
+    private static final int NUMBER_BYTES = 24;
 
     private DatumVersions() {}
 

@@ -33,7 +33,7 @@ public final class IntegerAtom extends Atom {
 
     @Override
     public long footprintBytes() {
-        return value >= CACHE_LOW && value < CACHE_LOW + CACHE.length ? 0 : 16;
+        return value >= CACHE_LOW && value < CACHE_LOW + CACHE.length ? 0 : 24;
     }
 
     @Override

@@ -29,7 +29,7 @@ public final class RealAtom extends Atom {
 
     @Override
     public long footprintBytes() {
-        return 16;
+        return 24;
     }
 
     @Override

@@ -104,7 +104,7 @@ public final class StringAtom extends Atom {
 
     @Override
     public long footprintBytes() {
-        return utf8.length == 0 ? 0 : 16L + (12 + utf8.length + 7 & ~7);
+        return utf8.length == 0 ? 0 : 24L + (16 + utf8.length + 7 & ~7);
     }
 
     @Override

@@ -81,7 +81,7 @@ public final class UuidAtom extends Atom {
 
     @Override
     public long footprintBytes() {
-        return 24;
+        return 32;
     }
 
     @Override

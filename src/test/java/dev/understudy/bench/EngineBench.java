@@ -27,7 +27,7 @@ import java.util.SplittableRandom;
  * What the engine alone costs, without sockets, files and monitors: {@code EngineBench [NAME...]}. Prints one line a round, so that the warming up is
  * seen; the last rounds count. Run by hand, with the server's own JVM options, when something in the engine changes:
  *
- * <pre>java -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -Xms400m -cp target/classes:target/test-classes dev.understudy.bench.EngineBench</pre>
+ * <pre>java -XX:+UseSerialGC -Xms400m -cp target/classes:target/test-classes dev.understudy.bench.EngineBench</pre>
  */
 final class EngineBench {
     private static final int ROUNDS = 8;

@@ -8,13 +8,16 @@ import dev.understudy.cli.ManualCheck;
 import dev.understudy.cli.manual.Section;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -316,5 +319,31 @@ class LauncherTest {
         builder.redirectOutput(output.toFile()).redirectError(errors.toFile());
         int status = builder.start().waitFor();
         return new Outcome(status, Files.readString(output), Files.readString(errors));
+    }
+
+    /** JDK-8380060: with compact object headers, the optimizing compiler can zero the first four bytes of a copy of a cloned array. */
+    @Test
+    void aServersJvmCopiesArraysCorrectly() throws Exception {
+        Path classes = Path.of(Copier.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        String options = "-Xbatch -cp " + classes + " " + Copier.class.getName();
+        assertEquals(new Outcome(0, "0 wrong copies\n", ""), run(Map.of("UNDERSTUDY_JVM_OPTIONS", options), "ovsdb-server"));
+    }
+
+    static final class Copier {
+        private Copier() {}
+
+        static void main() {
+            byte[] text = "sixteen letters.".getBytes(StandardCharsets.US_ASCII);
+            System.out.println(IntStream.range(0, 40_000).filter(_ -> !Arrays.equals(text, copy(text, text.length))).count() + " wrong copies");
+        }
+
+        private static byte[] copy(byte[] text, int length) {
+            byte[] padded = new byte[32];
+            System.arraycopy(text, 0, padded, 0, 16);
+            byte[] cloned = padded.clone();
+            byte[] result = new byte[length];
+            System.arraycopy(cloned, 0, result, 0, length);
+            return result;
+        }
     }
 }

@@ -85,7 +85,7 @@ final class Fleet implements AutoCloseable {
         clients.forEach(this::reconnect);
     }
 
-    private void reconnect(FleetClient client) {
+    void reconnect(FleetClient client) {
         client.disconnect();
         behind.putIfAbsent(client, System.nanoTime());
         toConnect.add(client);

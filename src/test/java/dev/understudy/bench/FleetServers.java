@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Selector;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -21,16 +20,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /** The servers of a southbound database in one service model. The first one is measured, and has all clients unless they are {@link #spread}. */
 final class FleetServers implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(10);
     private static final int CLUSTER_SIZE = 3;
-    private static final Pattern PAUSE = Pattern.compile("Total: (\\d+) ns");
 
     enum Model { STANDALONE, PAIR, CLUSTER, RELAY }
 
@@ -86,7 +82,7 @@ final class FleetServers implements AutoCloseable {
 
     /** @param certificates null if the hypervisors use the UNIX socket */
     FleetServers(ServerKind kind, Path directory, FleetCertificates certificates) {
-        this.kind = new ServerKind(kind.name(), kind.program(), kind.jvmOptions() + " -Xlog:safepoint:file=" + directory.resolve("pauses-%p.log"));
+        this.kind = new JvmPauses(directory).logging(kind);
         this.directory = directory;
         this.certificates = certificates;
     }
@@ -164,7 +160,7 @@ final class FleetServers implements AutoCloseable {
     }
 
     List<ProcessFigures> figures() {
-        return nodes.stream().map(node -> node.server.figures()).toList();
+        return nodes.stream().map(node -> node.server.figures()).filter(one -> ProcessHandle.of(one.pid()).isPresent()).toList();
     }
 
     FleetRpc rpc() throws IOException {
@@ -227,15 +223,8 @@ final class FleetServers implements AutoCloseable {
         return leader().server::force;
     }
 
-    /** The longest time for which a server's JVM has stopped all its threads; NaN for Open vSwitch. */
-    double longestPauseMs() throws IOException {
-        DoubleStream.Builder pauses = DoubleStream.builder();
-        try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "pauses-*")) {
-            for (Path log : logs) {
-                PAUSE.matcher(Files.readString(log)).results().forEach(pause -> pauses.add(Long.parseLong(pause.group(1)) / 1e6));
-            }
-        }
-        return pauses.build().max().orElse(Double.NaN);
+    JvmPauses pauses() {
+        return new JvmPauses(directory);
     }
 
     @Override

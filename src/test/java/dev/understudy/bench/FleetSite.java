@@ -115,6 +115,10 @@ final class FleetSite {
         fleet.add(client);
     }
 
+    void reconnectControllers(int count) {
+        controllers.subList(0, count).forEach(fleet::reconnect);
+    }
+
     /** ovn-northd adds a port with its flows to a tenant's network. */
     void addPort() {
         int number = newPorts++;

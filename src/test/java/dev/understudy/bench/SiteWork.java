@@ -22,6 +22,7 @@ record SiteWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model 
     private static final int STATUS_PERIOD_MS = 500;
     /** How long the load continues after an event. */
     private static final int AFTERMATH_MS = 3_000;
+    private static final int RESUMED_CONTROLLERS = 500;
 
     private enum Row {
         CPU("CPU of all servers", "cores", Double.NaN),
@@ -32,13 +33,15 @@ record SiteWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model 
         NOT_OK("status checks that were not ok", "count", 0),
         SWITCHOVER_RECONNECTS("switchover: reconnects", "count", 0),
         SWITCHOVER_PAUSE("switchover: pause of writes", "s", 0.5),
+        RESTART_TIME("rolling restart: duration", "s", Double.NaN),
         RESTART_DOWNLOADS("rolling restart: full downloads", "count", 0),
         RESTART_ABSENCE("rolling restart: a client's time without updates, p99", "s", 3),
         KILL_PAUSE("kill -9 of the leader: pause of writes on the other servers", "s", 2),
         KILL_CURRENT("kill -9 of the leader: until all are current", "s", 20),
         KILL_ATTEMPTS("kill -9 of the leader: attempts for each client that moves", "count", 1.1),
         KILL_DOWNLOADS("kill -9 of the leader: full downloads", "count", 0),
-        PAUSE("longest pause of a server's JVM", "ms", 100);
+        PAUSE("longest pause of a server's JVM, starts included", "ms", 100),
+        RESUME("CPU of the servers for each controller that reconnects and resumes", "ms", 2);
 
         private final String what;
         private final String unit;
@@ -121,6 +124,7 @@ record SiteWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model 
         result.accept(Row.SWITCHOVER_PAUSE, switchover.writePauseNs / 1e9);
 
         Fleet.Tally restart = during(fleet, loads, servers::restartInTurn);
+        result.accept(Row.RESTART_TIME, (System.nanoTime() - restart.startNs) / 1e9);
         result.accept(Row.RESTART_DOWNLOADS, restart.downloads);
         result.accept(Row.RESTART_ABSENCE, restart.absences.micros(0.99) / 1e6);
 
@@ -129,7 +133,13 @@ record SiteWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model 
         result.accept(Row.KILL_CURRENT, kill.untilCurrent.micros(1) / 1e6);
         result.accept(Row.KILL_ATTEMPTS, (double) kill.attempts / kill.disconnections);
         result.accept(Row.KILL_DOWNLOADS, kill.downloads);
-        result.accept(Row.PAUSE, servers.longestPauseMs());
+        result.accept(Row.PAUSE, servers.pauses().longestMs().orElse(Double.NaN));
+
+        fleet.settle();
+        double startMicros = cpuMicros(servers.figures());
+        site.reconnectControllers(RESUMED_CONTROLLERS);
+        fleet.settle();
+        result.accept(Row.RESUME, (cpuMicros(servers.figures()) - startMicros) / 1e3 / RESUMED_CONTROLLERS);
         site.checkReplicas();
     }
 

@@ -9,24 +9,28 @@ record SteadyWork(String name, SeedFile seed) implements Work {
     private static final String LABEL = "one small insert each millisecond, 100,000 flows loaded";
     private static final Figure MEDIAN = Figure.lower(LABEL, "p50", "us");
     private static final Figure TAIL = Figure.lower(LABEL, "p99", "us").goalOfPeer(1);
+    private static final Figure PAUSE = Figure.lower(LABEL, "longest pause of the JVM", "ms").goal(10);
 
     @Override
     public List<Figure> figures() {
-        return List.of(MEDIAN, TAIL);
+        return List.of(MEDIAN, TAIL, PAUSE);
     }
 
     @Override
     public Stand open(ServerKind kind, Path directory) {
+        JvmPauses pauses = new JvmPauses(directory);
         return sample -> {
             seed.write(directory.resolve("db"));
-            try (MeasuredServer server = MeasuredServer.startAndAwaitAnswer(kind, directory); Connection connection = server.connect()) {
+            try (MeasuredServer server = MeasuredServer.startAndAwaitAnswer(pauses.logging(kind), directory); Connection connection = server.connect()) {
                 SteadyClient client = new SteadyClient(connection, Requests.insert(), Template.FIRST_VALUE);
                 Latencies latencies = new Latencies(WRITES);
+                pauses.forget();
                 for (int i = 0; i < WRITES; i++) {
                     latencies.add(client.next());
                 }
                 sample.record(MEDIAN, latencies.micros(0.5));
                 sample.record(TAIL, latencies.micros(0.99));
+                pauses.longestMs().ifPresent(longest -> sample.record(PAUSE, longest));
             }
         };
     }

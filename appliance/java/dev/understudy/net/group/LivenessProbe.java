@@ -6,11 +6,14 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Asks a member directly, on a connection of its own, whether it lives or what it thinks of another. Blocks; any thread may use it. */
 final class LivenessProbe {
     private static final String REFUSED = "Connection refused";
+    /** If a probe overruns its time limit by more than this, this process has not been running. */
+    private static final int OVERRUN_LIMIT_MS = 200;
 
     private final Links links;
     private final Supplier<InetAddress> local;
@@ -41,9 +44,12 @@ final class LivenessProbe {
         }
     }
 
-    /** Whether a member lives. */
+    /** Whether a member lives. Silence during a pause of this process is no evidence, so the probe is then repeated. */
     Outcome reach(MemberAddress member, int limitMs) {
-        return dial(member, greeting.with(Greeting.Purpose.PROBE, ""), limitMs);
+        Greeting probe = greeting.with(Greeting.Purpose.PROBE, "");
+        long lateNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos((long) limitMs + OVERRUN_LIMIT_MS);
+        Outcome outcome = dial(member, probe, limitMs);
+        return outcome instanceof Outcome.Silence && System.nanoTime() - lateNs > 0 ? dial(member, probe, limitMs) : outcome;
     }
 
     /** Tells a member that this one is leaving. Returns when the member knows, or after the limit. */

@@ -186,7 +186,7 @@ final class ActiveRole implements Role {
             shrink(nowMs);
         }
         if (proposed == null && !isLeaving()) {
-            grow();
+            grow(nowMs);
         }
         if (proposed == null && !isLeaving()) {
             note(nowMs);
@@ -230,11 +230,12 @@ final class ActiveRole implements Role {
                 || nowMs - Math.min(follower.heardMs, follower.progressMs) >= self.timing.answerLimitMs();
     }
 
-    /** Proposes to count on a backup that has caught up (rule 4). */
-    private void grow() {
+    /** Proposes to count on a backup that has caught up (rule 4). In an idle pair, one that is frozen lacks nothing either. */
+    private void grow(long nowMs) {
         for (Map.Entry<ServerId, Follower> entry : followers.all()) {
             Follower follower = entry.getValue();
-            if (follower.isStreaming && !follower.isReplica && !register.inSync().contains(entry.getKey()) && hasCaughtUp(follower)) {
+            if (follower.isStreaming && !follower.isReplica && !register.inSync().contains(entry.getKey()) && hasCaughtUp(follower)
+                    && nowMs - follower.heardMs < self.timing.answerLimitMs()) {
                 self.say(entry.getKey() + " has caught up");
                 follower.hasLost = false;
                 propose(holding(register.with(entry.getKey())), follower.heardMs);

@@ -1,5 +1,7 @@
 package dev.understudy.serve.forward;
 
+import dev.understudy.base.vlog.Level;
+import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.data.engine.OperationSurvey;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
@@ -11,6 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The transactions of this server's clients that the leader decides. Each is sent until the leader has taken it, and again if the next term begins without
@@ -19,6 +23,8 @@ import java.util.concurrent.TimeUnit;
 public final class OutgoingTransactions implements Execution.Elsewhere {
     /** A message to the leader that is longer takes no further transaction. */
     private static final int MESSAGE_BYTES = 512 << 10;
+    private static final Logger LOG = LoggerFactory.getLogger("failover");
+    private static final RateLimit LOG_LIMIT = new RateLimit(5, 5);
 
     private final Endpoint self;
     private final Route route;
@@ -56,8 +62,13 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
     /** What only reads, and what may not do more, is for this server. */
     @Override
     public boolean takesUnseen(PendingTransaction transaction) {
-        return !transaction.client().isReadOnly() && transaction.request().text().length <= self.limitBytes()
-                && !OperationSurvey.changesNothing(transaction.params());
+        boolean writes = !transaction.client().isReadOnly() && !OperationSurvey.changesNothing(transaction.params());
+        boolean fits = transaction.request().text().length <= self.limitBytes();
+        if (writes && !fits && LOG_LIMIT.allows(LOG, Level.WARN)) {
+            LOG.warn("{}: cannot forward a transaction of {} bytes, because the limit is {}; the client must send it to the active server",
+                    transaction.client().description(), transaction.request().text().length, self.limitBytes());
+        }
+        return writes && fits;
     }
 
     @Override

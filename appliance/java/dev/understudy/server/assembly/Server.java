@@ -148,7 +148,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
                 memberNetwork, memberDisk, this::profile), this, sharedLocks);
         this.readiness = new ReadinessWatch(new ServerReadiness(options, new PairProbes(participations, hosts, options.failover(), tls.tls()), clusters,
                 tls.tls()));
-        this.mover = new ClientMover(sessions, databases, () -> Stream.concat(clusters.siblings(), participations.siblings()).toList(), this::health);
+        this.mover = new ClientMover(sessions, databases, () -> Stream.concat(clusters.siblings(), participations.siblings()).toList(),
+                () -> remotes.count() > 0 && remotes.deaf().isEmpty() && health().values().stream().allMatch(HealthJudgement::isServing));
         this.drain = new Drain(mover);
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
                 () -> participations.pairing().server(), backups::settings, backups::obstacle, relays, remotes, tls.tls(),

@@ -1,7 +1,6 @@
 package dev.understudy.server.drain;
 
 import dev.understudy.data.json.JsonReader;
-import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.Siblings;
@@ -14,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Moves clients in batches, each once the previous one has resumed. Thread-safe. */
@@ -32,14 +32,17 @@ public final class ClientMover {
     private final Sessions sessions;
     private final Databases databases;
     private final Supplier<List<Siblings>> siblings;
-    private final Supplier<SortedMap<String, HealthJudgement>> health;
+    private final BooleanSupplier isReady;
 
-    /** @param siblings one for each paired or clustered database */
-    public ClientMover(Sessions sessions, Databases databases, Supplier<List<Siblings>> siblings, Supplier<SortedMap<String, HealthJudgement>> health) {
+    /**
+     * @param siblings one for each paired or clustered database
+     * @param isReady whether this server serves all its databases on all its remotes
+     */
+    public ClientMover(Sessions sessions, Databases databases, Supplier<List<Siblings>> siblings, BooleanSupplier isReady) {
         this.sessions = sessions;
         this.databases = databases;
         this.siblings = siblings;
-        this.health = health;
+        this.isReady = isReady;
     }
 
     /** See {@link dev.understudy.serve.transact.DatabaseOwner#answerLoad}. */
@@ -49,8 +52,7 @@ public final class ClientMover {
 
     private Load own(Load.Request request) {
         int moved = sessions.move(request.count(), request.ageMs(), request.withLockHolders());
-        return new Load(countMovable(0), moved, health.get().values().stream().allMatch(HealthJudgement::isServing),
-                databases.all().stream().allMatch(database -> database.model().takesWrites()));
+        return new Load(countMovable(0), moved, isReady.getAsBoolean(), databases.all().stream().allMatch(database -> database.model().takesWrites()));
     }
 
     long countMovable(long ageMs) {

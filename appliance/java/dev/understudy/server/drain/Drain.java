@@ -49,30 +49,54 @@ public final class Drain {
         if (mover.siblings().isEmpty() && !mover.isRelay()) {
             throw new AdministrationException("this server is standalone, so no other server can take its clients");
         }
-        for (Siblings others : mover.siblings()) {
-            Set<String> ready = names(others, Load::isReady);
-            Optional<String> refusal = ready.isEmpty() ? Optional.of(ALONE) : others.shortage(ready).filter(_ -> !isForced)
-                    .map(reason -> "writes would stop without this server, because " + reason + "; see understudy status, or add --force");
-            if (refusal.isPresent()) {
-                throw new AdministrationException("cannot drain: " + refusal.get());
-            }
+        if (!moving.tryLock()) {
+            throw new AdministrationException("a drain is already running; follow it with understudy status, or end it with: understudy drain --cancel");
         }
-        moving.lock();
         try {
-            return leave(begin());
+            requireOthers(isForced);
+            return leave(begin(), isForced);
+        } catch (AdministrationException e) {
+            throw new AdministrationException("cannot drain: " + e.getMessage(), e);
         } finally {
             moving.unlock();
         }
     }
 
-    private String leave(CompletableFuture<String> current) {
+    private void requireOthers(boolean isForced) {
+        for (Siblings others : mover.siblings()) {
+            Set<String> ready = names(others, Load::isReady);
+            Optional<String> refusal = ready.isEmpty() ? Optional.of(ALONE) : others.shortage(ready).filter(_ -> !isForced)
+                    .map(reason -> "writes would stop without this server, because " + reason + "; see understudy status, or add --force");
+            if (refusal.isPresent()) {
+                throw new AdministrationException(refusal.get());
+            }
+        }
+    }
+
+    /** The others may need a moment to follow a new leader. */
+    private void awaitOthers(boolean isForced) {
+        for (long deadlineMs = ClientMover.nowMs() + ALONE_LIMIT_MS; ; ClientMover.pause(ClientMover.POLL_MS)) {
+            try {
+                requireOthers(isForced);
+                return;
+            } catch (AdministrationException e) {
+                if (ClientMover.nowMs() >= deadlineMs) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private String leave(CompletableFuture<String> current, boolean isForced) {
         try {
-            // Two servers that start to drain at the same time now see each other as not ready.
             mover.siblings().stream().filter(Siblings::leads).forEach(Drain::handOver);
-            return moveAll(current);
+            String result = moveAll(current);
+            // The caller stops this server next, and another may have failed or begun to drain meanwhile.
+            awaitOthers(isForced);
+            return result;
         } catch (AdministrationException e) {
             current.complete(e.getMessage());
-            throw new AdministrationException("cannot drain: " + e.getMessage(), e);
+            throw e;
         }
     }
 

@@ -84,6 +84,12 @@ class DrainTest {
     void aServerThatIsNeededDoesNotDrain() throws IOException {
         try (Servers pair = start(Servers.Model.PAIR, "--commit-policy=sync-strict")) {
             assertRefused(pair.understudy(1, "drain"), "too few backups would remain");
+            String unusable = "punix:" + directory.resolve("missing/sock");
+            pair.control(0, "ovsdb-server/add-remote", unusable);
+            pair.awaitStatus(0, "clients cannot connect");
+            assertRefused(pair.understudy(1, "drain", "--force"), "no other healthy server");
+            pair.control(0, "ovsdb-server/remove-remote", unusable);
+            pair.awaitOk();
             assertRefused(pair.understudy(0, "drain", "--force"), "understudy switchover");
             assertRefused(pair.understudy(0, "rebalance"), "--forward-writes");
             pair.understudy(1, "drain", "--force").output();

@@ -207,6 +207,7 @@ class ForwardingTest {
             assertEquals("syntax error", client.reply(Json.of("0")).expectResult().at("/2/error").asText());
             JsonNode large = transaction(INCREMENT + ",{'op':'comment','comment':'" + "x".repeat(5 << 20) + "'}");
             assertEquals("not allowed", client.transact(large).at("/0/error").asText());
+            pair.server(1 - active).awaitLog("cannot forward a transaction of 5");
         }
         pair.transact(1 - active, INCREMENT);
     }

@@ -52,6 +52,17 @@ class ParticipantTest extends ParticipantStage {
     }
 
     @Test
+    void aSilentBackupOfAnIdlePairStaysOutOfSyncUntilItAnswers() {
+        lead(new CommitPolicy.Sync(1));
+        join(B);
+        nowMs += timing.answerLimitMs();
+        take(new Event.Answered(only(Effect.Propose.class, take(new Event.Tick())).next(), nowMs));
+        assertFalse(has(Effect.Propose.class, take(new Event.Tick())));
+        hear(B, new Message.Held(server.epoch(), log.last()));
+        assertTrue(only(Effect.Propose.class, take(new Event.Tick())).next().inSync().contains(B));
+    }
+
+    @Test
     void whoeverStartsIsABackup() {
         facts = new PersistentFacts(new Epoch(4, A), register(7, 4, A, A, B), new Epoch(4, A), new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));

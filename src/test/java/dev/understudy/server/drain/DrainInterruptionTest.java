@@ -1,0 +1,71 @@
+package dev.understudy.server.drain;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.transact.Copies;
+import dev.understudy.serve.transact.Siblings;
+import dev.understudy.server.session.Sessions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Events that overlap a drain. Each happens while the server hands over its role. */
+class DrainInterruptionTest implements Siblings {
+    private final Drain drain = new Drain(new ClientMover(new Sessions(null), null, () -> List.of(this), () -> true));
+    private volatile Set<String> alive = Set.of("b", "c");
+    private volatile boolean leads = true;
+    private Runnable event;
+
+    @Test
+    void aDrainFailsIfAnotherMemberDiesMeanwhile() {
+        event = () -> alive = Set.of("b");
+        assertRefused("no majority");
+        assertFalse(drain.isOn());
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aSecondRequestCannotOutliveACancel() {
+        event = () -> {
+            CompletableFuture.runAsync(() -> assertRefused("already running"), Thread.ofPlatform()::start).join();
+            drain.cancel();
+        };
+        assertRefused("an operator canceled it");
+        assertFalse(drain.isOn());
+    }
+
+    private void assertRefused(String reason) {
+        String message = assertThrows(AdministrationException.class, () -> drain.run(false)).getMessage();
+        assertTrue(message.contains(reason), message);
+    }
+
+    @Override
+    public Map<String, Copies.Channel> channels() {
+        Copies.Channel healthy = _ -> CompletableFuture.completedFuture(new Load(0, 0, true, true).encode());
+        return alive.stream().collect(Collectors.toMap(name -> name, _ -> healthy));
+    }
+
+    @Override
+    public boolean leads() {
+        return leads;
+    }
+
+    @Override
+    public Optional<String> shortage(Set<String> remaining) {
+        return Optional.of("no majority").filter(_ -> remaining.size() < 2);
+    }
+
+    @Override
+    public void handOver(String server) {
+        leads = false;
+        event.run();
+    }
+}

@@ -135,7 +135,7 @@ final class WitnessProgram {
         LogCommands.register(commands, Vlog.system());
         CoverageCommands.register(commands, CoverageRates.start());
         commands.add(new Command("understudy/status", "[--check] [--json]", 0, 2, (options, arguments) -> status.reply(options, arguments)));
-        ReadinessCommands.register(commands, () -> new CheckReport(readiness, () -> Map.of(PeerStatus.WITNESS, status.judgement())),
+        ReadinessCommands.register(commands, () -> new CheckReport(readiness, () -> Map.of(PeerStatus.WITNESS, status.judgementOfGroup())),
                 () -> registers.upkeep().reset());
         return commands;
     }

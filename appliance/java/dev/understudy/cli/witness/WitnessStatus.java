@@ -66,6 +66,26 @@ final class WitnessStatus {
         return judgement(votes.get());
     }
 
+    /** For {@code understudy check}, which also fails for the faults that the servers report. */
+    HealthJudgement judgementOfGroup() {
+        HealthJudgement own = judgement();
+        Stream<Finding> reported = present().flatMap(member -> promotable(member).filter(report -> report.health() != Health.GOOD).map(report ->
+                new Finding(FindingCode.PEER_PROBE, member.name(), Health.DEGRADED, fault(member, report), "on that server, run: understudy check")));
+        return HealthJudgement.of(own.isServing(), Stream.concat(own.findings().stream(), reported).toList(), own.resilience());
+    }
+
+    private Stream<Member> present() {
+        return group.members().stream().filter(member -> member.presence() == Presence.PRESENT);
+    }
+
+    private static Stream<DatabaseReport> promotable(Member member) {
+        return member.publication().databases().stream().filter(report -> report.role() != DatabaseReport.Role.REPLICA);
+    }
+
+    private static String fault(Member member, DatabaseReport report) {
+        return report.database() + " is " + report.health().word() + " on " + member.name() + ": " + report.state();
+    }
+
     /** How well this witness does the one thing that it is for. When a voter is missing, the next that goes may leave too few. */
     private HealthJudgement judgement(VoteStatus vote) {
         return HealthJudgement.of(isVoting(vote), Stream.concat(voteFindings(vote).stream(), readiness.get().stream()).toList(), resilience(vote));
@@ -92,9 +112,7 @@ final class WitnessStatus {
 
     /** That of the weakest database, by the servers' reports. */
     private Resilience resilience(VoteStatus vote) {
-        return group.members().stream().filter(member -> member.presence() == Presence.PRESENT).flatMap(member -> member.publication().databases().stream()
-                .filter(report -> report.role() != DatabaseReport.Role.REPLICA).map(report -> report.health() != Health.GOOD
-                        ? new Resilience(false, report.database() + " is " + report.health().word() + " on " + member.name() + ": " + report.state())
+        return present().flatMap(member -> promotable(member).map(report -> report.health() != Health.GOOD ? new Resilience(false, fault(member, report))
                         : Resilience.ofPair(FailoverMode.VOTE, CommitPolicies.parse(report.policy(), null),
                                 vote.registers().getOrDefault(report.database(), Register.NONE), vote.voters().stream().map(Voter::name).toList())))
                 .min(Comparator.comparing(Resilience::isReady)).orElse(Resilience.NONE);

@@ -14,6 +14,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.LinkedHashSet;
@@ -216,6 +217,19 @@ public final class TlsContext {
         return Stream.concat(Stream.of(identity.getCertificateChain(null)).map(sent -> trusted.stream()
                 .filter(renewed -> renewed.getPublicKey().equals(sent.getPublicKey())).max(byExpiry).orElse(sent)), trusted.stream().max(byExpiry).stream())
                 .distinct().toList();
+    }
+
+    /** The trusted CAs, without those that have a renewal in the file. */
+    public List<X509Certificate> currentAuthorities() {
+        List<X509Certificate> trusted = authorities.trusted();
+        return trusted.stream().filter(one -> trusted.stream()
+                .noneMatch(other -> other.getPublicKey().equals(one.getPublicKey()) && other.getNotAfter().after(one.getNotAfter()))).toList();
+    }
+
+    /** Equal on servers that trust the same CAs and have the same revocation lists, in any order. */
+    public String trustFingerprint() {
+        return Integer.toHexString(Stream.concat(currentAuthorities().stream().map(X509Certificate::getSignature),
+                authorities.revocations().stream().map(X509CRL::getSignature)).mapToInt(Arrays::hashCode).distinct().sum());
     }
 
     /** Why a peer with the same settings would refuse our chain, apart from its expiry; or null. */

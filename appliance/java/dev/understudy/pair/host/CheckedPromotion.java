@@ -48,9 +48,6 @@ record CheckedPromotion(SharedRegisters registers, Participation participation, 
                 return new RequestOutcome(false, "not promoted: the failover register does not name this server as active; for details, run: understudy check");
             }
             participation.demote().join();
-        } else if (status.role() == RoleStatus.Role.PROMOTING && current.version() == 0) {
-            // Its proposal follows a value that is lost, and would never be accepted.
-            participation.demote().join();
         }
         return promotion.get().join();
     }

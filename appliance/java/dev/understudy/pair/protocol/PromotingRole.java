@@ -368,7 +368,8 @@ final class PromotingRole implements Role {
             case Phase.Proposed(Register next, boolean isGuess) -> {
                 if (current.equals(next)) {
                     accepted(next, nowMs);
-                } else if (isGuess && current.version() != next.version() - 1) {
+                } else if ((isGuess || isForced && current.version() == 0) && current.version() != next.version() - 1) {
+                    // A proposal that follows a lost value would never be accepted.
                     enter(new Phase.Reading(), nowMs);
                 } else if (current.version() >= next.version()) {
                     self.learn(current);

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** The probes and warnings about a server's own host, which are the same for every service model. */
 public final class HostProbes {
@@ -92,15 +93,19 @@ public final class HostProbes {
                 fault + "; the earlier files stay in use until this server restarts", "correct the file, and let the server's user read it")));
         Optional.ofNullable(tls.loaded()).map(TlsContext::chainFault).ifPresent(fault -> findings.add(new Finding(FindingCode.CERTIFICATE_CHAIN,
                 Health.DEGRADED, "peers will refuse this server: " + fault, "replace the certificate; the server rereads the files without a restart")));
-        for (X509Certificate certificate : Optional.ofNullable(tls.loaded()).map(TlsContext::vitalCertificates).orElse(List.of())) {
+        List<X509Certificate> vital = Optional.ofNullable(tls.loaded()).map(TlsContext::vitalCertificates).orElse(List.of());
+        Stream<X509Certificate> authorities = Stream.ofNullable(tls.loaded()).flatMap(context -> context.currentAuthorities().stream());
+        for (X509Certificate certificate : Stream.concat(vital.stream(), authorities).distinct().toList()) {
             Instant end = certificate.getNotAfter().toInstant();
             Duration left = Duration.between(now, end);
             if (left.toDays() < EXPIRY_WARNING_DAYS) {
                 String name = certificate.getSubjectX500Principal().getName();
                 boolean isOverdue = 100 * left.toSeconds() < OVERDUE_PERCENT * Duration.between(certificate.getNotBefore().toInstant(), end).toSeconds();
-                findings.add(new Finding(FindingCode.CERTIFICATE_EXPIRY, name, isOverdue || left.isNegative() ? Health.DEGRADED : Health.GOOD,
+                // Another CA may be retired, with no client left.
+                Health health = vital.contains(certificate) && (isOverdue || left.isNegative()) ? Health.DEGRADED : Health.GOOD;
+                findings.add(new Finding(FindingCode.CERTIFICATE_EXPIRY, name, health,
                         "the certificate of " + name + (left.isNegative() ? " expired at " : " expires at ") + end,
-                        "renew it; the server rereads the files without a restart"));
+                        "renew it, or remove it if it is unused; the server rereads the files without a restart"));
             }
         }
         return findings;

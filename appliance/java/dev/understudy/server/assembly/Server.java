@@ -147,7 +147,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
                 options.repairsItself(), options.archive() != null, threads.administration(), memoryTrim::compacted, this::removeDatabase,
                 memberNetwork, memberDisk, this::profile), this, sharedLocks);
         this.readiness = new ReadinessWatch(new ServerReadiness(options, new PairProbes(participations, hosts, options.failover(), tls.tls()), clusters,
-                tls.tls()));
+                tls.tls(), remotes));
         this.mover = new ClientMover(sessions, databases, () -> Stream.concat(clusters.siblings(), participations.siblings()).toList(),
                 () -> remotes.count() > 0 && remotes.deaf().isEmpty() && health().values().stream().allMatch(HealthJudgement::isServing));
         this.drain = new Drain(mover);

@@ -8,15 +8,18 @@ import dev.understudy.serve.configuration.ServerOptions;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.readiness.HostProbes;
 import dev.understudy.serve.readiness.Probe;
+import dev.understudy.serve.readiness.Profile;
 import dev.understudy.serve.readiness.ReadinessWatch;
+import dev.understudy.server.session.Remotes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /** What a server needs for a failover, over all its databases. */
-record ServerReadiness(ServerOptions options, PairProbes pairs, Clusters clusters, Tls tls) implements ReadinessWatch.Plan {
+record ServerReadiness(ServerOptions options, PairProbes pairs, Clusters clusters, Tls tls, Remotes remotes) implements ReadinessWatch.Plan {
     private static final String SECRET = "--cluster-secret";
 
     private Stream<SecretFiles> clusterSecret() {
@@ -35,6 +38,11 @@ record ServerReadiness(ServerOptions options, PairProbes pairs, Clusters cluster
     public SortedMap<String, String> settings() {
         SortedMap<String, String> settings = pairs.settings();
         clusterSecret().forEach(files -> settings.put(SECRET, files.state().fingerprint()));
+        if (settings.containsKey(Profile.FAILOVER) || clusters.siblings().findAny().isPresent()) {
+            // A successor must admit the same clients.
+            Optional.ofNullable(tls.loaded()).ifPresent(context -> settings.put("the fingerprint of --ca-cert and --crl", context.trustFingerprint()));
+            settings.put("the number of db: remotes", Integer.toString(remotes.columnCount()));
+        }
         return settings;
     }
 

@@ -267,6 +267,11 @@ public final class Remotes implements AutoCloseable {
         removed = missing;
     }
 
+    /** How many {@code db:} remotes are in use. Thread-safe. */
+    public int columnCount() {
+        return sources.size();
+    }
+
     /** The remotes on which nobody can connect although somebody should be able to. Any thread; nothing waits. */
     public List<DeafRemote> deaf() {
         List<DeafRemote> deaf = new ArrayList<>();

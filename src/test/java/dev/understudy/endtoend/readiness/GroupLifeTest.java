@@ -88,6 +88,15 @@ class GroupLifeTest {
     }
 
     @Test
+    void theWitnessFailsItsCheckWhileAServerIsDegraded() {
+        String remote = "punix:" + backup.home.resolve("missing/sock");
+        backup.control("ovsdb-server/add-remote", remote);
+        Waiting.until("the witness's finding", () -> GROUP.getLast().control("understudy/check").contains("degraded: D is degraded on " + backup.name));
+        backup.control("ovsdb-server/remove-remote", remote);
+        GROUP.forEach(GroupLifeTest::awaitCheck);
+    }
+
+    @Test
     void aWitnessHasProbesAndMetrics() {
         String base = "http://127.0.0.1:" + GROUP.getLast().port;
         Map.of("/readyz", "vote: witness\n", "/status", "\"failover_ready\":true", "/metrics", "understudy_failover_ready{database=\"witness\"} 1")

@@ -109,6 +109,17 @@ class ParticipantTest extends ParticipantStage {
     }
 
     @Test
+    void forceHelpsASuccessorWhoseRegisterIsLost() {
+        facts = new PersistentFacts(new Epoch(1, B), register(3, 1, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
+        start(new CommitPolicy.Sync(1));
+        take(new Event.Succeed("test"));
+        assertFalse(has(Effect.ReadRegister.class, take(new Event.Answered(Register.NONE, nowMs))));
+        take(new Event.Promote(true, "an operator"));
+        only(Effect.ReadRegister.class, take(new Event.Answered(Register.NONE, nowMs)));
+        assertEquals(1, only(Effect.Propose.class, take(new Event.Answered(Register.NONE, nowMs))).next().version());
+    }
+
+    @Test
     void rule5ASuccessorMustBeInSyncAsFarAsItKnows() {
         facts = new PersistentFacts(new Epoch(1, B), register(3, 1, B, B, C), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
         start(new CommitPolicy.Sync(1));

@@ -2,6 +2,7 @@ package dev.understudy.serve.readiness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,10 +11,12 @@ import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsSettings;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.support.Certificates;
+import dev.understudy.support.Program;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -104,5 +107,19 @@ class ReadinessTest {
         Files.delete(certificates.key("server"));
         tls.look();
         assertEquals("keys", HostProbes.certificates(tls, Instant.now()).getFirst().subject());
+    }
+
+    @Test
+    void theCaOfOnlyTheClientsWarnsAndIsCompared() throws IOException {
+        Certificates certificates = Certificates.make(directory);
+        String clients = Program.of("openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", directory.resolve("clients.key").toString(),
+                "-subj", "/CN=clients", "-days", "1").output();
+        Tls tls = new Tls(Runnable::run);
+        tls.configure(TlsSettings.of(certificates.key("server"), certificates.certificate("server"), new TlsSettings.TrustFile(certificates.authority())));
+        String before = tls.current().trustFingerprint();
+        Files.writeString(certificates.authority(), clients, StandardOpenOption.APPEND);
+        assertNotEquals(before, tls.current().trustFingerprint());
+        List<Finding> findings = HostProbes.certificates(tls, Instant.now().minus(Duration.ofDays(13).minusHours(1)));
+        assertEquals(List.of("expiry CN=clients"), findings.stream().map(Finding::subject).toList());
     }
 }

@@ -22,7 +22,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
@@ -46,8 +45,6 @@ public final class Listener implements AutoCloseable {
     public static final int RETRY_MS = 1000;
     /** How often a reason that stays the same is logged again. */
     private static final int REPEAT_LOG_MS = 60_000;
-    /** Connections accepted in one turn of the loop. With thousands of busy clients a turn is long, and Netty's 16 would let in fewer than 100 a second. */
-    private static final int ACCEPTS_PER_TURN = 256;
 
     private static final Logger SERVER_LOG = LoggerFactory.getLogger("ovsdb_jsonrpc_server");
     private static final Logger SOCKET_LOG = LoggerFactory.getLogger("socket_util");
@@ -245,7 +242,7 @@ public final class Listener implements AutoCloseable {
 
     private ServerBootstrap bootstrap() {
         return new ServerBootstrap().group(loops.group()).handler(new Admission()).childHandler(new Opening())
-                .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_TURN));
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new AcceptBatches());
     }
 
     private ChannelFuture bind(SocketAddress address) {

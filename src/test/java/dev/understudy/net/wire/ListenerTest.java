@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.net.socket.Remote;
 import dev.understudy.support.pair.Waiting;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
@@ -19,6 +20,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +58,22 @@ class ListenerTest {
     private static void expectEcho(RawClient client) {
         client.send(ECHO);
         assertEquals(ECHO_REPLY, client.receive());
+    }
+
+    @Test
+    void aBusyLoopAcceptsAllWaitingClientsInOneTurn() {
+        List<RawClient> clients = new CopyOnWriteArrayList<>();
+        CompletableFuture<Integer> accepted = new CompletableFuture<>();
+        Remote remote = wire.remote("ptcp:0:127.0.0.1");
+        try (IoLoops loop = new IoLoops(1); Listener listener = Listener.open(loop, remote, RemoteOptions.defaultsFor(remote), wire.tls, connection -> {
+            loop.executor().execute(() -> accepted.complete(loop.acceptedConnections()));
+            return Recorder.into(recorders).onConnected(connection);
+        })) {
+            loop.executor().execute(() -> Stream.generate(() -> RawClient.tcp(listener.boundPort())).limit(100).forEach(clients::add));
+            assertEquals(100, accepted.join());
+        } finally {
+            clients.forEach(RawClient::close);
+        }
     }
 
     @Test

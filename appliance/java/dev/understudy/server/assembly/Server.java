@@ -149,7 +149,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         this.readiness = new ReadinessWatch(new ServerReadiness(options, new PairProbes(participations, hosts, options.failover(), tls.tls()), clusters,
                 tls.tls(), remotes));
         this.mover = new ClientMover(sessions, databases, () -> Stream.concat(clusters.siblings(), participations.siblings()).toList(),
-                () -> remotes.count() > 0 && remotes.deaf().isEmpty() && health().values().stream().allMatch(HealthJudgement::isServing));
+                () -> remotes.takeClients() && health().values().stream().allMatch(HealthJudgement::isServing));
         this.drain = new Drain(mover);
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
                 () -> participations.pairing().server(), backups::settings, backups::obstacle, relays, remotes, tls.tls(),

@@ -20,9 +20,13 @@ import java.util.function.Supplier;
 public final class ClientMover {
     /** The name of this server among the loads. */
     static final String SELF = "this server";
+    /** The first and smallest batch. */
     static final int BATCH_CLIENTS = 50;
-    static final int POLL_MS = 50;
+    static final int POLL_MS = 100;
 
+    /** Batches grow, up to the limit, until one takes this long to resume. */
+    private static final int BATCH_TARGET_MS = 1_200;
+    private static final int BATCH_LIMIT_CLIENTS = 400;
     private static final int ANSWER_LIMIT_MS = 3_000;
     /** The next batch starts after this time anyway, because clients may have gone for good. */
     private static final int RESUME_LIMIT_MS = 3_000;
@@ -33,6 +37,7 @@ public final class ClientMover {
     private final Databases databases;
     private final Supplier<List<Siblings>> siblings;
     private final BooleanSupplier isReady;
+    private volatile long batchClients = BATCH_CLIENTS;
 
     /**
      * @param siblings one for each paired or clustered database
@@ -91,11 +96,15 @@ public final class ClientMover {
         return loads;
     }
 
+    void startSlowly() {
+        batchClients = BATCH_CLIENTS;
+    }
+
     /** Moves a batch away from one of the servers in {@link #loads()}, and waits for it to resume. Returns its size. */
     long move(String server, long count, long ageMs, boolean withLockHolders) {
         long startMs = nowMs();
         long before = total();
-        Load.Request request = new Load.Request(Math.min(count, BATCH_CLIENTS), ageMs + nowMs() - startMs, withLockHolders);
+        Load.Request request = new Load.Request(Math.min(count, batchClients), ageMs + nowMs() - startMs, withLockHolders);
         long moved = server.equals(SELF) ? own(request).moved() : siblings().stream().findFirst().map(others -> others.channels().get(server))
                 .map(channel -> ask(channel, request).join().moved()).orElse(0L);
         long deadlineMs = nowMs() + (siblings().isEmpty() ? RELAY_PAUSE_MS : RESUME_LIMIT_MS);
@@ -103,6 +112,8 @@ public final class ClientMover {
         while (total() < before - moved / 10 && nowMs() < deadlineMs) {
             pause(POLL_MS);
         }
+        batchClients = siblings().isEmpty() ? BATCH_CLIENTS
+                : Math.clamp(moved * BATCH_TARGET_MS / Math.max(nowMs() - startMs, BATCH_TARGET_MS / 2), BATCH_CLIENTS, BATCH_LIMIT_CLIENTS);
         return moved;
     }
 

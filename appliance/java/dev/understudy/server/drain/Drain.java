@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,12 +19,14 @@ public final class Drain {
     private static final int ALONE_LIMIT_MS = 5_000;
     private static final int WATCH_PERIOD_MS = 1_000;
     private static final String ALONE = "no other healthy server can take the clients; check the others with: understudy status";
+    private static final String LEADS = "this server is the leader or active server again";
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
 
     private final ClientMover mover;
     /** Completes, with the reason, when the current drain is canceled. */
     private CompletableFuture<String> canceled = CompletableFuture.completedFuture("");
-    private final ReentrantLock moving = new ReentrantLock();
+    /** The result of the request that is being carried out; or null. */
+    private final AtomicReference<CompletableFuture<String>> running = new AtomicReference<>();
 
     public Drain(ClientMover mover) {
         this.mover = mover;
@@ -49,16 +52,17 @@ public final class Drain {
         if (mover.siblings().isEmpty() && !mover.isRelay()) {
             throw new AdministrationException("this server is standalone, so no other server can take its clients");
         }
-        if (!moving.tryLock()) {
-            throw new AdministrationException("a drain is already running; follow it with understudy status, or end it with: understudy drain --cancel");
+        // A second request shares the result of the first. If it waited for its turn, it would undo a cancel.
+        CompletableFuture<String> own = new CompletableFuture<>();
+        CompletableFuture<String> result = running.updateAndGet(first -> first == null ? own : first);
+        if (result == own) {
+            own.completeAsync(() -> leave(isForced), Runnable::run);
+            running.set(null);
         }
         try {
-            requireOthers(isForced);
-            return leave(begin(), isForced);
-        } catch (AdministrationException e) {
-            throw new AdministrationException("cannot drain: " + e.getMessage(), e);
-        } finally {
-            moving.unlock();
+            return result.join();
+        } catch (CompletionException e) {
+            throw new AdministrationException("cannot drain: " + e.getCause().getMessage(), e);
         }
     }
 
@@ -73,10 +77,13 @@ public final class Drain {
         }
     }
 
-    /** The others may need a moment to follow a new leader. */
+    /** The servers may need a moment to follow a new leader. */
     private void awaitOthers(boolean isForced) {
         for (long deadlineMs = ClientMover.nowMs() + ALONE_LIMIT_MS; ; ClientMover.pause(ClientMover.POLL_MS)) {
             try {
+                if (mover.siblings().stream().anyMatch(Siblings::leads)) {
+                    throw new AdministrationException(LEADS);
+                }
                 requireOthers(isForced);
                 return;
             } catch (AdministrationException e) {
@@ -87,12 +94,17 @@ public final class Drain {
         }
     }
 
-    private String leave(CompletableFuture<String> current, boolean isForced) {
+    private String leave(boolean isForced) {
+        requireOthers(isForced);
+        CompletableFuture<String> current = begin();
         try {
             mover.siblings().stream().filter(Siblings::leads).forEach(Drain::handOver);
             String result = moveAll(current);
             // The caller stops this server next, and another may have failed or begun to drain meanwhile.
             awaitOthers(isForced);
+            if (current.isDone()) {
+                throw new AdministrationException(current.join());
+            }
             return result;
         } catch (AdministrationException e) {
             current.complete(e.getMessage());
@@ -114,8 +126,8 @@ public final class Drain {
     /** A load balancer must not avoid the leader, or the only server that is left. */
     private void watch(CompletableFuture<String> current) {
         for (long relievedMs = ClientMover.nowMs(); !current.isDone(); ClientMover.pause(WATCH_PERIOD_MS)) {
-            if (!moving.isLocked() && mover.siblings().stream().anyMatch(Siblings::leads)) {
-                current.complete("this server is the leader or active server again");
+            if (running.get() == null && mover.siblings().stream().anyMatch(Siblings::leads)) {
+                current.complete(LEADS);
             } else if (hasTakers()) {
                 relievedMs = ClientMover.nowMs();
             } else if (ClientMover.nowMs() - relievedMs >= ALONE_LIMIT_MS) {
@@ -151,12 +163,13 @@ public final class Drain {
     private String moveAll(CompletableFuture<String> current) {
         long startMs = ClientMover.nowMs();
         long moved = 0;
+        mover.startSlowly();
         try (LongWork work = LongWork.begin("moving clients away", mover.countMovable(0))) {
             while (!current.isDone()) {
                 if (!hasTakers()) {
                     ClientMover.pause(ClientMover.POLL_MS);
                 } else if (mover.countMovable(ClientMover.nowMs() - startMs) > 0) {
-                    moved += mover.move(ClientMover.SELF, ClientMover.BATCH_CLIENTS, ClientMover.nowMs() - startMs, true);
+                    moved += mover.move(ClientMover.SELF, Long.MAX_VALUE, ClientMover.nowMs() - startMs, true);
                     work.reach(moved);
                 } else {
                     long leaving = mover.countLeaving();

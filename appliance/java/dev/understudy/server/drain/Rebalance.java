@@ -26,6 +26,7 @@ final class Rebalance {
         long startMs = ClientMover.nowMs();
         long moved = 0;
         long returned = 0;
+        mover.startSlowly();
         count();
         try (LongWork work = LongWork.begin("moving clients", clients.keySet().stream().mapToLong(this::excess).sum())) {
             for (String busiest = busiest(); excess(busiest) > mean() * TOLERANCE_PERCENT / 100; busiest = busiest()) {

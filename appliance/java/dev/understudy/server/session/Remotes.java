@@ -267,6 +267,11 @@ public final class Remotes implements AutoCloseable {
         removed = missing;
     }
 
+    /** Whether clients can connect to every remote. No client uses a malformed one. Thread-safe. */
+    public boolean takeClients() {
+        return count() > 0 && deaf().stream().allMatch(remote -> remote.cause() == DeafRemote.Cause.NAME);
+    }
+
     /** How many {@code db:} remotes are in use. Thread-safe. */
     public int columnCount() {
         return sources.size();

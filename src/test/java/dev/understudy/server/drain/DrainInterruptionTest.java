@@ -8,14 +8,16 @@ import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.Siblings;
 import dev.understudy.server.session.Sessions;
+import dev.understudy.support.pair.Waiting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Events that overlap a drain. Each happens while the server hands over its role. */
 class DrainInterruptionTest implements Siblings {
@@ -32,14 +34,22 @@ class DrainInterruptionTest implements Siblings {
     }
 
     @Test
-    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aSecondRequestCannotOutliveACancel() {
+    void aSecondRequestEndsWithTheFirstOnACancel() throws InterruptedException, ExecutionException {
+        FutureTask<Void> second = new FutureTask<>(() -> assertRefused("an operator canceled it"), null);
         event = () -> {
-            CompletableFuture.runAsync(() -> assertRefused("already running"), Thread.ofPlatform()::start).join();
+            Thread thread = Thread.ofPlatform().start(second);
+            Waiting.until("the second request waits", () -> thread.getState() == Thread.State.WAITING);
             drain.cancel();
         };
         assertRefused("an operator canceled it");
+        second.get();
         assertFalse(drain.isOn());
+    }
+
+    @Test
+    void aDrainFailsIfTheServerLeadsAgain() {
+        event = () -> leads = true;
+        assertRefused("leader or active server again");
     }
 
     private void assertRefused(String reason) {

@@ -28,8 +28,11 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * A certificate with an RSA key for each hypervisor, so that RBAC can tell them apart. They are copies of one certificate with other digits in the name, signed
+ * A certificate for each hypervisor, so that RBAC can tell them apart. They are copies of one certificate with other digits in the name, signed
  * again: thousands of runs of openssl would take minutes. Sessions are never resumed, as with Open vSwitch's clients.
+ *
+ * <p>The servers and the CA have RSA keys, as from ovs-pki. The hypervisors have a P-256 key: it costs a server slightly more to verify, but RSA signatures
+ * would make the generator the bottleneck of a storm.
  */
 final class FleetCertificates extends X509ExtendedKeyManager {
     private static final String MODEL = FleetCloud.chassisName(0);
@@ -42,12 +45,12 @@ final class FleetCertificates extends X509ExtendedKeyManager {
 
     FleetCertificates(Path directory, int count) throws IOException {
         files = Certificates.makeWithRsa(directory);
-        files.sign(MODEL);
+        files.signWithEcKey(MODEL);
         try {
-            key = readKey(MODEL);
+            key = readKey(MODEL, "EC");
             certificates = new X509Certificate[count];
             X509Certificate model = parse(Files.readAllBytes(files.certificate(MODEL)));
-            PrivateKey authority = readKey("authority");
+            PrivateKey authority = readKey("authority", "RSA");
             for (int i = 0; i < count; i++) {
                 certificates[i] = rename(model, FleetCloud.chassisName(i), authority);
             }
@@ -59,9 +62,9 @@ final class FleetCertificates extends X509ExtendedKeyManager {
         }
     }
 
-    private PrivateKey readKey(String name) throws IOException, GeneralSecurityException {
+    private PrivateKey readKey(String name, String algorithm) throws IOException, GeneralSecurityException {
         byte[] encoded = Base64.getMimeDecoder().decode(Files.readString(files.key(name)).replaceAll("-----[A-Z ]+-----", ""));
-        return KeyFactory.getInstance("RSA").generatePrivate(new PKCS8EncodedKeySpec(encoded));
+        return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
     }
 
     private static X509Certificate parse(byte[] bytes) throws GeneralSecurityException {
@@ -96,7 +99,7 @@ final class FleetCertificates extends X509ExtendedKeyManager {
 
     @Override
     public String chooseEngineClientAlias(String[] keyTypes, Principal[] issuers, SSLEngine engine) {
-        return List.of(keyTypes).contains("RSA") ? hypervisors.get(engine).toString() : null;
+        return List.of(keyTypes).contains("EC") ? hypervisors.get(engine).toString() : null;
     }
 
     @Override

@@ -12,6 +12,16 @@ record SteadyWork(String name, SeedFile seed) implements Work {
     private static final Figure PAUSE = Figure.lower(LABEL, "longest pause of the JVM", "ms").goal(10);
 
     @Override
+    public int rounds() {
+        return 1;
+    }
+
+    @Override
+    public double roundsLimitSeconds() {
+        return Double.POSITIVE_INFINITY;
+    }
+
+    @Override
     public List<Figure> figures() {
         return List.of(MEDIAN, TAIL, PAUSE);
     }

@@ -20,6 +20,7 @@ import javax.net.ssl.TrustManagerFactory;
 /** An authority and certificates that it signed, made with openssl in the test's directory. */
 public final class Certificates {
     private static final String DAYS = "2";
+    private static final List<String> EC_KEYS = List.of("ec", "-pkeyopt", "ec_paramgen_curve:prime256v1");
 
     private final Path directory;
     /** What openssl is told of new keys. */
@@ -32,7 +33,7 @@ public final class Certificates {
 
     /** Makes the authority, and the certificates {@code server} and {@code client}. */
     public static Certificates make(Path directory) {
-        return make(directory, List.of("ec", "-pkeyopt", "ec_paramgen_curve:prime256v1"));
+        return make(directory, EC_KEYS);
     }
 
     /** The same with keys as ovs-pki makes them, which takes longer. */
@@ -52,6 +53,11 @@ public final class Certificates {
     public void sign(String name) {
         openssl(name, List.of("-subj", "/CN=" + name, "-CA", authority().toString(), "-CAkey",
                 key("authority").toString()));
+    }
+
+    /** The same with an elliptic curve key, whatever key the authority has. */
+    public void signWithEcKey(String name) {
+        new Certificates(directory, EC_KEYS).sign(name);
     }
 
     /** The same with a DNS name, too. */

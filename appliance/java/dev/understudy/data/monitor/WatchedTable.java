@@ -25,17 +25,23 @@ final class WatchedTable {
         this.table = table;
         this.selects = selects;
         this.columns = List.copyOf(columns);
-        for (MonitorSelect select : MonitorSelect.values()) {
-            bySelect[select.ordinal()] =
-                    columns.stream().filter(c -> select.isIn(c.selects())).map(WatchedColumn::column).toArray(ColumnSchema[]::new);
-        }
         long mask = 0;
-        for (WatchedColumn column : columns) {
-            mask |= column.column() == ColumnSchema.UUID ? 0 : Commit.bit(column.column().index());
+        int selectsOfAll = MonitorSelect.ALL;
+        boolean anyEphemeral = false;
+        ColumnSchema[] all = new ColumnSchema[columns.size()];
+        for (int i = 0; i < all.length; i++) {
+            all[i] = columns.get(i).column();
+            mask |= all[i] == ColumnSchema.UUID ? 0 : Commit.bit(all[i].index());
+            selectsOfAll &= columns.get(i).selects();
+            anyEphemeral |= all[i].isEphemeral();
+        }
+        for (MonitorSelect select : MonitorSelect.values()) {
+            bySelect[select.ordinal()] = select.isIn(selectsOfAll) ? all
+                    : columns.stream().filter(c -> select.isIn(c.selects())).map(WatchedColumn::column).toArray(ColumnSchema[]::new);
         }
         this.columnMask = mask;
         this.hash = (table.index() * 31 + selects) * 31 + this.columns.hashCode();
-        this.ephemeral = columns.stream().anyMatch(column -> column.column().isEphemeral());
+        this.ephemeral = anyEphemeral;
     }
 
     TableSchema table() {

@@ -223,7 +223,8 @@ public final class TlsContext {
     public List<X509Certificate> currentAuthorities() {
         List<X509Certificate> trusted = authorities.trusted();
         return trusted.stream().filter(one -> trusted.stream()
-                .noneMatch(other -> other.getPublicKey().equals(one.getPublicKey()) && other.getNotAfter().after(one.getNotAfter()))).toList();
+                .noneMatch(other -> other.getPublicKey().equals(one.getPublicKey())
+                        && other.getNotAfter().toInstant().isAfter(one.getNotAfter().toInstant()))).toList();
     }
 
     /** Equal on servers that trust the same CAs and have the same revocation lists, in any order. */

@@ -221,12 +221,19 @@ limit_heap() {
     if [ "${UNDERSTUDY_OWN_CGROUP:-}" = yes ] && has_memory_limit; then percent=$own_heap_percent; fi
     server="$server -XX:MaxRAMPercentage=$percent"
     # Pauses, and the memory that garbage passes through, shall not grow with the database. Of a heap that the user has made small this would take too much.
-    case ${UNDERSTUDY_JVM_OPTIONS:-} in *-Xm* | *Size=* | *RAM*) ;; *) server="$server -XX:MaxNewSize=64m" ;; esac
+    case ${UNDERSTUDY_JVM_OPTIONS:-} in *-Xm* | *Size=* | *RAM*) ;; *) server="$server -XX:MaxNewSize=32m" ;; esac
     case ${UNDERSTUDY_JVM_OPTIONS:-} in
         # The databases and the memory budget fill up to four fifths of the heap, and must fit into the old generation.
         *+UseSerialGC* | *+UseParallelGC*) server="$server -XX:NewRatio=4" ;;
         *+UseZGC* | *+UseShenandoahGC*) ;;
-        *) server="$server -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -XX:InitiatingHeapOccupancyPercent=70 -XX:GCTimeRatio=3 -Dunderstudy.g1=true" ;;
+        *)
+            server="$server -XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -XX:InitiatingHeapOccupancyPercent=70 -XX:GCTimeRatio=3 -Dunderstudy.g1=true"
+            # Most survivors are rows and their history, so copying them again only lengthens each pause.
+            server="$server -XX:MaxTenuringThreshold=1 -XX:MaxGCPauseMillis=50 -XX:G1RSetUpdatingPauseTimePercent=50"
+            # By default, the least work of a pause is a share of the heap.
+            server="$server -XX:G1MixedGCCountTarget=64"
+            case ${UNDERSTUDY_JVM_OPTIONS:-} in *New*) ;; *) server="$server -XX:NewSize=8m" ;; esac
+            ;;
     esac
     # G1 would mark without a rest in a tighter heap. The JVM refuses a minimum above the user's maximum.
     case ${UNDERSTUDY_JVM_OPTIONS:-} in *HeapFreeRatio*) free=0 ;; *) free=60 ;; esac

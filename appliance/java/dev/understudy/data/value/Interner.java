@@ -11,7 +11,7 @@ public final class Interner {
     /** A larger datum is never shared. */
     public static final int DATUM_LIMIT_BYTES = 2 << 10;
     /** The remembered datums may have left the database, so their mean size is limited. Half of it is kept for those that come twice. */
-    private static final int MEAN_LIMIT_BYTES = 64;
+    private static final int MEAN_LIMIT_BYTES = 80;
 
     private final Datum[] seen;
     /** The hashes of {@link #seen}: most datums that differ are told apart without fetching one from memory. */

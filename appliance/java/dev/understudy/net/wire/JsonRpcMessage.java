@@ -45,7 +45,7 @@ public final class JsonRpcMessage {
     /** The work on a shorter message needs no reservation. */
     private static final int RESERVED_MIN_BYTES = 64 << 10;
     /** What a parsed value takes beside its text, and how often the text is copied into values, records and replies. */
-    private static final int VALUE_BYTES = 24;
+    private static final int VALUE_BYTES = 32;
     private static final int TEXT_COPIES = 3;
 
     private final byte[] text;

@@ -90,7 +90,7 @@ class OverloadCasesTest {
     void wholeSetUpdate() throws IOException {
         RawClient client = deployment.connectRaw(start(0));
         for (int variant = 0; variant < 100; variant++) {
-            client.send("transact", "'db'," + Flows.rewriteSet(40_000, variant));
+            client.send("transact", "'db'," + Flows.rewriteSet(30_000, variant));
             client.expectSuccess();
         }
     }

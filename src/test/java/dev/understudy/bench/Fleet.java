@@ -55,6 +55,8 @@ final class Fleet implements AutoCloseable {
         int attempts;
         long bytes;
         int downloads;
+        /** Those of the downloads whose clients did not ask to resume. */
+        int requestedDownloads;
         int disconnections;
         /** The first error from the server, or null. */
         String refusal;
@@ -177,6 +179,10 @@ final class Fleet implements AutoCloseable {
     void written() {
         tally.writePauseNs = Math.max(tally.writePauseNs, System.nanoTime() - tally.writtenNs);
         tally.writtenNs = System.nanoTime();
+    }
+
+    void requestedDownload() {
+        tally.requestedDownloads++;
     }
 
     void refused(String reply) {

@@ -31,6 +31,8 @@ final class FleetClient {
     private int unanswered;
     private int serial;
     private int attempts;
+    /** The id of the last condition change, until it is answered; else 0. */
+    private int unansweredChange;
     /** All that has arrived on each connection, for a client whose replica is checked; else null. */
     private List<ByteArrayOutputStream> streams;
 
@@ -99,6 +101,11 @@ final class FleetClient {
         if (link != null) {
             link.close();
         }
+        if (isCurrent && unansweredChange != 0) {
+            // Like Open vSwitch's library, it cannot tell which conditions its last id belongs to.
+            lastId = NO_ID;
+        }
+        unansweredChange = 0;
         link = null;
         isCurrent = false;
         unanswered = 0;
@@ -110,6 +117,7 @@ final class FleetClient {
 
     void changeConditions(String changes) throws IOException {
         call("monitor_cond_change", "[" + MONITOR + "," + MONITOR + "," + changes + "]");
+        unansweredChange = serial;
     }
 
     private void call(String method, String params) throws IOException {
@@ -152,6 +160,9 @@ final class FleetClient {
 
     private void answered(String head) throws IOException {
         unanswered--;
+        if (unansweredChange != 0 && head.matches("(?s).*\"id\":" + unansweredChange + "[,}].*")) {
+            unansweredChange = 0;
+        }
         if (FAILURE.matcher(head).find()) {
             fleet.refused(head);
             if (!isCurrent) {
@@ -162,6 +173,9 @@ final class FleetClient {
         }
         Matcher reply = MONITOR_REPLY.matcher(head);
         if (!isCurrent && reply.find()) {
+            if (lastId.equals(NO_ID)) {
+                fleet.requestedDownload();
+            }
             lastId = reply.group(2);
             call("set_db_change_aware", "[true]");
             advance(reply.group(1).equals("true"));

@@ -40,6 +40,7 @@ record SiteWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model 
         KILL_CURRENT("kill -9 of the leader: until all are current", "s", 20),
         KILL_ATTEMPTS("kill -9 of the leader: attempts for each client that moves", "count", 1.1),
         KILL_DOWNLOADS("kill -9 of the leader: full downloads", "count", 0),
+        REQUESTED_DOWNLOADS("of all these downloads, those after an unanswered condition change", "count", Double.NaN),
         PAUSE("longest pause of a server's JVM, starts included", "ms", 100),
         RESUME("CPU of the servers for each controller that reconnects and resumes", "ms", 2);
 
@@ -138,6 +139,7 @@ record SiteWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model 
         result.accept(Row.KILL_CURRENT, kill.untilCurrent.micros(1) / 1e6);
         result.accept(Row.KILL_ATTEMPTS, (double) kill.attempts / kill.disconnections);
         result.accept(Row.KILL_DOWNLOADS, kill.downloads);
+        result.accept(Row.REQUESTED_DOWNLOADS, restart.requestedDownloads + kill.requestedDownloads);
         result.accept(Row.PAUSE, servers.pauses().longestMs().orElse(Double.NaN));
 
         fleet.settle();

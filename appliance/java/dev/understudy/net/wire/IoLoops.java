@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * The threads that do all network I/O of the process, with what its connections share: limits, counts, and a few background threads
@@ -98,6 +99,11 @@ public final class IoLoops implements AutoCloseable {
     /** One of the loops, as something that runs tasks. */
     public Executor executor() {
         return loops[0].eventLoop();
+    }
+
+    /** How many tasks wait for the busiest loop. */
+    int waitingTasks() {
+        return Stream.of(loops).mapToInt(loop -> ((SingleThreadEventExecutor) loop.eventLoop()).pendingTasks()).max().orElseThrow();
     }
 
     /** The loop for a new connection, in turn. */

@@ -242,7 +242,7 @@ public final class Listener implements AutoCloseable {
 
     private ServerBootstrap bootstrap() {
         return new ServerBootstrap().group(loops.group()).handler(new Admission()).childHandler(new Opening())
-                .option(ChannelOption.RECVBUF_ALLOCATOR, new AcceptBatches());
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new AcceptBatches(loops::waitingTasks));
     }
 
     private ChannelFuture bind(SocketAddress address) {

@@ -234,6 +234,8 @@ public final class Writer {
         guarded(endOfBatch);
         running = null;
         if (staysAwake()) {
+            // A busy loop gives a batch only one turn among thousands of tasks.
+            needsThread |= waitingTasks() > BATCH_LIMIT_TASKS;
             runNext(needsThread ? thread : here, needsThread || mayTakeLong, elapsedNs > 0);
         }
     }

@@ -61,7 +61,7 @@ class ListenerTest {
     }
 
     @Test
-    void aBusyLoopAcceptsAllWaitingClientsInOneTurn() {
+    void aLoopAcceptsSeveralWaitingClientsInOneTurn() {
         List<RawClient> clients = new CopyOnWriteArrayList<>();
         CompletableFuture<Integer> accepted = new CompletableFuture<>();
         Remote remote = wire.remote("ptcp:0:127.0.0.1");
@@ -69,8 +69,8 @@ class ListenerTest {
             loop.executor().execute(() -> accepted.complete(loop.acceptedConnections()));
             return Recorder.into(recorders).onConnected(connection);
         })) {
-            loop.executor().execute(() -> Stream.generate(() -> RawClient.tcp(listener.boundPort())).limit(100).forEach(clients::add));
-            assertEquals(100, accepted.join());
+            loop.executor().execute(() -> Stream.generate(() -> RawClient.tcp(listener.boundPort())).limit(10).forEach(clients::add));
+            assertEquals(10, accepted.join());
         } finally {
             clients.forEach(RawClient::close);
         }

@@ -1,6 +1,7 @@
 package dev.understudy.serve.transact;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -246,5 +247,16 @@ class WriterTest {
         loop.runOne();
         assertEquals(List.of("checked", "end"), done);
         assertThrows(IllegalStateException.class, writer::check);
+    }
+
+    @Test
+    void aBacklogLeavesTheLoop() {
+        for (int i = 0; i < 3 * Writer.BATCH_LIMIT_TASKS; i++) {
+            writer.submit(Writer.Task.of(false, () -> done.add("task")), loop);
+        }
+        assertTrue(loop.runOne());
+        assertFalse(loop.runOne());
+        assertTrue(thread.runOne() && thread.runOne());
+        assertEquals(0, writer.waitingTasks());
     }
 }

@@ -58,6 +58,9 @@ public final class Drain {
         if (result == own) {
             own.completeAsync(() -> leave(isForced), Runnable::run);
             running.set(null);
+        } else if (!isForced) {
+            // The first request may have been forced.
+            result = result.whenComplete((_, _) -> requireOthers(false));
         }
         try {
             return result.join();

@@ -37,8 +37,7 @@ class DrainInterruptionTest implements Siblings {
     void aSecondRequestEndsWithTheFirstOnACancel() throws InterruptedException, ExecutionException {
         FutureTask<Void> second = new FutureTask<>(() -> assertRefused("an operator canceled it"), null);
         event = () -> {
-            Thread thread = Thread.ofPlatform().start(second);
-            Waiting.until("the second request waits", () -> thread.getState() == Thread.State.WAITING);
+            startWaiting(second);
             drain.cancel();
         };
         assertRefused("an operator canceled it");
@@ -47,9 +46,24 @@ class DrainInterruptionTest implements Siblings {
     }
 
     @Test
+    void aSecondRequestDoesNotInheritForce() throws InterruptedException, ExecutionException {
+        alive = Set.of("b");
+        FutureTask<Void> second = new FutureTask<>(() -> assertRefused("no majority"), null);
+        event = () -> startWaiting(second);
+        drain.run(true);
+        second.get();
+        drain.cancel();
+    }
+
+    @Test
     void aDrainFailsIfTheServerLeadsAgain() {
         event = () -> leads = true;
         assertRefused("leader or active server again");
+    }
+
+    private static void startWaiting(Runnable request) {
+        Thread thread = Thread.ofPlatform().start(request);
+        Waiting.until("the second request waits", () -> thread.getState() == Thread.State.WAITING);
     }
 
     private void assertRefused(String reason) {

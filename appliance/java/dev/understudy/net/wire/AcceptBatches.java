@@ -24,7 +24,7 @@ final class AcceptBatches extends DefaultMaxMessagesRecvByteBufAllocator {
     @Override
     public ExtendedHandle newHandle() {
         return new MaxMessageHandle() {
-            /** A listener reads no bytes. */
+            // A listener reads no bytes.
             @Override
             public int guess() {
                 return 0;

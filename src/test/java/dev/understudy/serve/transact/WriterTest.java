@@ -256,7 +256,8 @@ class WriterTest {
         }
         assertTrue(loop.runOne());
         assertFalse(loop.runOne());
-        assertTrue(thread.runOne() && thread.runOne());
+        assertTrue(thread.runOne());
+        assertTrue(thread.runOne());
         assertEquals(0, writer.waitingTasks());
     }
 }

@@ -300,6 +300,8 @@ class ClusterTest {
             assertEquals(cluster.member(late).address() + "\n", Cluster.tool("db-local-address", cluster.member(late).file().toString()).output());
             String log = Cluster.tool("show-log", cluster.member(late).file().toString()).output();
             assertTrue(log.contains("(\"" + cluster.member(leader).address() + "\")"), log);
+            // The socket can close before the file records the departure.
+            cluster.server(follower).awaitLog("storage disconnected permanently");
             Program.Outcome check = Cluster.tool("check-cluster", cluster.member(late).file().toString(), cluster.member(follower).file().toString()).run();
             assertTrue(check.status() == 0 && check.err().isEmpty() && check.out().contains("shows that the server left the cluster"), check.toString());
             cluster.server(late).stop();

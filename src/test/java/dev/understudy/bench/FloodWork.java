@@ -37,11 +37,6 @@ final class FloodWork implements Work {
         return 1;
     }
 
-    @Override
-    public double roundsLimitSeconds() {
-        return Double.POSITIVE_INFINITY;
-    }
-
     private static Figure latency(Flood flood, int clients) {
         return Figure.lower(flood.label() + ", " + clients + " clients", "another client's write, p99", "ms").goalOfPeer(1);
     }

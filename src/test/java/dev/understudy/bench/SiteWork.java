@@ -69,11 +69,6 @@ record SiteWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model 
         return 1;
     }
 
-    @Override
-    public double roundsLimitSeconds() {
-        return Double.POSITIVE_INFINITY;
-    }
-
     private Figure figure(Row row) {
         return Figure.lower(name(), row.what, row.unit).goal(row.goal);
     }

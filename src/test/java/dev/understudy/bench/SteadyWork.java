@@ -17,11 +17,6 @@ record SteadyWork(String name, SeedFile seed) implements Work {
     }
 
     @Override
-    public double roundsLimitSeconds() {
-        return Double.POSITIVE_INFINITY;
-    }
-
-    @Override
     public List<Figure> figures() {
         return List.of(MEDIAN, TAIL, PAUSE);
     }

@@ -27,7 +27,7 @@ public final class Census implements AutoCloseable {
     private final AtomicBoolean isRunning = new AtomicBoolean();
     /** The size of the rows, less the {@link Commit#growthBytes} of the history's head. */
     private long baseBytes;
-    private volatile long scannedGrowthBytes;
+    private long scannedGrowthBytes;
     /** The {@link Commit#totalBytes} of the next update, the next scan, and the next look at the pinned snapshots. */
     private volatile long updateAtBytes;
     private volatile long scanAtBytes;
@@ -49,6 +49,11 @@ public final class Census implements AutoCloseable {
         Commit head = database.history().head();
         updateAtBytes = head.totalBytes() + UPDATE_BYTES;
         database.charge(Math.max(0, baseBytes + head.growthBytes()));
+        long estimatedBytes = head.growthBytes() - scannedGrowthBytes;
+        if (estimatedBytes > UPDATE_BYTES && budget.bytes(Use.DATA) + estimatedBytes > budget.dataLimitBytes()) {
+            // The estimate has used half of the room. Writes must not be refused on it.
+            scanAtBytes = 0;
+        }
         if (head.totalBytes() >= Math.min(scanAtBytes, pinsAtBytes) && isRunning.compareAndSet(false, true)) {
             thread.execute(() -> {
                 Writer.guarded(this::measure);
@@ -59,11 +64,6 @@ public final class Census implements AutoCloseable {
 
     /** Call every few seconds: pinned history may have been released, and a snapshot may have inherited the rows of another. */
     public void review() {
-        long estimatedBytes = database.history().head().growthBytes() - scannedGrowthBytes;
-        if (estimatedBytes > UPDATE_BYTES && budget.bytes(Use.DATA) + estimatedBytes > budget.dataLimitBytes()) {
-            // Writes must not be refused for long on an estimate.
-            scanAtBytes = 0;
-        }
         pinsAtBytes = database.monitors().snapshots().isEmpty() ? pinsAtBytes : 0;
         update();
     }

@@ -28,6 +28,7 @@ record SiteWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model 
         CPU("CPU of all servers", "cores", Double.NaN),
         GENERATOR("CPU of the generator", "cores", Double.NaN),
         MEMORY("resident memory of the leader, peak", "MiB", 3e9 / (1 << 20)),
+        MEDIAN_DELIVERY("from a write to its delivery, p50", "ms", Double.NaN),
         DELIVERY("from a write to its delivery, p99", "ms", 150),
         DROPPED("clients dropped", "count", 0),
         NOT_OK("status checks that were not ok", "count", 0),
@@ -164,6 +165,7 @@ record SiteWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model 
         result.accept(Row.CPU, (cpuMicros(servers.figures()) - serversMicros) / elapsedMicros);
         result.accept(Row.GENERATOR, (cpuMicros(generator) - generatorMicros) / elapsedMicros);
         result.accept(Row.MEMORY, servers.measured().figures().peakMib());
+        result.accept(Row.MEDIAN_DELIVERY, tally.deliveries.micros(0.5) / 1e3);
         result.accept(Row.DELIVERY, tally.deliveries.micros(0.99) / 1e3);
         result.accept(Row.DROPPED, tally.disconnections);
         result.accept(Row.NOT_OK, notOk.get());

@@ -25,8 +25,8 @@ public final class Drain {
     private final ClientMover mover;
     /** Completes, with the reason, when the current drain is canceled. */
     private CompletableFuture<String> canceled = CompletableFuture.completedFuture("");
-    /** The result of the request that is being carried out; or null. */
-    private final AtomicReference<CompletableFuture<String>> running = new AtomicReference<>();
+    /** The result of the latest request. */
+    private final AtomicReference<CompletableFuture<String>> running = new AtomicReference<>(CompletableFuture.completedFuture(""));
 
     public Drain(ClientMover mover) {
         this.mover = mover;
@@ -36,10 +36,16 @@ public final class Drain {
         return !canceled.isDone();
     }
 
-    /** Returns a line for the operator. */
-    public synchronized String cancel() {
-        return canceled.complete("an operator canceled it") ? "the drain is canceled; to bring clients back, run: understudy rebalance"
-                : "this server is not draining";
+    /** Returns a line for the operator, once a new drain can begin. */
+    public String cancel() {
+        CompletableFuture<String> request = running.get();
+        synchronized (this) {
+            if (!canceled.complete("an operator canceled it")) {
+                return "this server is not draining";
+            }
+        }
+        request.exceptionally(Throwable::getMessage).join();
+        return "the drain is canceled; to bring clients back, run: understudy rebalance";
     }
 
     /**
@@ -54,10 +60,9 @@ public final class Drain {
         }
         // A second request shares the result of the first. If it waited for its turn, it would undo a cancel.
         CompletableFuture<String> own = new CompletableFuture<>();
-        CompletableFuture<String> result = running.updateAndGet(first -> first == null ? own : first);
+        CompletableFuture<String> result = running.updateAndGet(first -> first.isDone() ? own : first);
         if (result == own) {
             own.completeAsync(() -> leave(isForced), Runnable::run);
-            running.set(null);
         } else if (!isForced) {
             // The first request may have been forced.
             result = result.whenComplete((_, _) -> requireOthers(false));
@@ -129,7 +134,7 @@ public final class Drain {
     /** A load balancer must not avoid the leader, or the only server that is left. */
     private void watch(CompletableFuture<String> current) {
         for (long relievedMs = ClientMover.nowMs(); !current.isDone(); ClientMover.pause(WATCH_PERIOD_MS)) {
-            if (running.get() == null && mover.siblings().stream().anyMatch(Siblings::leads)) {
+            if (running.get().isDone() && mover.siblings().stream().anyMatch(Siblings::leads)) {
                 current.complete(LEADS);
             } else if (hasTakers()) {
                 relievedMs = ClientMover.nowMs();

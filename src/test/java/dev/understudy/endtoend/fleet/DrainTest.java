@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -118,6 +119,22 @@ class DrainTest {
             assertTrue(result.startsWith("drained: 2 clients"), result);
             controllers.write(source, "after");
             assertEquals(2, controllers.countOn(later.active()));
+        }
+    }
+
+    @Test
+    void aDrainCanFollowACancelAtOnce() throws IOException {
+        try (Servers pair = start(Servers.Model.PAIR); JsonRpcClient client = pair.server(1).connect()) {
+            // The drain waits in vain for this client to resume.
+            client.call("set_db_change_aware", Json.of("[true]")).expectResult();
+            client.call("monitor", Json.of("['_Server',0,{'Database':{}}]")).expectResult();
+            client.call("monitor", Json.of("['OVN_Southbound',1,{'SB_Global':{}}]")).expectResult();
+            CompletableFuture<Void> first = CompletableFuture.runAsync(() -> pair.understudy(1, "drain", "--force").run());
+            pair.server(1).awaitLog("|draining");
+            pair.control(1, "understudy/drain", "--cancel");
+            String result = pair.control(1, "understudy/drain", "--force");
+            assertTrue(result.startsWith("drained"), result);
+            first.join();
         }
     }
 }

@@ -138,7 +138,8 @@ bench: build target/newest-peer
 
 bench-fleet: build target/newest-peer
 	@src/test/bin/install-packages
-	@exec src/test/bin/bench-fleet --ovn=target/newest-peer --peer=$(CURDIR)/target/newest-peer/usr/sbin/ovsdb-server --rows=$(ROWS) --servers=$(SERVERS) $(BENCH)
+	@exec src/test/bin/bench-fleet --ovn=target/newest-peer --peer=$(CURDIR)/target/newest-peer/usr/sbin/ovsdb-server \
+		--rows=$(ROWS) --servers=$(SERVERS) --rounds=$(ROUNDS) $(BENCH)
 
 bench-night: build
 	@src/test/bin/install-packages

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * mixed load runs through a switchover, a rolling restart and a kill of the leader. Open vSwitch has no such pair.
  */
 record SiteWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model model) implements Work {
+    private static final int FULL_LOAD_HYPERVISORS = 5_000;
     private static final int MONITOR_ALL_EVERY = 100;
     private static final int SEQUENCE_PERIOD_SECONDS = 30;
     private static final int MEASURED_SECONDS = 2 * SEQUENCE_PERIOD_SECONDS;
@@ -111,9 +112,11 @@ record SiteWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model 
             site.addAgents(id);
         }
         fleet.settle();
+        // Open vSwitch's cluster cannot carry the whole load even with 500 hypervisors.
+        double share = model == FleetServers.Model.CLUSTER ? (double) hypervisors / FULL_LOAD_HYPERVISORS : 1;
         // A load acts at the start of each phase, and an incident is not to coincide with a round of nb_cfg every time.
-        List<Fleet.Load> loads = List.of(new Fleet.Load(600, _ -> site.renewMacBinding()), new Fleet.Load(2, _ -> site.addPort()),
-                new Fleet.Load(5, site::addTenant), new Fleet.Load(2.0 / SEQUENCE_PERIOD_SECONDS, number -> {
+        List<Fleet.Load> loads = List.of(new Fleet.Load(600 * share, _ -> site.renewMacBinding()), new Fleet.Load(2 * share, _ -> site.addPort()),
+                new Fleet.Load(5 * share, site::addTenant), new Fleet.Load(2.0 / SEQUENCE_PERIOD_SECONDS, number -> {
                     if (number % 2 == 1) {
                         site.raiseSequence();
                     }

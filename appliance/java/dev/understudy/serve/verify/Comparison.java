@@ -28,17 +28,26 @@ import java.util.stream.Stream;
  * @param delta by how much its digest exceeds the one here. Servers with the same delta agree with each other
  * @param isMajority whether it says that a majority has its contents
  */
-record Comparison(Check check, long delta, boolean isMajority) {
+record Comparison(Check check, long delta, boolean isMajority, Retry retry) {
     private static final int ANSWER_LIMIT_SECONDS = 5;
     /** The other server reads all its rows for this. */
     private static final int ROWS_LIMIT_SECONDS = 60;
     private static final int LAG_LIMIT_MS = 1_000;
     private static final int LAG_POLL_MS = 10;
-    static final String NOT_READY = "has not computed its digest yet; try again later";
-    static final String APART = "has no recent transaction in common with this server; try again when both are in sync";
 
-    private static Comparison unknown(String server, String reason) {
-        return new Comparison(new Check(server, Check.Outcome.UNKNOWN, reason), 0, false);
+    /** What a later attempt would wait for. */
+    enum Retry { NONE, DIGEST, COMMON_TRANSACTION }
+
+    private Comparison(Check check, long delta, boolean isMajority) {
+        this(check, delta, isMajority, Retry.NONE);
+    }
+
+    private static Comparison unknown(String server, String reason, Retry retry) {
+        return new Comparison(new Check(server, Check.Outcome.UNKNOWN, reason), 0, false, retry);
+    }
+
+    private static Comparison apart(String server) {
+        return unknown(server, "has no recent transaction in common with this server; try again when both are in sync", Retry.COMMON_TRANSACTION);
     }
 
     private static Comparison same(String server, UuidAtom position) {
@@ -65,18 +74,19 @@ record Comparison(Check check, long delta, boolean isMajority) {
             }
             Long here = answer.mark() == null ? null : answer.totalThere() != null ? Long.valueOf(own.total()) : digest.totalAt(answer.mark().id());
             if (here == null) {
-                return unknown(server, answer.mark() == null ? NOT_READY : APART);
+                return answer.mark() == null ? unknown(server, "has not computed its digest yet; try again later", Retry.DIGEST) : apart(server);
             }
             long delta = Objects.requireNonNullElse(answer.totalThere(), answer.mark().total()) - here;
             if (!isThorough && last != null && last.differs() && last.delta == delta) {
                 return new Comparison(last.check, delta, answer.isMajority());
             }
             Comparison ofRows = delta != 0 || isThorough ? compareRows(server, channel, digest) : null;
-            return ofRows != null ? ofRows : delta != 0 ? unknown(server, APART) : same(server, answer.totalThere() != null ? own.id() : answer.mark().id());
+            return ofRows != null ? ofRows : delta != 0 ? apart(server) : same(server, answer.totalThere() != null ? own.id() : answer.mark().id());
         } catch (CompletionException e) {
-            return unknown(server, e.getCause() instanceof TimeoutException ? "does not answer" : "cannot be queried: " + e.getCause().getMessage());
+            return unknown(server, e.getCause() instanceof TimeoutException ? "does not answer" : "cannot be queried: " + e.getCause().getMessage(),
+                    Retry.NONE);
         } catch (JsonException e) {
-            return unknown(server, "runs a release that cannot compare contents");
+            return unknown(server, "runs a release that cannot compare contents", Retry.NONE);
         }
     }
 

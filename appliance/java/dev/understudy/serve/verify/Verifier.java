@@ -182,9 +182,12 @@ public final class Verifier implements AutoCloseable {
     private Comparison compare(String server, Copies.Channel channel, LiveDigest present, boolean isThorough) {
         for (long startNs = System.nanoTime(); ; LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS))) {
             Comparison result = Comparison.with(server, channel, present, results.get(server), isThorough, limit -> othersLimits.put(server, limit));
-            String text = result.check().text();
-            int patienceMs = !isThorough ? 0 : text.equals(Comparison.NOT_READY) ? SCAN_PATIENCE_MS : text.equals(Comparison.APART) ? PATIENCE_MS : 0;
-            if (System.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(patienceMs)) {
+            int patienceMs = switch (result.retry()) {
+                case DIGEST -> SCAN_PATIENCE_MS;
+                case COMMON_TRANSACTION -> PATIENCE_MS;
+                case NONE -> 0;
+            };
+            if (!isThorough || System.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(patienceMs)) {
                 return result;
             }
         }

@@ -34,7 +34,7 @@ final class FileMigration {
         if (Files.exists(file)) {
             throw new FatalException(file + " already exists; move it away or choose another file");
         } else if (!Files.isDirectory(file.getParent())) {
-            throw new FatalException("cannot write " + file + ": its directory does not exist");
+            throw new FatalException("cannot write " + file + ": its directory does not exist; create it first");
         } else if (!Files.exists(target.database)) {
             throw new FatalException("there is no instance " + target.name + ": " + target.database + " is missing");
         }

@@ -175,11 +175,12 @@ final class ServerProgram {
     private static void tellWhereNoCertificatesAreShown(Administration server, String source) {
         for (ClusterState cluster : server.clustering().states()) {
             if (!cluster.address().startsWith("ssl:")) {
-                LOG.warn("--ssl-server-certificates has no effect on the cluster of {}: its address {} does not use TLS", cluster.name(), cluster.address());
+                LOG.warn("--ssl-server-certificates has no effect on the cluster of {}: its address {} does not use TLS"
+                        + "; move the member to an ssl: address, or remove the option", cluster.name(), cluster.address());
             }
         }
         if (source != null && !source.equals(PairSettings.GROUP) && !source.startsWith("ssl:")) {
-            LOG.warn("--ssl-server-certificates has no effect on --sync-from={}, which does not use TLS", source);
+            LOG.warn("--ssl-server-certificates has no effect on --sync-from={}, which does not use TLS; use an ssl: address, or remove the option", source);
         }
     }
 

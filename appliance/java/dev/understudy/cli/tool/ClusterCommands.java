@@ -339,7 +339,8 @@ final class ClusterCommands {
         try (ReadableLog readable = ReadableLog.of(clustered); RecordFile file = RecordFile.open(readable.path(), EnumSet.of(FileKind.CLUSTERED))) {
             ClusterLog log = ClusterLog.read(file);
             if (log.failure() != null && mayBeDamaged) {
-                LOG.warn("{}; ignoring the rest of the file, so the recovered database may lack recent writes", log.failure().getMessage());
+                LOG.warn("{}; ignoring the rest of the file, so the recovered database may lack recent writes"
+                        + "; if another member has an intact file, recover from that one", log.failure().getMessage());
             } else if (log.failure() != null && !(log.isTorn() && log.ownTerm() >= 0)) {
                 throw log.failure();
             }

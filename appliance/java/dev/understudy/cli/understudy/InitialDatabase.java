@@ -154,7 +154,7 @@ final class InitialDatabase {
         } else {
             Path directory = database.toAbsolutePath().getParent();
             if (!Files.isDirectory(directory)) {
-                throw new FatalException("cannot create the database: there is no directory " + directory);
+                throw new FatalException("cannot create the database: there is no directory " + directory + "; create it first");
             } else if (!Files.isWritable(directory)) {
                 throw new FatalException("cannot write to " + directory + "; run this command as root");
             } else if (!account.mayWrite(directory)) {

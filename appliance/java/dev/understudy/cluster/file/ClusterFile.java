@@ -192,7 +192,8 @@ public final class ClusterFile implements AutoCloseable {
         log = MemberLogFile.resume(disk, path, scan);
         vote = scan.vote;
         if (droppedBytes > 0) {
-            LOG.warn("{}: write torn at offset {} (crash or power failure); dropped {} bytes that were never acknowledged", path, scan.end, droppedBytes);
+            LOG.warn("{}: write torn at offset {} (crash or power failure); dropped {} bytes that were never acknowledged"
+                    + "; no action is needed", path, scan.end, droppedBytes);
         }
         saveHint();
         return true;

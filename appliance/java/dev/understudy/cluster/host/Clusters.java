@@ -337,7 +337,8 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ELECTION_RETRY_MS));
             }
         } catch (IOException e) {
-            LOG.warn("{}: the election forced by cluster/failure-test failed: {}", host.self().database(), e.getMessage());
+            LOG.warn("{}: the election forced by cluster/failure-test failed: {}"
+                    + "; to find the leader, run: understudy status", host.self().database(), e.getMessage());
         }
     }
 

@@ -87,7 +87,7 @@ final class MemberChanges {
             String refusal = refusal(change);
             MemberSet next = change.applyTo(leader.members());
             if (refusal != null) {
-                LOG.warn("{}: refused to change the cluster membership: {}", database, refusal);
+                LOG.warn("{}: refused to change the cluster membership: {}; to list the members, run: understudy status", database, refusal);
             } else if (!next.voters().containsKey(leader.self())) {
                 leader.leave();
             } else {

@@ -138,7 +138,7 @@ final class MemberMove {
         } catch (OvsdbException e) {
             throw new AdministrationException(e.getMessage(), e);
         } catch (IOException e) {
-            throw new AdministrationException("cannot listen at " + address + ": " + e.getMessage(), e);
+            throw new AdministrationException("cannot listen at " + address + ": " + e.getMessage() + "; choose a free port on an address of this host", e);
         }
     }
 

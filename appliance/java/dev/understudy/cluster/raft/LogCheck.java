@@ -80,7 +80,8 @@ final class LogCheck {
                 channel.truncate(end);
                 channel.force(true);
             }
-            LOG.warn("{}: write torn at offset {} (crash or power failure); dropped {} bytes that were never acknowledged", segment.file(), end, written - end);
+            LOG.warn("{}: write torn at offset {} (crash or power failure); dropped {} bytes that were never acknowledged"
+                    + "; no action is needed", segment.file(), end, written - end);
         }
     }
 

@@ -107,7 +107,7 @@ public final class Transaction {
     public void insert(TableSchema tableSchema, UuidAtom uuid, Datum[] columns) {
         Table table = database.table(tableSchema);
         if (!isUnused(table, uuid)) {
-            throw new OvsdbException(ErrorTag.DUPLICATE_UUID, "row " + uuid + " is already in table " + tableSchema.name());
+            throw new OvsdbException(ErrorTag.DUPLICATE_UUID, "row " + uuid + " is already in table " + tableSchema.name() + "; each row needs its own UUID");
         }
         insert(table, uuid, columns);
     }

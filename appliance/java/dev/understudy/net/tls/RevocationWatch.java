@@ -48,7 +48,7 @@ final class RevocationWatch {
                 close(connection);
             }
         });
-        reasons.forEach(reason -> LOG.warn("{}; its connections are closed", reason));
+        reasons.forEach(reason -> LOG.warn("{}; its connections are closed; issue a new certificate if its owner still needs access", reason));
     }
 
     private static String revocation(Authorities authorities, Certificate[] chain) {

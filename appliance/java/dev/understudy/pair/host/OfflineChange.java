@@ -100,7 +100,8 @@ final class OfflineChange {
     private static void place(DatabaseFile file, FactsFile facts, Position last, boolean isRestored, LongSupplier dateMs) {
         String name = file.database().schema().name();
         if (!facts.wasActive() && !isRestored) {
-            LOG.info("{}: another program rewrote the file while this server was stopped; a full copy from the active server will replace it", name);
+            LOG.info("{}: another program rewrote the file while this server was stopped; a full copy from the active server will replace it"
+                    + "; to keep such a change, make it on the active server", name);
             facts.setMirror(true);
             return;
         }

@@ -514,7 +514,8 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     public void leave(String database) {
         DatabaseHost host = hosts.get(database);
         if (options.failover().mode() != FailoverMode.MANUAL || pair(database).followsGroup()) {
-            throw new AdministrationException("it is not an Understudy server, which --sync-from=group and automatic failover require");
+            throw new AdministrationException("it is not an Understudy server, which --sync-from=group and automatic failover require"
+                    + "; run Understudy there, or replicate from its address with --failover=manual");
         } else if (host != null) {
             leave(database, host, "its source is not Understudy");
         }
@@ -529,7 +530,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     private void leave(String database, DatabaseHost host, String why) {
         Participation participation = all.remove(database);
         if (participation != null) {
-            LOG.info("{}: leaving the pair, to replicate row by row without failover: {}", database, why);
+            LOG.info("{}: leaving the pair, to replicate row by row without failover: {}; if you expected a pair, check --sync-from", database, why);
             participation.demote().join();
             end(participation);
         }

@@ -260,7 +260,7 @@ public final class PeerLink implements ConnectionHandler {
 
     private void refuse(JsonRpcMessage request, String why) {
         String whose = connection.serverProof().isStranger() ? " with " + connection.serverProof() : "";
-        LOG.warn("{}: refused a server{}: {}", connection.name(), whose, why);
+        LOG.warn("{}: refused a server{}: {}; if it belongs to this pair, run on both: understudy check", connection.name(), whose, why);
         JsonWriter out = new JsonWriter();
         JsonRpcWriter.beginError(out, request);
         out.value(why);

@@ -116,7 +116,7 @@ final class ActiveRole implements Role {
                 yield this;
             }
             case Event.Failed(String reason) -> {
-                self.warn("not active any more: " + reason);
+                self.warn("not active any more: " + reason + "; to find the active server, run: understudy status");
                 yield FollowingRole.broken(self, connected, reason, nowMs);
             }
             case Event.Drained(Position last) -> {
@@ -203,7 +203,8 @@ final class ActiveRole implements Role {
             }
         }
         if (!deprived.isEmpty()) {
-            self.warn("continuing without " + deprived + ", which reconnected with records missing; it is out of sync until it catches up");
+            self.warn("continuing without " + deprived + ", which reconnected with records missing; it is out of sync until it catches up"
+                    + "; if this repeats, check its disk");
             deprived.forEach(server -> followers.of(server).hasLost = false);
             propose(holding(register.without(deprived)), nowMs);
             return;
@@ -216,7 +217,8 @@ final class ActiveRole implements Role {
             }
         }
         if (!late.isEmpty()) {
-            self.warn("continuing without " + late + ", which did not keep up; it is out of sync until it catches up");
+            self.warn("continuing without " + late + ", which did not keep up; it is out of sync until it catches up"
+                    + "; if this repeats, check its load, its disk and the network");
             propose(holding(register.without(late)), nowMs);
         }
     }
@@ -341,7 +343,8 @@ final class ActiveRole implements Role {
         if (isDrained && self.released() >= end && leastHeld(end) >= end) {
             self.say("not active any more: demoted on request");
         } else if (nowMs - drainingSinceMs >= self.timing.switchoverLimitMs()) {
-            self.warn("not active any more: demoted on request, before all in-sync backups had confirmed the last writes");
+            self.warn("not active any more: demoted on request, before all in-sync backups had confirmed the last writes"
+                    + "; before you promote a server, run: understudy status");
         } else {
             return this;
         }

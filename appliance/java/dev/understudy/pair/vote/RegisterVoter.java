@@ -238,7 +238,9 @@ final class RegisterVoter implements AutoCloseable {
         public void restart() throws IOException, InterruptedException {
             if (!reset.isDone()) {
                 isJoining = true;
-                LOG.warn("an operator has reset the votes; the old files are in {}", Quarantine.keep(settings.logDirectory(), System.currentTimeMillis()));
+                LOG.warn("an operator has reset the votes; the old files are in {}"
+                        + "; to confirm that failover works again, run: understudy check",
+                        Quarantine.keep(settings.logDirectory(), System.currentTimeMillis()));
                 reset.complete(null);
             }
             if (!resume()) {

@@ -32,7 +32,8 @@ public final class Relays implements AutoCloseable {
             hosts.put(name, host);
             return host.served();
         } catch (OvsdbException e) {
-            throw new AdministrationException("ovsdb error: " + name + ": invalid database name for a relay", e);
+            throw new AdministrationException("ovsdb error: " + name + ": invalid database name for a relay"
+                    + "; use relay:DATABASE:REMOTE, with the name from the schema", e);
         }
     }
 

@@ -303,7 +303,8 @@ public final class Follower {
             case MONITOR_COND -> askForContents(MonitorMethod.MONITOR);
             case MONITOR -> {
                 String error = new String(JsonText.canonical(message.error()), StandardCharsets.UTF_8);
-                LOG.warn("{}: the source refused the monitor request for {}: {}; reconnecting", source, database, error);
+                LOG.warn("{}: the source refused the monitor request for {}: {}; reconnecting"
+                        + "; if this repeats, check the log of the source", source, database, error);
                 giveUp("the source refused the monitor request");
             }
         }
@@ -365,7 +366,7 @@ public final class Follower {
 
     private void installFailed(String why) {
         installing = null;
-        LOG.warn("{}: cannot load database {} from this source: {}; retrying", source, database, why);
+        LOG.warn("{}: cannot load database {} from this source: {}; retrying; check that the source serves this database", source, database, why);
         effects.add(new Effect.Resume());
         if (phase == Phase.INSTALLING) {
             giveUp("cannot load the source's contents: " + why);
@@ -373,7 +374,8 @@ public final class Follower {
     }
 
     private void applyFailed(String why) {
-        LOG.warn("{}: cannot apply an update to the local copy of {}; downloading the whole database again: {}", source, database, why);
+        LOG.warn("{}: cannot apply an update to the local copy of {}; downloading the whole database again: {}"
+                + "; if this repeats, report it as a bug", source, database, why);
         lastId = UuidAtom.ZERO;
         giveUp("cannot apply an update from the source: " + why);
     }

@@ -56,7 +56,7 @@ record Chronology(Archive archive, TimeText times) {
         Point to = next == null ? archive.end() : next.before();
         long startMs = archive.segments().getFirst().startMs();
         if (dateMs > times.nowMs()) {
-            throw new ArchiveException(times.format(dateMs) + " is in the future");
+            throw new ArchiveException(times.format(dateMs) + " is in the future; give an earlier time, and check the time zone");
         } else if (last == null && dateMs < startMs) {
             throw refusal(dateMs, "is before the archive, which starts at " + times.format(startMs));
         } else if (from.compareTo(to) > 0 || isContradicted(last) || isContradicted(next)) {

@@ -98,7 +98,7 @@ public final class Timeline {
 
     private void requireTable(String name) {
         if (name != null && schema().tables().stream().noneMatch(table -> table.name().equalsIgnoreCase(name))) {
-            throw new ArchiveException("database " + schema().name() + " has no table " + name);
+            throw new ArchiveException("database " + schema().name() + " has no table " + name + "; to list the tables, run: ovsdb-client list-tables");
         }
     }
 
@@ -167,7 +167,7 @@ public final class Timeline {
     /** @throws ArchiveException if this is the archive of another database */
     public void requireDatabase(String name) {
         if (!schema().name().equals(name)) {
-            throw new ArchiveException("the archive holds database " + schema().name() + ", not " + name);
+            throw new ArchiveException("the archive holds database " + schema().name() + ", not " + name + "; check --db and --archive");
         }
     }
 

@@ -49,7 +49,7 @@ final class Undo implements Revision.Target {
             }
         }
         if (chosen.isEmpty()) {
-            throw new ArchiveException("no transaction matches, so there is nothing to undo");
+            throw new ArchiveException("no transaction matches, so there is nothing to undo; to list the transactions, run: understudy log");
         }
     }
 

@@ -76,7 +76,7 @@ public final class Audits implements AutoCloseable {
      */
     public SortedMap<String, List<Check>> verify(String database) {
         if (database != null && !verifiers.containsKey(database)) {
-            throw new AdministrationException(database + ": no such database on this server");
+            throw new AdministrationException(database + ": no such database on this server; to list them, run: understudy status");
         }
         SortedMap<String, List<Check>> checks = new TreeMap<>();
         verifiers.forEach((name, verifier) -> {

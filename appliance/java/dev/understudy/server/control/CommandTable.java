@@ -63,7 +63,7 @@ public final class CommandTable {
             throw e;
         } catch (RuntimeException e) {
             LOG.error("command {} failed unexpectedly; please report this bug", name, e);
-            throw new CommandException("command " + name + " failed unexpectedly: " + e);
+            throw new CommandException("command " + name + " failed unexpectedly: " + e + "; please report this bug, with the server's log");
         }
     }
 }

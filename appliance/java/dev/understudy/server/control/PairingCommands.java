@@ -106,7 +106,7 @@ public final class PairingCommands {
     private CommandReply health(ReplyOptions options, List<String> arguments) {
         SortedMap<String, HealthJudgement> judgements = judgements(arguments.isEmpty() ? null : arguments.getFirst());
         if (judgements.isEmpty() && !arguments.isEmpty()) {
-            throw new CommandException(arguments.getFirst() + ": no such database on this server");
+            throw new CommandException(arguments.getFirst() + ": no such database on this server; to list them, run: understudy status");
         }
         StringBuilder out = new StringBuilder(worst(judgements));
         judgements.forEach((database, judgement) -> judgement.findings().forEach(finding -> out.append('\n').append(database).append(": ").append(finding)));
@@ -179,7 +179,7 @@ public final class PairingCommands {
         }
         List<DatabaseStatus> meant = all.stream().filter(status -> status.database().equals(name)).toList();
         if (meant.isEmpty()) {
-            throw new CommandException(name + ": no such database on this server, or it is not replicated");
+            throw new CommandException(name + ": no such database on this server, or it is not replicated; to list them, run: understudy status");
         }
         return meant;
     }

@@ -56,7 +56,7 @@ public final class Drain {
      */
     public String run(boolean isForced) {
         if (mover.siblings().isEmpty() && !mover.isRelay()) {
-            throw new AdministrationException("this server is standalone, so no other server can take its clients");
+            throw new AdministrationException("this server is standalone, so no other server can take its clients; stop it without a drain");
         }
         // A second request shares the result of the first. If it waited for its turn, it would undo a cancel.
         CompletableFuture<String> own = new CompletableFuture<>();

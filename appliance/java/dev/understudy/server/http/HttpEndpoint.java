@@ -136,7 +136,7 @@ public final class HttpEndpoint implements AutoCloseable {
         } else if (!Objects.equals(bound.cause().getMessage(), lastFailure)) {
             lastFailure = bound.cause().getMessage();
             String address = NetUtil.toSocketAddressString(settings.address());
-            LOG.warn("cannot listen on {}, trying again: {}", address, lastFailure);
+            LOG.warn("cannot listen on {}, trying again: {}; check that the --http address belongs to this host and is free", address, lastFailure);
             onDeaf.accept(List.of(new HealthFacts.DeafRemote("--http=" + address, HealthFacts.DeafRemote.Cause.ADDRESS, lastFailure)));
         }
         firstAttempt.complete(null);

@@ -118,7 +118,8 @@ public final class Archive {
         NavigableSet<Long> open = numbers.get(ArchiveFiles.Kind.OPEN);
         snapshots = numbers.get(ArchiveFiles.Kind.SNAPSHOT);
         if (closed.isEmpty() && open.isEmpty()) {
-            throw new ArchiveException(files.directory() + ": there is no archive in this directory");
+            throw new ArchiveException(files.directory() + ": there is no archive in this directory"
+                    + "; give the directory of the server's --archive option, or of a backup");
         }
         NavigableSet<Long> all = new TreeSet<>(closed);
         all.addAll(open.isEmpty() ? Set.of() : Set.of(open.last()));

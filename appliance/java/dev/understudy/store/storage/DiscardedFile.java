@@ -57,7 +57,7 @@ public final class DiscardedFile implements AutoCloseable {
     }
 
     private OvsdbException none() {
-        return new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": holds no discarded records that can be replayed");
+        return new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": holds no discarded records that can be replayed; check the file name, or read it as text");
     }
 
     /** How many records were put aside, from where, and why, for people. */

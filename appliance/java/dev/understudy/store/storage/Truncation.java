@@ -117,7 +117,8 @@ public final class Truncation implements AutoCloseable {
         try {
             return followToEnd();
         } catch (OvsdbException | JsonException e) {
-            LOG.warn("{}: cannot decode the discarded records after {}: {}; saving them, but they cannot be replayed", file.name(), end.text(), e.getMessage());
+            LOG.warn("{}: cannot decode the discarded records after {}: {}; saving them, but they cannot be replayed"
+                    + "; repeat those changes by hand if you need them", file.name(), end.text(), e.getMessage());
             return null;
         }
     }

@@ -157,7 +157,8 @@ class ControlServerTest {
 
     @Test
     void aDefectIsAnErrorAndNotTheEnd() throws IOException, InterruptedException {
-        assertRefused("command ovsdb-server/compact failed unexpectedly: java.lang.IllegalStateException: a defect",
+        assertRefused("command ovsdb-server/compact failed unexpectedly: java.lang.IllegalStateException: a defect"
+                + "; please report this bug, with the server's log",
                 "ovsdb-server/compact", "broken");
         assertAnswer("ovsdb-server (Open vSwitch) 4.0.0\n", "version");
     }

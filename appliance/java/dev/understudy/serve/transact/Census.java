@@ -33,10 +33,10 @@ public final class Census implements AutoCloseable {
     private volatile long scanAtBytes;
     private volatile long pinsAtBytes;
 
-    public Census(ServedDatabase database, WorkerThreads threads) {
+    public Census(ServedDatabase database, MemoryBudget budget, Executor thread) {
         this.database = database;
-        this.budget = threads.budget();
-        this.thread = threads.database("census");
+        this.budget = budget;
+        this.thread = thread;
         database.observe(changes -> {
             if (database.history().head().totalBytes() >= updateAtBytes) {
                 update();

@@ -307,7 +307,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         if (options.tape().isLive()) {
             String name = database.name();
             Optional.ofNullable(censuses.remove(name)).ifPresent(Census::close);
-            censuses.put(name, new Census(database, threads));
+            censuses.put(name, new Census(database, threads.budget(), threads.database("census")));
             Copies copies = host != null ? participations.copies(name) : file != null ? clusters.copies(name) : relays.copies(name);
             HistoryWriter history = histories.computeIfAbsent(name, any -> new HistoryWriter(file, threads));
             history.follow(database, copies);

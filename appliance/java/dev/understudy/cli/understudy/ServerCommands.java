@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -291,10 +292,20 @@ final class ServerCommands {
         instances.checkStarted(server);
         JsonWriter parameters = new JsonWriter().beginArray();
         arguments.forEach(parameters::value);
-        try (RpcConnection connection = Dialer.connect(ControlSocket.of(server, directories))) {
+        try (RpcConnection connection = Dialer.connect(controlSocket(server))) {
             return connection.call(method, parameters.endArray());
         } catch (IOException e) {
             throw new FatalException(server + ": cannot reach the control socket (" + SystemError.text(e) + "); check that it runs and that you have access");
+        }
+    }
+
+    private Path controlSocket(String server) {
+        try {
+            return ControlSocket.of(server, directories);
+        } catch (FatalException e) {
+            List<String> names = instances.names();
+            throw names.isEmpty() || names.contains(server) ? e
+                    : new FatalException(e.getMessage() + "; this host has no instance " + server + ", only: " + String.join(", ", names), e);
         }
     }
 }

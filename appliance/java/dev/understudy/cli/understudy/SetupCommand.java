@@ -138,7 +138,7 @@ final class SetupCommand {
         DeploymentModel model = model(database);
         model.check(given);
         List<String> lines = new ArrayList<>(List.of(
-                "# Instance " + name + ". One option of ovsdb-server(1) a line; 'systemctl restart understudy@" + name + "' makes a change known.",
+                "# Instance " + name + ". One option of ovsdb-server(1) per line. To apply a change, run: systemctl restart understudy@" + name,
                 "# Memory: at most 35 % of the machine. For another limit: -J-Xmx4g"));
         NextSteps steps = new NextSteps(name);
         if (model == DeploymentModel.WITNESS) {

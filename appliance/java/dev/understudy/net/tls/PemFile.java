@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.cert.CRLException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
@@ -61,7 +62,11 @@ final class PemFile {
         List<byte[]> encoded = blocks(path).stream().filter(block -> block.label().equals("X509 CRL")).map(Block::content).toList();
         List<X509CRL> lists = new ArrayList<>();
         for (byte[] list : encoded.isEmpty() ? List.of(Files.readAllBytes(path)) : encoded) {
-            lists.add((X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(list)));
+            try {
+                lists.add((X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(list)));
+            } catch (CRLException e) {
+                throw new CRLException("the file is not a revocation list in PEM or DER; inspect it with openssl crl", e);
+            }
         }
         return lists;
     }

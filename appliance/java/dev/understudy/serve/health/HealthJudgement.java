@@ -252,7 +252,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 return "";
             }
             return late.stream().anyMatch(peer -> peer.trouble() != null) ? "on that server, " + rejoin()
-                    : copy.partner() != null && copy.obstacle() != null ? "start it, then test the connection: ovsdb-client list-dbs " + copy.partner()
+                    : copy.partner() != null && copy.obstacle() != null ? "start it, then " + connectionTest(copy.partner())
                     : "start the backup, then run on its host: understudy status " + database;
         }
 
@@ -370,7 +370,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         // ---- a relay ----
 
         boolean relay(HealthFacts.Relay relay) {
-            String remedy = "the relay keeps retrying; test the connection: ovsdb-client list-dbs " + relay.source();
+            String remedy = "the relay keeps retrying; " + connectionTest(relay.source());
             if (!relay.isAvailable()) {
                 add(FindingCode.RELAY_DISCONNECTED, Health.BROKEN, "this relay has not received the database yet from " + relay.source(), remedy);
             } else if (!relay.isConnected()) {
@@ -462,5 +462,9 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             Path file = Path.of(remote.substring(remote.indexOf(':') + 1));
             return file.getParent() == null ? Path.of(".") : file.getParent();
         }
+    }
+
+    private static String connectionTest(String remote) {
+        return "test the connection: ovsdb-client " + (remote.startsWith("ssl:") ? "-p KEY -c CERT -C CACERT " : "") + "list-dbs " + remote;
     }
 }

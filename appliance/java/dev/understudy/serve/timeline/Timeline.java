@@ -3,6 +3,7 @@ package dev.understudy.serve.timeline;
 import dev.understudy.data.engine.ClientIdentity;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.data.schema.TableSchema;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchiveException;
@@ -98,7 +99,8 @@ public final class Timeline {
 
     private void requireTable(String name) {
         if (name != null && schema().tables().stream().noneMatch(table -> table.name().equalsIgnoreCase(name))) {
-            throw new ArchiveException("database " + schema().name() + " has no table " + name + "; to list the tables, run: ovsdb-client list-tables");
+            throw new ArchiveException("database " + schema().name() + " has no table " + name + "; choose from: "
+                    + String.join(", ", schema().tables().stream().map(TableSchema::name).sorted().toList()));
         }
     }
 

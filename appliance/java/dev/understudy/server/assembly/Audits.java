@@ -64,7 +64,8 @@ public final class Audits implements AutoCloseable {
         }
         Archiver chosen = database != null ? archivers.get(database) : archivers.size() == 1 ? archivers.values().iterator().next() : null;
         if (chosen == null) {
-            throw new AdministrationException("name the database with --db: " + String.join(", ", archivers.keySet()));
+            throw new AdministrationException((database == null ? "" : "this server has no archive of " + database + "; ")
+                    + "name the database with --db: " + String.join(", ", archivers.keySet()));
         }
         return chosen;
     }

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +18,7 @@ public final class Drain {
     private static final int ALONE_LIMIT_MS = 5_000;
     private static final int WATCH_PERIOD_MS = 1_000;
     private static final String ALONE = "no other healthy server can take the clients; check the others with: understudy status";
+    private static final String CANCELED = "an operator canceled it";
     private static final String LEADS = "this server is the leader or active server again";
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
 
@@ -26,7 +26,9 @@ public final class Drain {
     /** Completes, with the reason, when the current drain is canceled. */
     private CompletableFuture<String> canceled = CompletableFuture.completedFuture("");
     /** The result of the latest request. */
-    private final AtomicReference<CompletableFuture<String>> running = new AtomicReference<>(CompletableFuture.completedFuture(""));
+    private volatile CompletableFuture<String> running = CompletableFuture.completedFuture("");
+    /** Whether that request was canceled, perhaps before its drain began. */
+    private boolean isRequestCanceled;
 
     public Drain(ClientMover mover) {
         this.mover = mover;
@@ -38,9 +40,11 @@ public final class Drain {
 
     /** Returns a line for the operator, once a new drain can begin. */
     public String cancel() {
-        CompletableFuture<String> request = running.get();
+        CompletableFuture<String> request;
         synchronized (this) {
-            if (!canceled.complete("an operator canceled it")) {
+            request = running;
+            isRequestCanceled = true;
+            if (!canceled.complete(CANCELED) && request.isDone()) {
                 return "this server is not draining";
             }
         }
@@ -60,7 +64,7 @@ public final class Drain {
         }
         // A second request shares the result of the first. If it waited for its turn, it would undo a cancel.
         CompletableFuture<String> own = new CompletableFuture<>();
-        CompletableFuture<String> result = running.updateAndGet(first -> first.isDone() ? own : first);
+        CompletableFuture<String> result = admit(own);
         if (result == own) {
             own.completeAsync(() -> leave(isForced), Runnable::run);
         } else if (!isForced) {
@@ -74,6 +78,15 @@ public final class Drain {
         }
     }
 
+    /** Returns the request that is being carried out. */
+    private synchronized CompletableFuture<String> admit(CompletableFuture<String> request) {
+        if (running.isDone()) {
+            running = request;
+            isRequestCanceled = false;
+        }
+        return running;
+    }
+
     private void requireOthers(boolean isForced) {
         for (Siblings others : mover.siblings()) {
             Set<String> ready = names(others, Load::isReady);
@@ -85,13 +98,11 @@ public final class Drain {
         }
     }
 
-    /** The servers may need a moment to follow a new leader. */
+    /** The servers may need a moment to follow a new leader, and this one may have been elected again. */
     private void awaitOthers(boolean isForced) {
-        for (long deadlineMs = ClientMover.nowMs() + ALONE_LIMIT_MS; ; ClientMover.pause(ClientMover.POLL_MS)) {
+        for (long deadlineMs = ClientMover.nowMs() + ALONE_LIMIT_MS; isOn(); ClientMover.pause(ClientMover.POLL_MS)) {
             try {
-                if (mover.siblings().stream().anyMatch(Siblings::leads)) {
-                    throw new AdministrationException(LEADS);
-                }
+                handOverRoles();
                 requireOthers(isForced);
                 return;
             } catch (AdministrationException e) {
@@ -106,7 +117,7 @@ public final class Drain {
         requireOthers(isForced);
         CompletableFuture<String> current = begin();
         try {
-            mover.siblings().stream().filter(Siblings::leads).forEach(Drain::handOver);
+            handOverRoles();
             String result = moveAll(current);
             // The caller stops this server next, and another may have failed or begun to drain meanwhile.
             awaitOthers(isForced);
@@ -121,7 +132,9 @@ public final class Drain {
     }
 
     private synchronized CompletableFuture<String> begin() {
-        if (canceled.isDone()) {
+        if (isRequestCanceled) {
+            throw new AdministrationException(CANCELED);
+        } else if (canceled.isDone()) {
             CompletableFuture<String> next = new CompletableFuture<>();
             canceled = next;
             LOG.info("draining");
@@ -134,7 +147,7 @@ public final class Drain {
     /** A load balancer must not avoid the leader, or the only server that is left. */
     private void watch(CompletableFuture<String> current) {
         for (long relievedMs = ClientMover.nowMs(); !current.isDone(); ClientMover.pause(WATCH_PERIOD_MS)) {
-            if (running.get().isDone() && mover.siblings().stream().anyMatch(Siblings::leads)) {
+            if (running.isDone() && mover.siblings().stream().anyMatch(Siblings::leads)) {
                 current.complete(LEADS);
             } else if (hasTakers()) {
                 relievedMs = ClientMover.nowMs();
@@ -152,6 +165,10 @@ public final class Drain {
         SortedMap<String, Load> loads = ClientMover.loads(others);
         loads.values().removeIf(condition.negate());
         return loads.keySet();
+    }
+
+    private void handOverRoles() {
+        mover.siblings().stream().filter(Siblings::leads).forEach(Drain::handOver);
     }
 
     /** Tries each server, because a listener or a lagging backup cannot lead. */

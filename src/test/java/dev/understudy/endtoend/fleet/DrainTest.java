@@ -126,7 +126,6 @@ class DrainTest {
     void aDrainCanFollowACancelAtOnce() throws IOException {
         try (Servers pair = start(Servers.Model.PAIR); JsonRpcClient client = pair.server(1).connect()) {
             // The drain waits in vain for this client to resume.
-            client.call("set_db_change_aware", Json.of("[true]")).expectResult();
             client.call("monitor", Json.of("['_Server',0,{'Database':{}}]")).expectResult();
             client.call("monitor", Json.of("['OVN_Southbound',1,{'SB_Global':{}}]")).expectResult();
             CompletableFuture<Void> first = CompletableFuture.runAsync(() -> pair.understudy(1, "drain", "--force").run());

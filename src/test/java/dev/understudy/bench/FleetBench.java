@@ -11,7 +11,7 @@ import java.util.List;
  * that builds the databases and {@code --cache=DIRECTORY} for where they are kept; see docs/performance.md.
  */
 public final class FleetBench {
-    private static final List<Integer> SIZES = List.of(500, 1_500, 5_000);
+    private static final List<Integer> SIZES = List.of(200, 500, 1_500, 5_000);
     /** What is measured unless rows are named. The other service models are rows too. */
     private static final String DEFAULT_ROWS = "standalone500,standalone500-tls,standalone1500,standalone1500-tls,standalone5000,standalone5000-tls,site5000";
 

@@ -143,9 +143,10 @@ record SiteWork(FleetBench.Setting setting, int hypervisors, FleetServers.Model 
 
         fleet.settle();
         double startMicros = cpuMicros(servers.figures());
-        site.reconnectControllers(RESUMED_CONTROLLERS);
+        int resumed = Math.min(hypervisors, RESUMED_CONTROLLERS);
+        site.reconnectControllers(resumed);
         fleet.settle();
-        result.accept(Row.RESUME, (cpuMicros(servers.figures()) - startMicros) / 1e3 / RESUMED_CONTROLLERS);
+        result.accept(Row.RESUME, (cpuMicros(servers.figures()) - startMicros) / 1e3 / resumed);
         site.checkReplicas();
     }
 

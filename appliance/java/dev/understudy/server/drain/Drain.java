@@ -103,6 +103,9 @@ public final class Drain {
         for (long deadlineMs = ClientMover.nowMs() + ALONE_LIMIT_MS; isOn(); ClientMover.pause(ClientMover.POLL_MS)) {
             try {
                 handOverRoles();
+                if (mover.siblings().stream().anyMatch(Siblings::leads)) {
+                    throw new AdministrationException(LEADS);
+                }
                 requireOthers(isForced);
                 return;
             } catch (AdministrationException e) {

@@ -19,12 +19,13 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Events that overlap a drain. Each happens while the server hands over its role. */
+/** Events that overlap a drain. Most happen while the server hands over its role. */
 class DrainInterruptionTest implements Siblings {
     private final Drain drain = new Drain(new ClientMover(new Sessions(null), null, () -> List.of(this), () -> true));
     private volatile Set<String> alive = Set.of("b", "c");
     private volatile boolean leads = true;
     private Runnable event;
+    private volatile Runnable duringCheck = () -> { };
 
     @Test
     void aDrainFailsIfAnotherMemberDiesMeanwhile() {
@@ -38,7 +39,7 @@ class DrainInterruptionTest implements Siblings {
         FutureTask<Void> second = new FutureTask<>(() -> assertRefused("an operator canceled it"), null);
         event = () -> {
             startWaiting(second);
-            drain.cancel();
+            startWaiting(drain::cancel);
         };
         assertRefused("an operator canceled it");
         second.get();
@@ -59,6 +60,25 @@ class DrainInterruptionTest implements Siblings {
     void aDrainFailsIfTheServerLeadsAgain() {
         event = () -> leads = true;
         assertRefused("leader or active server again");
+    }
+
+    @Test
+    void aRegainedRoleIsHandedOverAgain() {
+        event = () -> {
+            leads = true;
+            event = () -> { };
+        };
+        drain.run(false);
+        assertFalse(leads);
+        drain.cancel();
+    }
+
+    @Test
+    void aCancelDuringTheFirstCheckKeepsTheRole() {
+        duringCheck = () -> startWaiting(drain::cancel);
+        assertRefused("an operator canceled it");
+        assertTrue(leads);
+        assertFalse(drain.isOn());
     }
 
     private static void startWaiting(Runnable request) {
@@ -84,6 +104,7 @@ class DrainInterruptionTest implements Siblings {
 
     @Override
     public Optional<String> shortage(Set<String> remaining) {
+        duringCheck.run();
         return Optional.of("no majority").filter(_ -> remaining.size() < 2);
     }
 

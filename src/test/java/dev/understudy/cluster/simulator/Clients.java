@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -165,9 +166,20 @@ final class Clients {
         return false;
     }
 
+    /** All clients connect first, because a conversion closes a connection that has not yet declared itself change-aware. */
+    List<CompletableFuture<Outcome>> convertAtOnce(List<Node> nodes, int next) {
+        Phaser connected = new Phaser(nodes.size());
+        return nodes.stream().map(node -> convert(node, next, connected).whenComplete((_, _) -> connected.forceTermination())).toList();
+    }
+
     /** Versions must be requested in rising order, and only when all requests for earlier ones have ended. */
     CompletableFuture<Outcome> convert(Node node, int next) {
+        return convert(node, next, new Phaser(1));
+    }
+
+    private CompletableFuture<Outcome> convert(Node node, int next, Phaser connected) {
         return play(node, client -> {
+            connected.arriveAndAwaitAdvance();
             JsonRpcClient.Reply reply = call(client, "convert", "'" + database + "'," + schema(database, next));
             trace.add("-- " + database + " version " + next + " on " + node + ": " + reply);
             version.accumulateAndGet(reply.error() == null ? next : 0, Math::max);

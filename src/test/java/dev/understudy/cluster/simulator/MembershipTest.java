@@ -11,9 +11,9 @@ import dev.understudy.serve.role.MemberCondition;
 import dev.understudy.serve.transact.Copies;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -139,8 +139,11 @@ class MembershipTest extends Scenario {
     @Test
     void theSameCommandSucceedsOnAllMembersAtOnce() throws IOException {
         begin(3);
-        IntStream.rangeClosed(1, 10).forEach(version -> Stream.of(a, b, c).map(node -> clients.convert(node, version)).toList()
-                .forEach(outcome -> assertEquals(Clients.Outcome.ACKNOWLEDGED, outcome.join())));
+        for (int version = 1; version <= 10; version++) {
+            clients.convertAtOnce(List.of(a, b, c), version).forEach(outcome -> assertEquals(Clients.Outcome.ACKNOWLEDGED, outcome.join()));
+            // A late request converts a second time, which would overtake the next round on a lagging member.
+            cluster.settle();
+        }
         onAll(commands -> commands.transferLeadership(X, "unix:x-b"));
         cluster.settle();
         onAll(commands -> commands.addListener(X, "unix:x-c"));

@@ -219,14 +219,21 @@ final class Story {
     void compareFiles(Path peer, Path other) {
         telling(() -> {
             List<JsonNode> selects = everything();
-            new Comparison(renaming).transaction(selects, query(peer, selects), query(other, selects));
+            Program.Outcome expected = query(peer, selects);
+            JsonNode actual = Json.parse(query(other, selects).expectSuccess());
+            // Open vSwitch writes reals with 15 digits, and cannot read its own file if two results of mutations then coincide.
+            if (expected.err().contains("set contains duplicate")) {
+                abandon();
+            } else {
+                new Comparison(renaming).transaction(selects, Json.parse(expected.expectSuccess()), actual);
+            }
         });
     }
 
-    private JsonNode query(Path file, List<JsonNode> selects) {
+    private Program.Outcome query(Path file, List<JsonNode> selects) {
         String transaction = Json.array(Json.text(schema.name()))
                 .addAll(selects).toString();
-        return Json.parse(Program.of(ServerKind.PEER.tool(), "query", file.toString(), transaction).output());
+        return Program.of(ServerKind.PEER.tool(), "query", file.toString(), transaction).run();
     }
 
     /** Says where in the story something went wrong, and how to hear it again. */

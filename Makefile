@@ -53,6 +53,7 @@ Benchmark (most take ROWS=, SERVERS= and ROUNDS=):
   bench-failover *  pairs during faults (SEED=)
   bench-pacemaker * Pacemaker clusters during faults, compared with OVN's agent (SEED=)
   bench-distance *  a pair and a cluster with 20 ms between hosts (MINUTES=10, DEPLOYMENT=)
+  bench-manual *    measure and rewrite the tables of docs/performance.md (TABLES=, ROUNDS=3)
   bench-night       memory growth under mixed load (MINUTES=$(MINUTES))
 
 * needs root
@@ -140,6 +141,20 @@ bench-fleet: build target/newest-peer
 	@src/test/bin/install-packages
 	@exec src/test/bin/bench-fleet --ovn=target/newest-peer --peer=$(CURDIR)/target/newest-peer/usr/sbin/ovsdb-server \
 		--rows=$(ROWS) --servers=$(SERVERS) --rounds=$(ROUNDS) $(BENCH)
+
+bench-manual: build target/newest-peer target/bench-manual/root
+	@src/test/bin/install-packages pacemaker
+	@exec "$$(appliance/bin/find-java)" -cp target/test-classes dev.understudy.bench.ManualTables target/bench-manual \
+		target/bench-manual/root/usr/lib/understudy/bin/ovsdb-server target/newest-peer $(or $(ROUNDS),3) $(TABLES)
+
+# The .deb, unpacked and with the class archives that its installation builds. A changed product discards the saved results.
+target/bench-manual/root: pom.xml $(shell find appliance ocf -type f)
+	$(MAKE) packages
+	rm -rf $(@D)
+	mkdir $(@D)
+	dpkg-deb --extract target/understudy_*.deb $@
+	$@/usr/lib/understudy/link-classes
+	touch $@
 
 bench-night: build
 	@src/test/bin/install-packages
@@ -256,4 +271,4 @@ simulate-cluster: build
 simulate-reverts: build
 	@exec src/test/bin/simulate-reverts
 
-.PHONY: help run test test-long lint test-all soak overload test-newest test-pacemaker test-pacemaker3 test-packages packages release class-lists bench bench-fleet bench-night bench-failover bench-cluster bench-distance bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools
+.PHONY: help run test test-long lint test-all soak overload test-newest test-pacemaker test-pacemaker3 test-packages packages release class-lists bench bench-fleet bench-manual bench-night bench-failover bench-cluster bench-distance bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools

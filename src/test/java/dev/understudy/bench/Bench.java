@@ -69,9 +69,10 @@ public final class Bench {
                 attempt(work, kind, () -> contestants.add(new Contestant(kind, work.open(kind, place))));
             }
             int rounds = options.rounds() == 0 ? work.rounds() : options.rounds();
+            double limitSeconds = options.rounds() == 0 ? work.roundsLimitSeconds() : Double.POSITIVE_INFINITY;
             for (int round = 0; round < rounds; round++) {
                 for (Contestant contestant : List.copyOf(contestants)) {
-                    if (!attempt(work, contestant.kind, () -> contestant.round(table, work.roundsLimitSeconds()))) {
+                    if (!attempt(work, contestant.kind, () -> contestant.round(table, limitSeconds))) {
                         contestants.remove(contestant);
                         contestant.stand.close();
                     }

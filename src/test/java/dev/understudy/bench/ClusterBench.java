@@ -14,13 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Measures clusters of three servers on one machine, ours and Open vSwitch's in turn: how much the leader takes, from the first second and when it is warm, how
- * long one write takes, and for how long nothing is written when the leader is killed or hands over. Prints one line for each figure of each round.
+ * long one write takes, and for how long nothing is written when the leader is killed or hands over.
  *
  * <p>usage: bench-cluster [--servers=ours,peer] [--ours=PROGRAM] [--peer=PROGRAM] [--rounds=N] [--rows=N] [--seconds=N] [--minutes=N]. With rows, also how soon
  * a server is back that has lost its disk. It is warm after so many seconds. With minutes, one client goes on writing, and the last of them counts.
@@ -38,13 +36,15 @@ public final class ClusterBench {
 
     private final Product program;
     private final Path directory;
+    private final Table table;
     private final List<Member> members = new ArrayList<>();
     private final List<String> addresses = new ArrayList<>();
     private int serial;
 
-    private ClusterBench(Product program, Path directory) {
+    private ClusterBench(Product program, Path directory, Table table) {
         this.program = program;
         this.directory = directory;
+        this.table = table;
     }
 
     public static void main(String[] arguments) throws IOException {
@@ -69,30 +69,24 @@ public final class ClusterBench {
                 default -> throw new IllegalArgumentException(argument);
             }
         }
+        Table table = new Table();
         for (int round = 1; round <= rounds; round++) {
             for (String name : servers.split(",")) {
                 Path directory = Files.createTempDirectory("bench-cluster");
-                ClusterBench bench = new ClusterBench(name.equals("peer") ? peer : ours, directory);
+                ClusterBench bench = new ClusterBench(name.equals("peer") ? peer : ours, directory, table);
                 try {
                     bench.run(seconds, minutes, rows);
                 } finally {
                     bench.members.forEach(Member::close);
-                    delete(directory);
+                    Tree.delete(directory);
                 }
             }
         }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        System.out.print(table.markdown());
     }
 
     private void say(String figure, double value, String unit) {
-        System.out.printf("%s\t%s\t%.2f %s%n", program.name(), figure, value, unit);
+        table.record(Figure.lower("cluster of three", figure, unit), program.name(), value);
     }
 
     private void run(int seconds, int minutes, int rows) throws IOException {
@@ -161,7 +155,7 @@ public final class ClusterBench {
             String work = CLIENTS + " clients, " + IN_FLIGHT + " in flight each, on the leader";
             say(work + ", first second", rate(writers, 1), "txn/s");
             Waiting.pause(seconds * 1_000L);
-            say(work, rate(writers, WARM_SECONDS), "txn/s");
+            say(work + ", warm", rate(writers, WARM_SECONDS), "txn/s");
         }
     }
 
@@ -243,7 +237,7 @@ public final class ClusterBench {
         leader.control("cluster/kick", "Ledger", addresses.get(place));
         Waiting.until(LIMIT, () -> !leader.control("cluster/status", "Ledger").contains(addresses.get(place)), () -> "still a member: " + lost);
         lost.kill();
-        delete(lost.host().disk());
+        Tree.delete(lost.host().disk());
         members.remove(lost);
         addresses.remove(place);
         long start = System.nanoTime();

@@ -54,7 +54,7 @@ public final class FailoverBench {
         System.exit(status);
     }
 
-    private static List<Work> works(Pairs pairs, long seed, boolean voting) {
+    static List<Work> works(Pairs pairs, long seed, boolean voting) {
         SeedFile large = new SeedFile(0, 0, FLOWS_37_MB);
         return List.of(
                 new FaultWork("kill", "kill -9 of the active server", Fault.KILL, voting ? KILL_GOAL_SECONDS : NONE, NONE, pairs, seed),

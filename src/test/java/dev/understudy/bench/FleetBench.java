@@ -38,7 +38,10 @@ public final class FleetBench {
                 rest.add(argument);
             }
         }
-        Setting setting = new Setting(cache.toAbsolutePath(), ovn.toAbsolutePath());
+        System.exit(Bench.run(rest, works(new Setting(cache.toAbsolutePath(), ovn.toAbsolutePath())), ""));
+    }
+
+    static List<Work> works(Setting setting) {
         List<Work> works = new ArrayList<>();
         for (int size : SIZES) {
             for (FleetServers.Model model : FleetServers.Model.values()) {
@@ -49,6 +52,6 @@ public final class FleetBench {
             works.add(new SiteWork(setting, size, FleetServers.Model.CLUSTER));
             works.add(new ArchiveWork(setting, size));
         }
-        System.exit(Bench.run(rest, works, ""));
+        return works;
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param works what to measure
  * @param servers what to measure it on
- * @param rounds how many rounds a work has at most, or 0 for what each work wants
+ * @param rounds how many rounds a work has, or 0 for what each work wants
  * @param directory where databases and sockets go; its path must be short, since the name of a unix socket must be
  */
 record Options(List<Work> works, List<ServerKind> servers, int rounds, Path directory) {

@@ -30,7 +30,7 @@ public final class PacemakerBench {
         System.exit(Bench.run(rest, works(seed), "\nOurs with ocf:understudy:ovsdb, the peer with ocf:ovn:ovndb-servers; seed " + seed + ".\n"));
     }
 
-    private static List<Work> works(long seed) {
+    static List<Work> works(long seed) {
         return List.of(
                 work("kill", "kill -9 of the active server", Incident.KILL, 2, seed),
                 work("powercut", "power cut of the active node", Incident.POWER_CUT, 5, seed),

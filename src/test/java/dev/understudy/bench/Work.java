@@ -17,9 +17,9 @@ interface Work {
         return DEFAULT_ROUNDS;
     }
 
-    /** A server that has used this many seconds in this work has no further rounds. A work of one round gets all that the command line requests. */
+    /** A server that has used this many seconds in this work has no further rounds, unless the command line sets their number. */
     default double roundsLimitSeconds() {
-        return rounds() == 1 ? Double.POSITIVE_INFINITY : ROUNDS_LIMIT_SECONDS;
+        return ROUNDS_LIMIT_SECONDS;
     }
 
     /** The lines of the table, in order. */

@@ -13,6 +13,7 @@ final class Works {
     private static final int BULK_ROWS = 1_000;
     private static final int INDEXED_ROWS = 60_000;
     private static final int SET_MEMBERS = 10_000;
+    private static final int SHORT_COMMAND_CALLS = 10;
     private static final double NONE = Double.NaN;
 
     private Works() {
@@ -32,7 +33,12 @@ final class Works {
                 new CompactionWork("compaction200", flows(FLOWS_200_MB)),
                 new FloodWork(),
                 new MillionWork(),
-                new CommandWork(),
+                new CommandWork("list-dbs", SeedFile.EMPTY, SHORT_COMMAND_CALLS, 30, "ovsdb-client list-dbs unix:SOCKET"),
+                new CommandWork("db-version", SeedFile.EMPTY, SHORT_COMMAND_CALLS, NONE, "ovsdb-tool db-version FILE"),
+                new CommandWork("compact", flows(FLOWS_37_MB), 1, NONE, "ovsdb-tool compact FILE"),
+                new CommandWork("show-log", flows(FLOWS_37_MB), 1, NONE, "ovsdb-tool -mm show-log FILE"),
+                new CommandWork("dump", flows(FLOWS_37_MB), 1, NONE, "ovsdb-client dump unix:SOCKET"),
+                new CommandWork("backup", flows(FLOWS_37_MB), 1, NONE, "ovsdb-client backup unix:SOCKET"),
                 new HealthWork("health", 1_000, flows(FLOWS_1_MB)));
     }
 

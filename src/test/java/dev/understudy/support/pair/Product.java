@@ -21,6 +21,6 @@ public record Product(String name, Path server, Path tool, boolean isOurs) {
     /** Another build in the place of this one, of whichever product: ours has its tool and its launcher beside the server. */
     public Product at(Path otherServer) {
         Path otherTool = otherServer.resolveSibling("ovsdb-tool");
-        return new Product(name, otherServer, Files.exists(otherTool) ? otherTool : tool, Files.exists(otherServer.resolveSibling("find-java")));
+        return new Product(name, otherServer, Files.exists(otherTool) ? otherTool : tool, Files.exists(otherServer.resolveSibling("launcher.sh")));
     }
 }

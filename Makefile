@@ -263,7 +263,8 @@ tools:
 
 simulate: tools
 	$(MVN) -B -q test-compile
-	@exec "$$(appliance/bin/find-java)" -cp 'target/classes:target/test-classes:target/lib/*' dev.understudy.pair.simulator.Simulation $(SEED) $(SEEDS)
+	@exec "$$(appliance/bin/find-java)" -cp 'target/classes:target/test-classes:target/lib/*:target/test-lib/*' \
+		dev.understudy.pair.simulator.Simulation $(SEED) $(SEEDS)
 
 simulate-cluster: build
 	@exec src/test/bin/simulate-cluster $(SEED) $(SECONDS)

@@ -184,9 +184,10 @@ abstract class HostedDeployment implements Deployment {
         Runtime.getRuntime().removeShutdownHook(killAtExit);
     }
 
-    /** The option that lets a backup take writes. Earlier releases lack it. */
+    /** The option that lets a backup take writes. Earlier releases, which make builds in target/release-COMMIT, lack it. */
     List<String> forwarding(HostedNode node) {
-        return node.build().equals(setup.options().build()) ? List.of("--forward-writes") : List.of();
+        boolean isEarlier = !node.build().equals(setup.options().build()) || node.build().getFileName().toString().startsWith("release-");
+        return isEarlier ? List.of() : List.of("--forward-writes");
     }
 
     boolean forwardsEverywhere() {

@@ -6,6 +6,7 @@ import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +25,7 @@ final class Comparison {
     private final Renaming renaming;
     private final Canonical peers;
     private final Canonical others;
+    private final Set<String> renewedVersions = new HashSet<>();
 
     Comparison(Renaming renaming) {
         this.renaming = renaming;
@@ -180,12 +182,18 @@ final class Comparison {
                 boolean alone = modified.size() == 1 && modified.has("_version")
                         && others.stream().noneMatch(other -> last(other).path(table.getKey()).has(twin));
                 if (alone && row.getValue().has("new")) {
+                    renewedVersions.add(modified.get("_version").get(1).asText());
                     renaming.peerRenames(modified.get("_version").get(1).asText(),
                             row.getValue().get("new").get("_version").get(1).asText());
                 }
                 return alone;
             });
         }
+    }
+
+    /** Whether a request names a row version that only Open vSwitch has replaced; see {@link #withoutNewVersions}. */
+    boolean namesRenewedVersion(JsonNode params) {
+        return renewedVersions.stream().anyMatch(params.toString()::contains);
     }
 
     /** The columns that were modified, with their old values in one form of the message and the new ones in others. */

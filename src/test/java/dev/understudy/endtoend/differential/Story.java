@@ -1,11 +1,13 @@
 package dev.understudy.endtoend.differential;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.understudy.endtoend.differential.MonitorPlan.Request;
 import dev.understudy.endtoend.differential.MonitorPlan.TablePart;
 import dev.understudy.endtoend.differential.SchemaPlan.TablePlan;
 import dev.understudy.endtoend.differential.Twins.Told;
 import dev.understudy.support.Json;
+import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
@@ -63,6 +65,7 @@ final class Story {
     void open(ServerProcess peer, ServerProcess other) {
         otherIsPeer = other.kind() == ServerKind.PEER;
         telling(() -> {
+            roundReals(other);
             twins = new Twins(peer, other, schema.name(), SESSIONS, renaming);
             replica = new Replica(births);
             transactions = new RandomTransaction(dice, schema, replica);
@@ -74,6 +77,23 @@ final class Story {
             replica.apply(told.reply().expectResult());
             twins.transact(0, everything());
         });
+    }
+
+    /** A restart rounds Open vSwitch's reals to the 15 digits that both servers show. Writing ours back does the same. */
+    private void roundReals(ServerProcess server) {
+        try (JsonRpcClient client = server.connect()) {
+            JsonNode contents = client.transact(Json.array(Json.text(schema.name())).addAll(everything()));
+            for (TablePlan table : schema.tables()) {
+                List<String> reals = table.columns().stream().filter(column -> column.mutable() && column.type().key().atomic() == BaseType.Atomic.REAL)
+                        .map(SchemaPlan.ColumnPlan::name).toList();
+                for (JsonNode row : contents.get(schema.tables().indexOf(table)).get("rows")) {
+                    ObjectNode update = Json.NODES.objectNode().put("op", "update").put("table", table.name());
+                    update.putArray("where").add(RandomCondition.rowIs(row.at("/_uuid/1").asText()));
+                    update.set("row", ((ObjectNode) row).retain(reals));
+                    client.transact(Json.array(Json.text(schema.name()), update));
+                }
+            }
+        }
     }
 
     /** Compares all contents once more. */
@@ -109,7 +129,7 @@ final class Story {
             listen(told);
             transacted++;
         } catch (Disagreement e) {
-            if (!peerLeftDanglingReference()) {
+            if (!peerLeftDanglingReference() && !twins.monitorsRenewedVersion()) {
                 throw e;
             }
             abandoned = true;
@@ -124,9 +144,8 @@ final class Story {
     }
 
     /**
-     * Whether the story had to end early: the peer 3.1 forgets to remove weak references when their holders are
-     * touched by the transaction that deletes their target, which depends on its hash order. From there on there is
-     * nothing to compare.
+     * Whether a known difference ended the story early. For example, Open vSwitch 3.1 sometimes keeps weak references when the transaction that deletes their
+     * target also touches their holders.
      */
     boolean abandoned() {
         return abandoned;

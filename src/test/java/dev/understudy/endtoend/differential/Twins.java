@@ -24,6 +24,7 @@ final class Twins implements AutoCloseable {
     private final List<JsonRpcClient> peers = new ArrayList<>();
     private final List<JsonRpcClient> others = new ArrayList<>();
     private final Map<Integer, JsonNode> late = new HashMap<>();
+    private final List<JsonNode> monitorRequests = new ArrayList<>();
     private final ServerProcess peerServer;
     private final ServerProcess otherServer;
     private final Renaming renaming;
@@ -62,6 +63,7 @@ final class Twins implements AutoCloseable {
 
     /** Starts or changes a monitor, or fails to. */
     Told monitor(int session, String method, JsonNode params) {
+        monitorRequests.add(params);
         return ask(session, method, params, (peer, other) -> {
             boolean since = method.equals("monitor_cond_since");
             if (since) {
@@ -70,6 +72,11 @@ final class Twins implements AutoCloseable {
             comparison.tableUpdates("initial contents", since ? peer.result().get(2) : peer.result(),
                     since ? other.result().get(2) : other.result());
         });
+    }
+
+    /** If so, a monitor's condition may select different rows on the two servers. */
+    boolean monitorsRenewedVersion() {
+        return monitorRequests.stream().anyMatch(comparison::namesRenewedVersion);
     }
 
     /** A request whose result holds nothing that a server makes up. */

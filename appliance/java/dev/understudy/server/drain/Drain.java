@@ -102,8 +102,11 @@ public final class Drain {
     private void awaitOthers(boolean isForced) {
         for (long deadlineMs = ClientMover.nowMs() + ALONE_LIMIT_MS; isOn(); ClientMover.pause(ClientMover.POLL_MS)) {
             try {
-                handOverRoles();
-                if (mover.siblings().stream().anyMatch(Siblings::leads)) {
+                if (leads()) {
+                    requireOthers(isForced);
+                    handOverRoles();
+                }
+                if (leads()) {
                     throw new AdministrationException(LEADS);
                 }
                 requireOthers(isForced);
@@ -150,7 +153,7 @@ public final class Drain {
     /** A load balancer must not avoid the leader, or the only server that is left. */
     private void watch(CompletableFuture<String> current) {
         for (long relievedMs = ClientMover.nowMs(); !current.isDone(); ClientMover.pause(WATCH_PERIOD_MS)) {
-            if (running.isDone() && mover.siblings().stream().anyMatch(Siblings::leads)) {
+            if (running.isDone() && leads()) {
                 current.complete(LEADS);
             } else if (hasTakers()) {
                 relievedMs = ClientMover.nowMs();
@@ -158,6 +161,10 @@ public final class Drain {
                 current.complete(ALONE);
             }
         }
+    }
+
+    private boolean leads() {
+        return mover.siblings().stream().anyMatch(Siblings::leads);
     }
 
     private boolean hasTakers() {
@@ -171,15 +178,17 @@ public final class Drain {
     }
 
     private void handOverRoles() {
-        mover.siblings().stream().filter(Siblings::leads).forEach(Drain::handOver);
+        mover.siblings().stream().filter(Siblings::leads).forEach(this::handOver);
     }
 
     /** Tries each server, because a listener or a lagging backup cannot lead. */
-    private static void handOver(Siblings others) {
+    private void handOver(Siblings others) {
         AdministrationException failure = new AdministrationException(Siblings.NO_SUCCESSOR);
         for (String other : names(others, Load::takesClients)) {
             try {
-                others.handOver(other);
+                if (isOn()) {
+                    others.handOver(other);
+                }
                 return;
             } catch (AdministrationException e) {
                 failure = e;

@@ -81,6 +81,29 @@ class DrainInterruptionTest implements Siblings {
         assertFalse(drain.isOn());
     }
 
+    @Test
+    void aCancelDuringAFailedHandoverKeepsTheRole() {
+        event = () -> {
+            leads = true;
+            event = () -> { };
+            startWaiting(drain::cancel);
+            throw new AdministrationException("the first candidate lags");
+        };
+        assertRefused("an operator canceled it");
+        assertTrue(leads);
+    }
+
+    @Test
+    void aRegainedRoleStaysIfTheDrainCannotSucceed() {
+        event = () -> {
+            leads = true;
+            alive = Set.of("c");
+            event = () -> { };
+        };
+        assertRefused("no majority");
+        assertTrue(leads);
+    }
+
     private static void startWaiting(Runnable request) {
         Thread thread = Thread.ofPlatform().start(request);
         Waiting.until("the second request waits", () -> thread.getState() == Thread.State.WAITING);

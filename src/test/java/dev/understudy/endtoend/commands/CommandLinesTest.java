@@ -110,7 +110,7 @@ class CommandLinesTest {
                 String expected = oracle.get(i).compared(step);
                 String actual = ending.compared(step);
                 if (ending.hung()) {
-                    complaints.add(each.place() + " " + run.getKey() + "\n$ " + step.command() + "\ndid not end: " + ending);
+                    complaints.add(each.place() + " " + run.getKey() + "\n$ " + step.command() + "\ntimed out: " + ending);
                 } else if (!expected.equals(actual)) {
                     differs = true;
                     if (step.differs() == null) {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** How a command line ended: its exit status and what it printed, without what must differ from run to run. */
 record Ending(int status, String out, String err) {
-    /** The exit status that stands for a command line that did not end and was killed. */
+    /** The exit status that stands for a command line that did not end and was killed, or whose wait timed out. */
     static final int HUNG = -1;
 
     private static final Pattern UUID =

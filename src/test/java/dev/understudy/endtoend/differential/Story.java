@@ -129,7 +129,10 @@ final class Story {
             listen(told);
             transacted++;
         } catch (Disagreement e) {
-            if (!peerLeftDanglingReference() && !twins.monitorsRenewedVersion()) {
+            if (e.getMessage().startsWith(Twins.NOTIFIED_SESSION) && twins.monitorsRenewedVersion() && !peerLeftDanglingReference()) {
+                List<JsonNode> contents = twins.separately(everything());
+                new Comparison(renaming).transaction(everything(), contents.getFirst(), contents.getLast());
+            } else if (!peerLeftDanglingReference()) {
                 throw e;
             }
             abandoned = true;

@@ -17,6 +17,9 @@ import java.util.Map;
  * notifications on all sessions included, must agree before the next one.
  */
 final class Twins implements AutoCloseable {
+    /** Begins the message of a disagreement about notifications. */
+    static final String NOTIFIED_SESSION = "session ";
+
     private static final long NOTICE_MS = 200;
     private static final JsonNode BARRIER = Json.of("{'op':'comment','comment':'barrier'}");
 
@@ -74,7 +77,7 @@ final class Twins implements AutoCloseable {
         });
     }
 
-    /** If so, a monitor's condition may select different rows on the two servers. */
+    /** Whether a monitor's condition names a row version that only one server has replaced, and so may select different rows. */
     boolean monitorsRenewedVersion() {
         return monitorRequests.stream().anyMatch(comparison::namesRenewedVersion);
     }
@@ -152,7 +155,7 @@ final class Twins implements AutoCloseable {
             }
             List<JsonNode> fromPeer = peers.get(i).takeNotifications();
             fromPeer.forEach(message -> all.add(message.deepCopy()));
-            comparison.notifications("session " + i, fromPeer, others.get(i).takeNotifications());
+            comparison.notifications(NOTIFIED_SESSION + i, fromPeer, others.get(i).takeNotifications());
         }
         return all;
     }

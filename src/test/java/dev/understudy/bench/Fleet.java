@@ -17,7 +17,8 @@ final class Fleet implements AutoCloseable {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
     /** Open vSwitch's client library waits at most this long for a connection and its handshake. The kernel would keep trying for two minutes. */
     private static final long CONNECT_LIMIT_NS = TimeUnit.SECONDS.toNanos(8);
-    private static final long LIMIT_NS = TimeUnit.MINUTES.toNanos(15);
+    /** On a saturated machine, drains run at their lowest rate, and a rolling restart of 10,000 clients takes about 25 minutes. */
+    private static final long LIMIT_MINUTES = 40;
 
     private final Selector selector = Selector.open();
     private final FleetLink.Buffers buffers = new FleetLink.Buffers();
@@ -112,8 +113,8 @@ final class Fleet implements AutoCloseable {
         int[] done = new int[loads.size()];
         while (!isDone.getAsBoolean()) {
             long elapsedNs = System.nanoTime() - startNs;
-            if (elapsedNs > LIMIT_NS) {
-                throw new IOException("not done within 15 minutes; " + behind.size() + " clients are not current");
+            if (elapsedNs > TimeUnit.MINUTES.toNanos(LIMIT_MINUTES)) {
+                throw new IOException("not done within " + LIMIT_MINUTES + " minutes; " + behind.size() + " clients are not current");
             }
             for (int i = 0; i < done.length; i++) {
                 while (done[i] <= elapsedNs / 1e9 * loads.get(i).perSecond()) {

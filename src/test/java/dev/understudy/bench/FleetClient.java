@@ -84,7 +84,7 @@ final class FleetClient {
         return unanswered;
     }
 
-    void connect(FleetLink next) throws IOException {
+    void connect(FleetLink next) {
         link = next;
         heads = new MessageHeads();
         if (streams != null) {
@@ -111,16 +111,16 @@ final class FleetClient {
         unanswered = 0;
     }
 
-    void transact(String operations) throws IOException {
+    void transact(String operations) {
         call("transact", "['OVN_Southbound'," + operations + "]");
     }
 
-    void changeConditions(String changes) throws IOException {
+    void changeConditions(String changes) {
         call("monitor_cond_change", "[" + MONITOR + "," + MONITOR + "," + changes + "]");
         unansweredChange = serial;
     }
 
-    private void call(String method, String params) throws IOException {
+    private void call(String method, String params) {
         unanswered++;
         link.send("{'id':" + ++serial + ",'method':'" + method + "','params':" + params + "}");
     }
@@ -185,7 +185,7 @@ final class FleetClient {
     }
 
     /** Call it on the reply to a monitor request. The rows of a condition change arrive before its reply. */
-    private void advance(boolean hasResumed) throws IOException {
+    private void advance(boolean hasResumed) {
         if (++coldStartStep < coldStart.size()) {
             changeConditions(coldStart.get(coldStartStep));
         } else {

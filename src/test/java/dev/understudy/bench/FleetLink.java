@@ -32,6 +32,7 @@ final class FleetLink {
     private final ArrayDeque<ByteBuffer> unwrapped = new ArrayDeque<>(1);
     private final ArrayDeque<ByteBuffer> unsent = new ArrayDeque<>(1);
     private byte[] partialRecord = {};
+    private IOException sendFailure;
 
     record Buffers(ByteBuffer in, ByteBuffer plain, ByteBuffer out) {
         Buffers() {
@@ -61,14 +62,17 @@ final class FleetLink {
         return channel.isConnectionPending() || channel.isOpen() && !unwrapped.isEmpty();
     }
 
-    void send(String text) throws IOException {
+    /** A failure is thrown by the next {@link #serve}, so that it cannot interrupt the client while it updates its state. */
+    void send(String text) {
         (tls == null ? unsent : unwrapped).add(ByteBuffer.wrap(text.replace('\'', '"').getBytes(StandardCharsets.US_ASCII)));
         flush();
     }
 
     /** Does what the selector has found possible. The consumer gets an array and the number of bytes that have arrived in it. */
     void serve(ObjIntConsumer<byte[]> consumer) throws IOException {
-        if (channel.isConnectionPending() && !channel.finishConnect()) {
+        if (sendFailure != null) {
+            throw sendFailure;
+        } else if (channel.isConnectionPending() && !channel.finishConnect()) {
             return;
         }
         ByteBuffer in = buffers.in().clear().put(partialRecord);
@@ -114,8 +118,17 @@ final class FleetLink {
         unsent.add(ByteBuffer.wrap(Arrays.copyOf(out.array(), out.position())));
     }
 
-    private void flush() throws IOException {
-        if (!channel.isConnected()) {
+    private void flush() {
+        try {
+            write();
+        } catch (IOException e) {
+            sendFailure = e;
+            key.interestOps(SelectionKey.OP_READ | SelectionKey.OP_WRITE);
+        }
+    }
+
+    private void write() throws IOException {
+        if (sendFailure != null || !channel.isConnected()) {
             return;
         }
         if (tls != null) {

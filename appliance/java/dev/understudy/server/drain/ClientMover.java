@@ -23,6 +23,8 @@ public final class ClientMover {
     /** The first and smallest batch. */
     static final int BATCH_CLIENTS = 50;
     static final int POLL_MS = 100;
+    /** How long no other server may be able to take clients, before a drain or a rebalance fails. */
+    static final int ALONE_LIMIT_MS = 5_000;
 
     /** Batches grow, up to the limit, until one takes this long to resume. */
     private static final int BATCH_TARGET_MS = 1_200;
@@ -119,6 +121,16 @@ public final class ClientMover {
 
     private long total() {
         return loads().values().stream().mapToLong(Load::clients).sum();
+    }
+
+    /** Returns whether a condition on the other servers comes to hold. Even a healthy one is unavailable for a moment when it changes connections. */
+    static boolean await(BooleanSupplier condition) {
+        for (long deadlineMs = nowMs() + ALONE_LIMIT_MS; !condition.getAsBoolean(); pause(POLL_MS)) {
+            if (nowMs() >= deadlineMs) {
+                return false;
+            }
+        }
+        return true;
     }
 
     static long nowMs() {

@@ -14,8 +14,6 @@ import org.slf4j.LoggerFactory;
 
 /** Prepares this server to stop: it reports itself as not ready, hands over its roles, and moves its clients away. Thread-safe. */
 public final class Drain {
-    /** The drain is canceled when no other server could take the clients for this long. */
-    private static final int ALONE_LIMIT_MS = 5_000;
     private static final int WATCH_PERIOD_MS = 1_000;
     private static final String ALONE = "no other healthy server can take the clients; check the others with: understudy status";
     private static final String CANCELED = "an operator canceled it";
@@ -100,7 +98,7 @@ public final class Drain {
 
     /** The servers may need a moment to follow a new leader, and this one may have been elected again. */
     private void awaitOthers(boolean isForced) {
-        for (long deadlineMs = ClientMover.nowMs() + ALONE_LIMIT_MS; isOn(); ClientMover.pause(ClientMover.POLL_MS)) {
+        for (long deadlineMs = ClientMover.nowMs() + ClientMover.ALONE_LIMIT_MS; isOn(); ClientMover.pause(ClientMover.POLL_MS)) {
             try {
                 if (leads()) {
                     requireOthers(isForced);
@@ -120,6 +118,8 @@ public final class Drain {
     }
 
     private String leave(boolean isForced) {
+        // If the wait fails, the checks below report the reason.
+        ClientMover.await(this::hasTakers);
         requireOthers(isForced);
         CompletableFuture<String> current = begin();
         try {
@@ -157,7 +157,7 @@ public final class Drain {
                 current.complete(LEADS);
             } else if (hasTakers()) {
                 relievedMs = ClientMover.nowMs();
-            } else if (ClientMover.nowMs() - relievedMs >= ALONE_LIMIT_MS) {
+            } else if (ClientMover.nowMs() - relievedMs >= ClientMover.ALONE_LIMIT_MS) {
                 current.complete(ALONE);
             }
         }

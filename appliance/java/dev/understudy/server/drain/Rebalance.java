@@ -46,16 +46,20 @@ final class Rebalance {
     }
 
     private void count() {
+        if (mover.siblings().isEmpty() || !ClientMover.await(this::tryCount)) {
+            throw new AdministrationException("cannot rebalance: it needs two healthy servers that take writes, as in a cluster or a pair with "
+                    + "--forward-writes; check them with: understudy status");
+        }
+    }
+
+    private boolean tryCount() {
         clients = new TreeMap<>();
         mover.loads().forEach((server, load) -> {
             if (load.takesClients()) {
                 clients.put(server, load.clients());
             }
         });
-        if (clients.size() < 2) {
-            throw new AdministrationException("cannot rebalance: it needs two healthy servers that take writes, as in a cluster or a pair with "
-                    + "--forward-writes; check them with: understudy status");
-        }
+        return clients.size() >= 2;
     }
 
     private String busiest() {

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.transact.Copies;
+import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.Siblings;
 import dev.understudy.server.session.Sessions;
 import dev.understudy.support.pair.Waiting;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,12 +18,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Events that overlap a drain. Most happen while the server hands over its role. */
+/** Events that overlap a drain or a rebalance. Most happen while the server hands over its role. */
 class DrainInterruptionTest implements Siblings {
-    private final Drain drain = new Drain(new ClientMover(new Sessions(null), null, () -> List.of(this), () -> true));
+    private final ClientMover mover = new ClientMover(new Sessions(null), new Databases(), () -> List.of(this), () -> true);
+    private final Drain drain = new Drain(mover);
+    private final AtomicInteger lostQueries = new AtomicInteger();
     private volatile Set<String> alive = Set.of("b", "c");
     private volatile boolean leads = true;
     private Runnable event;
@@ -104,6 +109,27 @@ class DrainInterruptionTest implements Siblings {
         assertTrue(leads);
     }
 
+    @Test
+    void aDrainWaitsForServersThatReconnect() {
+        event = () -> { };
+        lostQueries.set(2 * alive.size());
+        drain.run(false);
+        assertFalse(leads);
+        drain.cancel();
+    }
+
+    @Test
+    void aRebalanceWaitsForServersThatReconnect() {
+        lostQueries.set(2 * alive.size());
+        assertTrue(new Rebalance(mover).run().startsWith("balanced"));
+    }
+
+    @Test
+    void aRebalanceIsRefusedWithoutAnotherServer() {
+        alive = Set.of();
+        assertThrows(AdministrationException.class, new Rebalance(mover)::run);
+    }
+
     private static void startWaiting(Runnable request) {
         Thread thread = Thread.ofPlatform().start(request);
         Waiting.until("the second request waits", () -> thread.getState() == Thread.State.WAITING);
@@ -116,8 +142,9 @@ class DrainInterruptionTest implements Siblings {
 
     @Override
     public Map<String, Copies.Channel> channels() {
-        Copies.Channel healthy = _ -> CompletableFuture.completedFuture(new Load(0, 0, true, true).encode());
-        return alive.stream().collect(Collectors.toMap(name -> name, _ -> healthy));
+        Copies.Channel channel = _ -> lostQueries.getAndDecrement() > 0 ? CompletableFuture.failedFuture(new IOException("not connected"))
+                : CompletableFuture.completedFuture(new Load(0, 0, true, true).encode());
+        return alive.stream().collect(Collectors.toMap(name -> name, _ -> channel));
     }
 
     @Override

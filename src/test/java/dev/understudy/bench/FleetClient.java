@@ -160,16 +160,18 @@ final class FleetClient {
 
     private void answered(String head) throws IOException {
         unanswered--;
-        if (unansweredChange != 0 && head.matches("(?s).*\"id\":" + unansweredChange + "[,}].*")) {
-            unansweredChange = 0;
-        }
+        boolean answersChange = unansweredChange != 0 && head.matches("(?s).*\"id\":" + unansweredChange + "[,}].*");
         if (FAILURE.matcher(head).find()) {
             fleet.refused(head);
-            if (!isCurrent) {
+            // A refused condition change stays unanswered, so the client downloads again.
+            if (!isCurrent || answersChange) {
                 throw new IOException(head);
             }
         } else if (head.contains("\"count\":")) {
             fleet.written();
+        }
+        if (answersChange) {
+            unansweredChange = 0;
         }
         Matcher reply = MONITOR_REPLY.matcher(head);
         if (!isCurrent && reply.find()) {

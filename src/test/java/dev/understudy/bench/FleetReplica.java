@@ -1,7 +1,7 @@
 package dev.understudy.bench;
 
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.Json;
 import java.io.ByteArrayOutputStream;
@@ -61,8 +61,11 @@ final class FleetReplica {
                     apply(message.get("params").get(2));
                 }
             }
-        } catch (JsonEOFException e) {
-            // The connection ended within a message, which the client has not applied either.
+        } catch (JsonParseException e) {
+            // The connection may have ended within a message, which the client has not applied either.
+            if (e.getProcessor().currentLocation().getByteOffset() < stream.length) {
+                throw e;
+            }
         }
     }
 

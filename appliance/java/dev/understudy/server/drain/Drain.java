@@ -26,7 +26,7 @@ public final class Drain {
     /** The result of the latest request. */
     private volatile CompletableFuture<String> running = CompletableFuture.completedFuture("");
     /** Whether that request was canceled, perhaps before its drain began. */
-    private boolean isRequestCanceled;
+    private volatile boolean isRequestCanceled;
 
     public Drain(ClientMover mover) {
         this.mover = mover;
@@ -86,14 +86,17 @@ public final class Drain {
     }
 
     private void requireOthers(boolean isForced) {
-        for (Siblings others : mover.siblings()) {
+        refusal(isForced).ifPresent(reason -> {
+            throw new AdministrationException(reason);
+        });
+    }
+
+    private Optional<String> refusal(boolean isForced) {
+        return mover.siblings().stream().map(others -> {
             Set<String> ready = names(others, Load::isReady);
-            Optional<String> refusal = ready.isEmpty() ? Optional.of(ALONE) : others.shortage(ready).filter(_ -> !isForced)
+            return ready.isEmpty() ? Optional.of(ALONE) : others.shortage(ready).filter(_ -> !isForced)
                     .map(reason -> "writes would stop without this server, because " + reason + "; see understudy status, or add --force");
-            if (refusal.isPresent()) {
-                throw new AdministrationException(refusal.get());
-            }
-        }
+        }).flatMap(Optional::stream).findFirst();
     }
 
     /** The servers may need a moment to follow a new leader, and this one may have been elected again. */
@@ -118,9 +121,9 @@ public final class Drain {
     }
 
     private String leave(boolean isForced) {
-        // If the wait fails, the checks below report the reason.
-        ClientMover.await(this::hasTakers);
-        requireOthers(isForced);
+        if (!ClientMover.await(() -> isRequestCanceled || hasTakers() && refusal(isForced).isEmpty())) {
+            requireOthers(isForced);
+        }
         CompletableFuture<String> current = begin();
         try {
             handOverRoles();

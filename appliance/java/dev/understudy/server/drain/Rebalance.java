@@ -4,8 +4,10 @@ import dev.understudy.base.vlog.LongWork;
 import dev.understudy.serve.configuration.AdministrationException;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** One run of {@code understudy rebalance}: the busiest server sheds clients until none has many more than the mean. */
@@ -15,7 +17,9 @@ final class Rebalance {
     private static final int RETURNED_LIMIT_CLIENTS = ClientMover.BATCH_CLIENTS;
 
     private final ClientMover mover;
-    private SortedMap<String, Long> clients;
+    private final SortedMap<String, Long> clients = new TreeMap<>();
+    /** The servers that do not answer, or take no clients. */
+    private final Set<String> absent = new TreeSet<>();
 
     Rebalance(ClientMover mover) {
         this.mover = mover;
@@ -26,18 +30,21 @@ final class Rebalance {
         long startMs = ClientMover.nowMs();
         long moved = 0;
         long returned = 0;
+        boolean wasEmpty = false;
         mover.startSlowly();
         count();
         try (LongWork work = LongWork.begin("moving clients", clients.keySet().stream().mapToLong(this::excess).sum())) {
             for (String busiest = busiest(); excess(busiest) > mean() * TOLERANCE_PERCENT / 100; busiest = busiest()) {
                 long before = clients.get(busiest);
                 long batch = returned < RETURNED_LIMIT_CLIENTS ? mover.move(busiest, excess(busiest), ClientMover.nowMs() - startMs, false) : 0;
-                if (batch == 0) {
+                // One empty batch may be a lost request.
+                if (batch == 0 && wasEmpty) {
                     return "partly balanced: " + moved + " clients disconnected; " + describe() + "; the clients of " + busiest
                             + " hold a lock, need the leader, have no other address, or have just been moved";
                 }
                 count();
                 returned = clients.getOrDefault(busiest, 0L) < before ? 0 : returned + batch;
+                wasEmpty = batch == 0;
                 moved += batch;
                 work.reach(moved);
             }
@@ -45,21 +52,29 @@ final class Rebalance {
         return "balanced: " + moved + " clients disconnected; " + describe();
     }
 
+    /** Waits for a server that has just become absent. */
     private void count() {
-        if (mover.siblings().isEmpty() || !ClientMover.await(this::tryCount)) {
+        Set<String> known = Set.copyOf(absent);
+        ClientMover.await(() -> {
+            query();
+            return mover.siblings().isEmpty() || clients.size() >= 2 && known.containsAll(absent);
+        });
+        if (clients.size() < 2) {
             throw new AdministrationException("cannot rebalance: it needs two healthy servers that take writes, as in a cluster or a pair with "
                     + "--forward-writes; check them with: understudy status");
         }
     }
 
-    private boolean tryCount() {
-        clients = new TreeMap<>();
+    private void query() {
+        clients.clear();
+        absent.clear();
         mover.loads().forEach((server, load) -> {
             if (load.takesClients()) {
                 clients.put(server, load.clients());
+            } else {
+                absent.add(server);
             }
         });
-        return clients.size() >= 2;
     }
 
     private String busiest() {
@@ -75,6 +90,7 @@ final class Rebalance {
     }
 
     private String describe() {
-        return clients.entrySet().stream().map(server -> server.getValue() + " on " + server.getKey()).collect(Collectors.joining(", "));
+        return clients.entrySet().stream().map(server -> server.getValue() + " on " + server.getKey()).collect(Collectors.joining(", "))
+                + (absent.isEmpty() ? "" : "; not taking clients: " + String.join(", ", absent));
     }
 }

@@ -1,5 +1,6 @@
 package dev.understudy.server.drain;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,22 +12,29 @@ import dev.understudy.serve.transact.Siblings;
 import dev.understudy.server.session.Sessions;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Events that overlap a drain or a rebalance. Most happen while the server hands over its role. */
 class DrainInterruptionTest implements Siblings {
-    private final ClientMover mover = new ClientMover(new Sessions(null), new Databases(), () -> List.of(this), () -> true);
-    private final Drain drain = new Drain(mover);
-    private final AtomicInteger lostQueries = new AtomicInteger();
+    private final Drain drain = new Drain(new ClientMover(new Sessions(null), new Databases(), () -> List.of(this), () -> true));
+    private final Map<String, Long> clients = new ConcurrentHashMap<>(Map.of("b", 0L, "c", 0L));
+    private final AtomicInteger requests = new AtomicInteger();
+    private volatile IntPredicate isLost = _ -> false;
     private volatile Set<String> alive = Set.of("b", "c");
     private volatile boolean leads = true;
     private Runnable event;
@@ -109,25 +117,43 @@ class DrainInterruptionTest implements Siblings {
         assertTrue(leads);
     }
 
-    @Test
-    void aDrainWaitsForServersThatReconnect() {
+    /** Loses the first two queries to both servers, or to one. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aDrainWaitsForServersThatReconnect(int period) {
         event = () -> { };
-        lostQueries.set(2 * alive.size());
+        isLost = number -> number < 2 * alive.size() && number % period == 0;
         drain.run(false);
         assertFalse(leads);
         drain.cancel();
     }
 
     @Test
-    void aRebalanceWaitsForServersThatReconnect() {
-        lostQueries.set(2 * alive.size());
-        assertTrue(new Rebalance(mover).run().startsWith("balanced"));
+    void aRebalanceSurvivesAnyLostRequest() {
+        int all = rebalance(_ -> false);
+        IntStream.range(0, all).forEach(lost -> rebalance(number -> number == lost));
+        rebalance(number -> number < 2 * alive.size());
+    }
+
+    /** Returns the number of requests. The clients that b sheds go to c. */
+    private int rebalance(IntPredicate loss) {
+        isLost = loss;
+        requests.set(0);
+        clients.putAll(Map.of("b", 2L, "c", 0L));
+        assertEquals("balanced: 1 clients disconnected; 1 on b, 1 on c, 0 on this server", drain.rebalance());
+        return requests.get();
+    }
+
+    @Test
+    void aRebalanceNamesTheServerThatItLeavesOut() {
+        alive = Set.of("b", "silent");
+        assertEquals("balanced: 0 clients disconnected; 0 on b, 0 on this server; not taking clients: silent", drain.rebalance());
     }
 
     @Test
     void aRebalanceIsRefusedWithoutAnotherServer() {
         alive = Set.of();
-        assertThrows(AdministrationException.class, new Rebalance(mover)::run);
+        assertThrows(AdministrationException.class, drain::rebalance);
     }
 
     private static void startWaiting(Runnable request) {
@@ -142,9 +168,17 @@ class DrainInterruptionTest implements Siblings {
 
     @Override
     public Map<String, Copies.Channel> channels() {
-        Copies.Channel channel = _ -> lostQueries.getAndDecrement() > 0 ? CompletableFuture.failedFuture(new IOException("not connected"))
-                : CompletableFuture.completedFuture(new Load(0, 0, true, true).encode());
-        return alive.stream().collect(Collectors.toMap(name -> name, _ -> channel));
+        return alive.stream().collect(Collectors.toMap(name -> name, name -> request -> answer(name, request)));
+    }
+
+    private CompletableFuture<byte[]> answer(String server, byte[] request) {
+        if (isLost.test(requests.getAndIncrement()) || !clients.containsKey(server)) {
+            return CompletableFuture.failedFuture(new IOException("not connected"));
+        }
+        long moved = Arrays.equals(request, Load.Request.QUERY.encode()) ? 0 : 1;
+        clients.merge(server, -moved, Long::sum);
+        clients.merge("c", moved, Long::sum);
+        return CompletableFuture.completedFuture(new Load(clients.get(server), moved, true, true).encode());
     }
 
     @Override

@@ -21,7 +21,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 /**
  * The threads that do all network I/O of the process, with what its connections share: limits, counts, and a few background threads
@@ -101,11 +100,6 @@ public final class IoLoops implements AutoCloseable {
         return loops[0].eventLoop();
     }
 
-    /** How many tasks wait for the busiest loop. */
-    int waitingTasks() {
-        return Stream.of(loops).mapToInt(loop -> ((SingleThreadEventExecutor) loop.eventLoop()).pendingTasks()).max().orElseThrow();
-    }
-
     /** The loop for a new connection, in turn. */
     IoLoop nextLoop() {
         return loops[Math.floorMod(next.getAndIncrement(), loops.length)];
@@ -152,7 +146,7 @@ public final class IoLoops implements AutoCloseable {
         return connections.get() >= limits.connections() || lacksMemory();
     }
 
-    private boolean lacksMemory() {
+    boolean lacksMemory() {
         return limits.budget().bytes(Use.CONNECTIONS) > limits.budget().singleLimitBytes();
     }
 

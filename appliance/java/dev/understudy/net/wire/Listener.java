@@ -241,8 +241,8 @@ public final class Listener implements AutoCloseable {
     }
 
     private ServerBootstrap bootstrap() {
-        return new ServerBootstrap().group(loops.group()).handler(new Admission()).childHandler(new Opening())
-                .option(ChannelOption.RECVBUF_ALLOCATOR, new AcceptBatches(loops::waitingTasks));
+        return new ServerBootstrap().group(loops.group()).handler(new Accepting()).childHandler(new Opening())
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new AcceptBatches());
     }
 
     private ChannelFuture bind(SocketAddress address) {
@@ -338,16 +338,36 @@ public final class Listener implements AutoCloseable {
 
     // ---- accepting ----
 
+    private final class Accepting extends ChannelInitializer<Channel> {
+        @Override
+        protected void initChannel(Channel channel) {
+            channel.pipeline().addLast(new Admission(), new AcceptQueue(remote.transport() == Transport.TLS, this::hasMemory, loops::release));
+        }
+
+        /** A connection takes its memory only when it starts, so the check at its admission is not enough. */
+        private boolean hasMemory() {
+            if (loops.lacksMemory()) {
+                logRefusal();
+                return false;
+            }
+            return true;
+        }
+    }
+
+    private void logRefusal() {
+        if (REFUSED_LIMIT.allows(SERVER_LOG, Level.WARN)) {
+            SERVER_LOG.warn("{}: connection refused: the limit of {} connections is reached; to list them, run: understudy clients",
+                    remote.text(), loops.acceptedConnections());
+        }
+    }
+
     /** Turns connections away beyond the limit, and rests when the system gives no more of them. */
     private final class Admission extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object accepted) {
             Channel child = (Channel) accepted;
             if (!loops.admit()) {
-                if (REFUSED_LIMIT.allows(SERVER_LOG, Level.WARN)) {
-                    SERVER_LOG.warn("{}: connection refused: the limit of {} connections is reached; to list them, run: understudy clients",
-                            remote.text(), loops.acceptedConnections());
-                }
+                logRefusal();
                 child.unsafe().closeForcibly();
                 return;
             }

@@ -1,0 +1,81 @@
+package dev.understudy.net.wire;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.epoll.EpollSocketChannel;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Passes a listener's new connections on in batches, so that the work of a storm does not queue up ahead of writes and replication. On the loop only.
+ *
+ * <p>With TLS, the newest go first. A client waits only seconds for its handshake, so a long queue in order of arrival, such as the kernel's, yields only
+ * connections that their clients have abandoned.
+ */
+final class AcceptQueue extends ChannelInboundHandlerAdapter {
+    private static final int BATCH_LIMIT_CONNECTIONS = 32;
+    private static final int TCP_ESTABLISHED = 1;
+
+    private final boolean isTls;
+    private final BooleanSupplier mayStart;
+    private final Runnable onDiscard;
+    private final ArrayDeque<Channel> waiting = new ArrayDeque<>();
+    private boolean isScheduled;
+
+    /** @param mayStart called when a connection has its turn; false discards it */
+    AcceptQueue(boolean isTls, BooleanSupplier mayStart, Runnable onDiscard) {
+        this.isTls = isTls;
+        this.mayStart = mayStart;
+        this.onDiscard = onDiscard;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+        waiting.addLast((Channel) accepted);
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        if (!isScheduled) {
+            passBatch(context);
+        }
+        context.fireChannelReadComplete();
+    }
+
+    private void passBatch(ChannelHandlerContext context) {
+        while (isAbandoned(waiting.peekFirst())) {
+            discard(waiting.removeFirst());
+        }
+        for (int i = 0; i < BATCH_LIMIT_CONNECTIONS && !waiting.isEmpty(); i++) {
+            Channel next = isTls ? waiting.removeLast() : waiting.removeFirst();
+            if (isAbandoned(next) || !mayStart.getAsBoolean()) {
+                discard(next);
+            } else {
+                context.fireChannelRead(next);
+            }
+        }
+        isScheduled = !waiting.isEmpty();
+        if (isScheduled) {
+            // A scheduled task runs after the tasks that wait now, and after a look at the sockets.
+            context.executor().schedule(() -> passBatch(context), 0, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /** False outside a storm, where the failed handshake logs its reason. */
+    private boolean isAbandoned(Channel channel) {
+        return isTls && waiting.size() > BATCH_LIMIT_CONNECTIONS && ((EpollSocketChannel) channel).tcpInfo().state() != TCP_ESTABLISHED;
+    }
+
+    private void discard(Channel channel) {
+        channel.unsafe().closeForcibly();
+        onDiscard.run();
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        waiting.forEach(this::discard);
+        waiting.clear();
+    }
+}

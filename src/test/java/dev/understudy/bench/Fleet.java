@@ -17,7 +17,7 @@ final class Fleet implements AutoCloseable {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
     /** Open vSwitch's client library waits at most this long for a connection and its handshake. The kernel would keep trying for two minutes. */
     private static final long CONNECT_LIMIT_NS = TimeUnit.SECONDS.toNanos(8);
-    /** On a saturated machine, drains run at their lowest rate, and a rolling restart of 10,000 clients takes about 25 minutes. */
+    /** On a saturated machine, drains run at their lowest rate, and a rolling restart of 10,000 clients can take over 15 minutes. */
     private static final long LIMIT_MINUTES = 40;
 
     private final Selector selector = Selector.open();

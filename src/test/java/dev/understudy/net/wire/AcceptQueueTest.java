@@ -79,6 +79,7 @@ class AcceptQueueTest {
         });
         clients.getLast().setSoTimeout(60_000);
         assertEquals(-1, clients.getLast().getInputStream().read());
+        assertEquals(-1, passedPorts.indexOf(clients.getLast().getLocalPort()), "the queue closes it, and does not pass it on");
     }
 
     private void accept(boolean isTls, BooleanSupplier mayStart) {

@@ -153,7 +153,8 @@ class DrainInterruptionTest implements Siblings {
     @Test
     void aRebalanceIsRefusedWithoutAnotherServer() {
         alive = Set.of();
-        assertThrows(AdministrationException.class, drain::rebalance);
+        String message = assertThrows(AdministrationException.class, drain::rebalance).getMessage();
+        assertTrue(message.contains("two healthy servers"), message);
     }
 
     private static void startWaiting(Runnable request) {

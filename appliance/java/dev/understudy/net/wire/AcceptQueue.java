@@ -12,10 +12,11 @@ import java.util.function.BooleanSupplier;
  * Passes a listener's new connections on in batches, so that the work of a storm does not queue up ahead of writes and replication. On the loop only.
  *
  * <p>With TLS, the newest go first. A client waits only seconds for its handshake, so a long queue in order of arrival, such as the kernel's, yields only
- * connections that their clients have abandoned.
+ * connections that their clients have abandoned. Each batch also takes the oldest, which would otherwise keep the abandoned ones behind it open.
  */
 final class AcceptQueue extends ChannelInboundHandlerAdapter {
-    private static final int BATCH_LIMIT_CONNECTIONS = 32;
+    static final int BATCH_LIMIT_CONNECTIONS = 32;
+
     private static final int TCP_ESTABLISHED = 1;
 
     private final boolean isTls;
@@ -49,7 +50,7 @@ final class AcceptQueue extends ChannelInboundHandlerAdapter {
             discard(waiting.removeFirst());
         }
         for (int i = 0; i < BATCH_LIMIT_CONNECTIONS && !waiting.isEmpty(); i++) {
-            Channel next = isTls ? waiting.removeLast() : waiting.removeFirst();
+            Channel next = isTls && i > 0 ? waiting.removeLast() : waiting.removeFirst();
             if (isAbandoned(next) || !mayStart.getAsBoolean()) {
                 discard(next);
             } else {

@@ -53,10 +53,15 @@ class AcceptQueueTest {
     }
 
     @Test
-    void tlsClientsAreServedNewestFirstUnlessTheyHaveLeft() throws IOException {
+    void eachTlsBatchHasTheOldestAndTheNewestClientsThatRemain() throws IOException {
         clients.getLast().shutdownOutput();
         accept(true, () -> true);
-        assertPassed(clients.subList(ABANDONED, CLIENTS - 1).reversed());
+        List<Socket> expected = new ArrayList<>(clients.subList(ABANDONED, CLIENTS).reversed());
+        for (int start = 0; start < expected.size(); start += AcceptQueue.BATCH_LIMIT_CONNECTIONS) {
+            expected.add(start, expected.removeLast());
+        }
+        expected.remove(clients.getLast());
+        assertPassed(expected);
     }
 
     @Test

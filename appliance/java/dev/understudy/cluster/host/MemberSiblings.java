@@ -4,10 +4,13 @@ import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberStatus;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.Siblings;
+import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** The other members of a cluster, by their addresses. */
@@ -15,8 +18,11 @@ record MemberSiblings(Clusters clusters, ClusterHost host) implements Siblings {
     @Override
     public Map<String, Copies.Channel> channels() {
         Member member = host.supervisor().member();
-        return host.state().member().members().stream().filter(peer -> member != null && peer.isConnected() && !peer.id().equals(host.self().id()))
-                .collect(Collectors.toMap(MemberStatus.Peer::address, peer -> message -> member.query(peer.id(), message), (first, _) -> first));
+        return host.state().member().members().stream().filter(peer -> member != null && !peer.id().equals(host.self().id()))
+                // A member and its replacement can have the same address.
+                .sorted(Comparator.comparing(peer -> !peer.isConnected()))
+                .collect(Collectors.toMap(MemberStatus.Peer::address, peer -> message -> peer.isConnected() ? member.query(peer.id(), message)
+                        : CompletableFuture.failedFuture(new IOException("not connected")), (first, _) -> first));
     }
 
     @Override

@@ -72,6 +72,10 @@ public final class Drain {
         try {
             return result.join();
         } catch (CompletionException e) {
+            if (isForced && result != own && !isRequestCanceled) {
+                // The first request may have failed for lack of force.
+                return run(true);
+            }
             throw new AdministrationException("cannot drain: " + e.getCause().getMessage(), e);
         }
     }

@@ -66,11 +66,12 @@ final class Rebalance {
     }
 
     private void query() {
+        absent.addAll(clients.keySet());
         clients.clear();
-        absent.clear();
         mover.loads().forEach((server, load) -> {
             if (load.takesClients()) {
                 clients.put(server, load.clients());
+                absent.remove(server);
             } else {
                 absent.add(server);
             }

@@ -78,6 +78,13 @@ class DrainTest {
                 return result.startsWith("balanced") && IntStream.range(0, servers.count())
                         .allMatch(i -> controllers.countOn(servers.remote(i)) <= Math.ceilDiv(CONTROLLERS + 1, servers.count()));
             });
+            if (model == Servers.Model.CLUSTER) {
+                int leader = servers.leader();
+                servers.server(drained).kill();
+                servers.awaitStatus(leader, "degraded");
+                String result = servers.control(leader, "understudy/rebalance");
+                assertTrue(result.contains("not taking clients"), result);
+            }
         }
     }
 

@@ -70,6 +70,20 @@ class DrainInterruptionTest implements Siblings {
     }
 
     @Test
+    void aForcedRequestDoesNotInheritARefusal() throws InterruptedException, ExecutionException {
+        alive = Set.of("b");
+        event = () -> { };
+        FutureTask<String> second = new FutureTask<>(() -> drain.run(true));
+        duringCheck = () -> {
+            duringCheck = () -> { };
+            startWaiting(second);
+        };
+        assertRefused("no majority");
+        assertTrue(second.get().startsWith("drained"), second.get());
+        drain.cancel();
+    }
+
+    @Test
     void aDrainFailsIfTheServerLeadsAgain() {
         event = () -> leads = true;
         assertRefused("leader or active server again");
@@ -148,6 +162,16 @@ class DrainInterruptionTest implements Siblings {
     void aRebalanceNamesTheServerThatItLeavesOut() {
         alive = Set.of("b", "silent");
         assertEquals("balanced: 0 clients disconnected; 0 on b, 0 on this server; not taking clients: silent", drain.rebalance());
+    }
+
+    @Test
+    void aRebalanceNamesAServerThatDisconnectsMeanwhile() {
+        clients.put("b", 2L);
+        isLost = _ -> {
+            alive = Set.of("b");
+            return false;
+        };
+        assertEquals("balanced: 1 clients disconnected; 1 on b, 0 on this server; not taking clients: c", drain.rebalance());
     }
 
     @Test

@@ -9,6 +9,9 @@ MINUTES ?= 480
 FORKS ?= 3
 # Maven only starts other programs, so optimizing its own code would waste CPU time.
 export MAVEN_OPTS ?= -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
+ifdef UNDERSTUDY_JAVA
+export JAVA_HOME := $(UNDERSTUDY_JAVA:/bin/java=)
+endif
 
 define HELP
 Build and run:

@@ -5,6 +5,8 @@ import java.util.Map;
 
 /** Where things are by default, as Debian's build of the peer has it, and the environment that overrides it. All paths are absolute. */
 public final class DefaultDirectories {
+    public static final String INSTANCES = "/etc/understudy";
+
     private final Map<String, String> environment;
 
     public DefaultDirectories(Map<String, String> environment) {
@@ -24,7 +26,7 @@ public final class DefaultDirectories {
 
     /** The files that describe instances, which the package's service runs. */
     public Path instances() {
-        return directory("UNDERSTUDY_CONFDIR", "/etc/understudy");
+        return directory("UNDERSTUDY_CONFDIR", INSTANCES);
     }
 
     /** Sockets and pidfiles of instances. */

@@ -88,6 +88,11 @@ public final class Instances {
         return others;
     }
 
+    /** The command that starts an instance. The systemd unit reads only the default directory. */
+    public String startCommand(String name, String systemctlVerb) {
+        return (directories.instances().equals(Path.of(DefaultDirectories.INSTANCES)) ? "systemctl " + systemctlVerb + " understudy@" : "instance.sh ") + name;
+    }
+
     /** The process of one, or 0 when it does not run. */
     public long process(String name) {
         return Posix.lockOwner(directories.instancesRun().resolve(name + ".pid"));
@@ -111,7 +116,7 @@ public final class Instances {
         }
         String failure = failure(directories.instancesLog().resolve(name + ".log"));
         throw new FatalException(name + " is not running" + (failure.isEmpty() ? "" : ", because its last start failed: " + failure)
-                + "; start it with: systemctl start understudy@" + name);
+                + "; start it with: " + startCommand(name, "start"));
     }
 
     /** The first thing that a server complained about in its log when its last start failed; empty when it did not. */

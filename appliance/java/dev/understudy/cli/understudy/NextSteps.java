@@ -4,18 +4,23 @@ import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cluster.file.ClusterHeader;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** What whoever has made an instance does next, there and on other hosts. */
 final class NextSteps {
     private final String instance;
+    private final String tls;
     private final List<String> lines = new ArrayList<>();
 
-    NextSteps(String instance) {
+    /** @param tlsOptions the names of the TLS options that were given; the other hosts need them too, with their own files */
+    NextSteps(String instance, String startCommand, Collection<String> tlsOptions) {
         this.instance = instance;
+        this.tls = tlsOptions.stream().map(option -> " --" + option + "=FILE").collect(Collectors.joining());
         lines.addAll(List.of("", "Check it:             understudy check -t " + instance,
-                "Start it:             systemctl enable --now understudy@" + instance,
+                "Start it:             " + startCommand,
                 "Show its health:      understudy status -t " + instance));
     }
 
@@ -34,9 +39,9 @@ final class NextSteps {
     void group(String members, Path secret) {
         lines.addAll(List.of("",
                 "On the servers, each with its own name:",
-                "  understudy setup INSTANCE --schema=FILE --listen=PORT --server-name=NAME --group=" + members + " --group-secret=" + secret,
+                "  understudy setup INSTANCE --schema=FILE --listen=PORT --server-name=NAME --group=" + members + " --group-secret=" + secret + tls,
                 "On a witness:",
-                "  understudy setup " + instance + " --witness --server-name=NAME --group=" + members + " --group-secret=" + secret,
+                "  understudy setup " + instance + " --witness --server-name=NAME --group=" + members + " --group-secret=" + secret + tls,
                 "On the first start, no server becomes active until all members are running."));
     }
 
@@ -49,7 +54,7 @@ final class NextSteps {
         lines.addAll(List.of("",
                 "On each other host, once this member is running, with the same --listen:",
                 "  understudy setup " + instance + " --schema=" + member.name() + " --join="
-                        + member.localAddress().substring(member.localAddress().indexOf(':') + 1) + secret.map(" "::concat).orElse("")));
+                        + member.localAddress().substring(member.localAddress().indexOf(':') + 1) + secret.map(" "::concat).orElse("") + tls));
     }
 
     void clients() {

@@ -152,6 +152,9 @@ final class ServerCommands {
         List<String> words = new ArrayList<>(flags);
         words.addAll(arguments);
         timeout.start();
+        if (!arguments.isEmpty() && isAmbiguous(servers())) {
+            chooseByDatabase(arguments.getFirst());
+        }
         boolean isOverview = name.equals("status") && arguments.isEmpty() && !flags.contains(JSON);
         List<String> servers = isOverview ? servers() : List.of();
         return servers.size() > 1 ? statusOfAll(servers) : ask(server(), "understudy/" + name, words);
@@ -204,9 +207,13 @@ final class ServerCommands {
         }
     }
 
+    private static boolean isAmbiguous(List<String> servers) {
+        return servers.size() > 1 && !servers.getFirst().equals(DEFAULT_TARGET);
+    }
+
     private String server() {
         List<String> servers = servers();
-        if (servers.size() > 1 && !servers.getFirst().equals(DEFAULT_TARGET)) {
+        if (isAmbiguous(servers)) {
             throw new FatalException("this host has several instances; name one with -t: " + String.join(", ", servers));
         }
         return servers.getFirst();

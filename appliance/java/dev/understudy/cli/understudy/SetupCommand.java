@@ -125,7 +125,7 @@ final class SetupCommand {
             plan.single(name);
         }
         plan.make(account);
-        System.out.println("Start it:  systemctl start understudy@" + name);
+        System.out.println("Start it:  " + instances.startCommand(name, "start"));
     }
 
     private InitialDatabase plan(Path database) {
@@ -140,7 +140,7 @@ final class SetupCommand {
         List<String> lines = new ArrayList<>(List.of(
                 "# Instance " + name + ". One option of ovsdb-server(1) per line. To apply a change, run: systemctl restart understudy@" + name,
                 "# Memory: at most 35 % of the machine. For another limit: -J-Xmx4g"));
-        NextSteps steps = new NextSteps(name);
+        NextSteps steps = new NextSteps(name, instances.startCommand(name, "enable --now"), tlsFiles().keySet());
         if (model == DeploymentModel.WITNESS) {
             lines.add(Instance.WITNESS);
             readTls(lines);

@@ -124,6 +124,9 @@ final class UnderstudyProgram {
     }
 
     private int command(List<String> words) {
+        if (!words.isEmpty() && LAUNCHED.contains(words.getFirst())) {
+            throw new FatalException("'" + words.getFirst() + "' must be the first argument; put the options after it");
+        }
         Command command = Command.of(words, tasks.stream().map(Subcommand::command).toList(), LAUNCHED.toArray(String[]::new));
         int count = words.size() - 1;
         String hint = "; see '" + program + " " + command.name() + " --help'";
@@ -133,8 +136,10 @@ final class UnderstudyProgram {
         Subcommand task = tasks.stream().filter(each -> each.command() == command).findFirst().orElseThrow();
         boolean isStrict = task.options().stream().anyMatch(option -> ofInstances.contains(option) || ofTimeline.contains(option));
         for (String option : given) {
+            // A server refuses a --dry-run that it does not support. Any other command would ignore it, and write.
+            boolean isUnsafe = option.equals("dry-run") && !task.options().contains("target");
             // The other commands have always taken the options of each other, and scripts may give them.
-            if (!task.options().contains(option) && (isStrict || ofInstances.contains(option) || ofTimeline.contains(option))) {
+            if (!task.options().contains(option) && (isStrict || isUnsafe || ofInstances.contains(option) || ofTimeline.contains(option))) {
                 throw new FatalException("'" + command.name() + "' does not take --" + option + hint);
             }
         }

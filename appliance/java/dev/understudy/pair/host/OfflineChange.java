@@ -110,7 +110,7 @@ final class OfflineChange {
             if (isRestored) {
                 facts.save(facts.facts().withLoss(true));
             }
-            file.beginInstall(file.database(), next, "written anew by another program", dateMs.getAsLong()).run();
+            file.beginInstall(file.database(), next, "rewritten by another program", dateMs.getAsLong()).run();
             if (isRestored) {
                 LOG.warn("{}: the file is a restored backup or an older copy, and may lack transactions that this server had, up to {}"
                         + "; for advice, run: understudy status", name, last.text());

@@ -22,6 +22,8 @@ import java.util.stream.Collectors;
 
 /** {@link PairAdministration} by what {@link Peers} and the participations know. */
 public final class PeersAdministration implements PairAdministration {
+    private static final String REPLACE_WARNING =
+            "rejoin --replace copies the active server's database, and discards all writes that it lacks, even acknowledged ones";
     /** How long a server that is to be active, and has just begun to follow, may take to come into sync first. */
     private static final int SYNC_LIMIT_MS = 3_000;
     private static final int SYNC_LOOK_MS = 50;
@@ -202,10 +204,10 @@ public final class PeersAdministration implements PairAdministration {
         if (how == Rejoin.REPLACE && (participation == null || !participation.roleStatus().isActive())) {
             return peers.replace(database);
         } else if (participation == null) {
-            return absent(database);
+            return peers.home().find(database) == null ? absent(database) : no("this copy is not replicating; " + REPLACE_WARNING);
         }
         return how == Rejoin.DRY_RUN
-                ? CompletableFuture.completedFuture(new RequestOutcome(true, surplus(database, participation.roleStatus())))
+                ? CompletableFuture.completedFuture(new RequestOutcome(true, surplus(database, participation.roleStatus()) + "\n" + REPLACE_WARNING))
                 : participation.rejoin(how == Rejoin.REPLACE);
     }
 

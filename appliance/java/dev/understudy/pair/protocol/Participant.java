@@ -81,7 +81,7 @@ public final class Participant {
         } else if (isFirst && told.begins()) {
             return PromotingRole.start(self, connected, "started as active", nowMs);
         } else if (isLast && told.isSureOfItself()) {
-            return PromotingRole.goOn(self, connected, self.members(), "goes on after a restart", nowMs);
+            return PromotingRole.goOn(self, connected, self.members(), "resumed after a restart", nowMs);
         } else {
             isReturning = isLast && told == InitialRole.FOLLOWER;
         }
@@ -165,7 +165,7 @@ public final class Participant {
         if (isReturning && role instanceof FollowingRole && self.isReturning() && nowMs >= metMs
                 && (self.isAgreed(self.members()) || nowMs - metMs >= PromotingRole.ASKING_LIMIT_MS)) {
             isReturning = false;
-            role = PromotingRole.goOn(self, connected, self.members(), "goes on after a restart: no other server was active since", nowMs);
+            role = PromotingRole.goOn(self, connected, self.members(), "resumed after a restart: no other server was active since", nowMs);
         }
     }
 

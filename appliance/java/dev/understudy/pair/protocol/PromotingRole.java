@@ -117,7 +117,7 @@ final class PromotingRole implements Role {
      */
     static Role begin(ParticipantState self, Set<ServerId> connected, boolean force, String reason, long nowMs) {
         if (!force && self.isReturning()) {
-            return goOn(self, connected, self.register().inSync(), "goes on after a restart: " + reason, nowMs);
+            return goOn(self, connected, self.register().inSync(), "resumed after a restart: " + reason, nowMs);
         }
         PromotingRole promoting = new PromotingRole(self, connected, reason, true, nowMs);
         promoting.isForced = force;

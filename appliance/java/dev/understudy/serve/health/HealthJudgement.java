@@ -48,7 +48,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
     /** The same for a server that drains. It can still take over, but wants no clients. */
     public HealthJudgement drained() {
         Finding drain = new Finding(FindingCode.DRAINED, Health.DEGRADED, "this server is drained",
-                "to serve clients again, restart it or run: understudy drain --cancel");
+                "to serve clients again, restart it or run: understudy drain --cancel -t INSTANCE");
         List<Finding> all = Stream.concat(findings.stream(), Stream.of(drain)).sorted(Comparator.comparing(Finding::health).reversed()).toList();
         return new HealthJudgement(false, isFit, backups, all, Resilience.NONE, archive);
     }
@@ -258,7 +258,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
 
         private static String decider(FailoverMode mode) {
             return switch (mode) {
-                case MANUAL -> "review this server's role changes: understudy history";
+                case MANUAL -> "review this server's role changes: understudy history -t INSTANCE";
                 case VOTE -> "check that a majority of the voters is reachable: understudy check";
                 case EXTERNAL -> "check Pacemaker's status: crm_mon -1Arf";
             };
@@ -335,8 +335,16 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                         "if this persists, check on one of those members that the cluster has a leader: " + CLUSTER_STATUS + database);
                 case LEAVING -> add(FindingCode.MEMBER_LEAVING, Health.DEGRADED,
                         "leaving the cluster" + (silent.isEmpty() ? "" : ": no response from " + String.join(", ", silent)), silent.isEmpty() ? "" : look);
-                case DISCONNECTED -> add(FindingCode.NO_LEADER, Health.BROKEN, "no leader, so nothing can be written"
-                        + (silent.isEmpty() ? "" : ": no response from " + String.join(", ", silent)), look);
+                case DISCONNECTED -> {
+                    if (!member.isAvailable() && roleStatus.source() != null && !silent.contains(roleStatus.source().name())) {
+                        add(FindingCode.CATCHING_UP, Health.BROKEN,
+                                "this member refuses clients until it has caught up with the leader, " + roleStatus.source(),
+                                "watch its progress: " + CLUSTER_STATUS + database);
+                    } else {
+                        add(FindingCode.NO_LEADER, Health.BROKEN, "no leader, so nothing can be written"
+                                + (silent.isEmpty() ? "" : ": no response from " + String.join(", ", silent)), look);
+                    }
+                }
                 case MEMBER -> {
                     backups = roleStatus.isActive() ? peers.stream().filter(PeerStatus::inSync).count() : UNKNOWN;
                     List<String> late = !roleStatus.isActive() ? List.of()
@@ -436,7 +444,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             });
             if (memory.isUnderPressure()) {
                 add(FindingCode.CLIENTS_THROTTLED, Health.DEGRADED, "the memory budget is nearly exhausted, so clients are throttled",
-                        "find the clients that use the most: understudy clients --sort=memory");
+                        "find the clients that use the most: understudy clients --sort=memory -t INSTANCE");
             }
         }
 

@@ -56,9 +56,11 @@ class InstanceNamesTest {
     @Test
     void ofSeveralEachHasItsLine() throws IOException {
         Files.writeString(directory.resolve("machine/idle.conf"), "--no-dbs");
-        assertSays(0, "idle is not running; start it with: systemctl start understudy@idle\npair: ok (D standalone)\n", "status");
+        assertSays(0, "idle is not running; start it with: instance.sh idle\npair: ok (D standalone)\n", "status");
         assertSays(FAILED, "pair: ok", "status", "--check");
         assertSays(1, "this host has several instances; name one with -t: idle, pair", "promote");
+        assertSays(0, "database D: ok", "status", "D");
+        assertSays(1, "this host has several instances", "status", "Unknown");
         assertSays(1, "idle is not running", "status", "-t", "idle");
         assertSays(1, "this host has no instance idel, only: idle, pair", "status", "-t", "idel");
     }

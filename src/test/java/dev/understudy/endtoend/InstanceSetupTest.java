@@ -148,11 +148,22 @@ class InstanceSetupTest {
     }
 
     @Test
+    void theCommandsForOtherHostsKeepTls() throws IOException {
+        Path pem = Files.createFile(directory.resolve("pem"));
+        Program tls = understudy("setup", "nb", "--witness", "--server-name=w", group(), "--private-key=" + pem, "--certificate=" + pem, "--ca-cert=" + pem);
+        String said = tls.output();
+        assertEquals(2, said.lines().filter(line -> line.endsWith(" --private-key=FILE --certificate=FILE --ca-cert=FILE")).count(), said);
+        assertTrue(said.contains(" instance.sh nb\n"), said);
+    }
+
+    @Test
     void whatIsRemovedLeavesItsData() throws IOException {
         setup("one");
         setup("two");
         Files.createDirectories(directory.resolve("one.db.raft/x"));
         Files.createFile(directory.resolve("one.db2"));
+        Path damaged = Files.createFile(directory.resolve("one.db.damaged-20200101T000000.000Z"));
+        Path cut = Files.createFile(directory.resolve("one.db.cut-100"));
         assertTrue(understudy("remove", "on").run().err().contains("there is no instance 'on' on this host; the instances are: one, two"));
         String said = understudy("remove", "one").output();
         assertTrue(said.startsWith("removed one\nkept its data:\n  " + directory.resolve("one.db") + "\n"), said);
@@ -160,6 +171,7 @@ class InstanceSetupTest {
         assertTrue(setup("one").out().startsWith("keeping the existing database " + directory.resolve("one.db") + "\n"));
         understudy("remove", "one", "--purge").output();
         assertFalse(Files.exists(directory.resolve("one.db")) || Files.exists(directory.resolve("one.db.raft")));
+        assertFalse(Files.exists(damaged) || Files.exists(cut));
         assertTrue(Files.exists(directory.resolve("one.db2")) && Files.exists(directory.resolve("two.db")));
     }
 

@@ -319,7 +319,7 @@ class PairTest {
         Waiting.until(PairStage.LIMIT, () -> pair.active().logText().lines().filter(line -> line.contains(failure)).count() >= FAILED_ATTEMPTS, pair::toString);
         old.start();
         awaitSerials(old, numbers(1, 20));
-        assertFalse(old.logText().contains("goes on after a restart"), old::toString);
+        assertFalse(old.logText().contains("resumed after a restart"), old::toString);
     }
 
     /** As OVN's resource agent does: each server is started as a backup of nobody, and the first one then told to be active. */

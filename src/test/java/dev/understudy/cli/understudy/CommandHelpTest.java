@@ -45,6 +45,17 @@ class CommandHelpTest {
         assertEquals("understudy: 'remove' does not take --force; see 'understudy remove --help'\n", run("remove", "--force", "x").err());
     }
 
+    @Test
+    void aCommandThatWritesDoesNotIgnoreDryRun() {
+        assertTrue(run("replay", "--dry-run", "/nonexistent/x", "unix:/nonexistent/a").err().contains("'replay' does not take --dry-run"));
+        assertTrue(run("mirror", "--dry-run", "unix:/nonexistent/a", "unix:/nonexistent/b", "D").err().contains("'mirror' does not take --dry-run"));
+    }
+
+    @Test
+    void anotherProgramMustBeNamedFirst() {
+        assertEquals("understudy: 'appctl' must be the first argument; put the options after it\n", run("-t", "nb", "appctl", "version").err());
+    }
+
     /** As they always have. */
     @Test
     void otherCommandsTakeTheOptionsOfEachOther() {

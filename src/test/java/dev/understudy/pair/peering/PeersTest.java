@@ -290,10 +290,13 @@ class PeersTest {
             b.dialWithoutPart(a);
             Site.await("it says so", () -> b.troubles.stream().anyMatch(trouble -> trouble.contains("has an unrelated history")));
             PeersAdministration pairing = new PeersAdministration(b.peers, () -> List.of("D"), Participation::promote, status -> status);
+            String warning = "discards all writes that it lacks";
+            assertTrue(Site.outcome(pairing.rejoin("D", PairAdministration.Rejoin.DRY_RUN)).text().contains(warning));
             RequestOutcome outcome = Site.outcome(pairing.rejoin("D", PairAdministration.Rejoin.REPLACE));
             assertTrue(outcome.done(), outcome.text());
             assertEquals(1, b.copy.installed);
             Site.await("b in sync", () -> a.hasInSync("b"));
+            assertTrue(Site.outcome(pairing.rejoin("D", PairAdministration.Rejoin.DRY_RUN)).text().contains(warning));
         }
     }
 

@@ -268,9 +268,13 @@ class HealthJudgementTest {
     }
 
     private static HealthJudgement member(MemberCondition condition, Condition doing, Role role, boolean isAvailable, ServerId silent) {
+        return member(condition, doing, role, isAvailable, silent, null);
+    }
+
+    private static HealthJudgement member(MemberCondition condition, Condition doing, Role role, boolean isAvailable, ServerId silent, ServerId leader) {
         Epoch epoch = new Epoch(3, A);
         RoleStatus roleStatus = new RoleStatus(role, doing, "what it does", epoch, new Register(3, epoch, new TreeSet<>(List.of(A)), null),
-                new CommitPolicy.Sync(1), null, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
+                new CommitPolicy.Sync(1), leader, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
         List<PeerStatus> peers = List.of(peer(B, "backup", !B.equals(silent), !B.equals(silent)));
         return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Member(new DatabaseStatus("T", roleStatus, peers, 0, "", A), condition, isAvailable,
                 "why", List.of("tcp:192.0.2.9:6643"), null, null, List.of("a", "b", "c")), HealthFacts.Disk.HEALTHY, List.of(), true,
@@ -287,6 +291,15 @@ class HealthJudgementTest {
                 member(MemberCondition.DISCONNECTED, Condition.BROKEN, Role.BACKUP, true, B));
         assertIs(Health.BROKEN, false, "tcp:192.0.2.9:6643", member(MemberCondition.JOINING, Condition.WAITING, Role.BACKUP, false, null));
         assertIs(Health.BROKEN, false, "cannot continue as a member: why", member(MemberCondition.FAILED, Condition.BROKEN, Role.BACKUP, true, null));
+    }
+
+    @Test
+    void aMemberThatCatchesUpDoesNotReportAMissingLeader() {
+        HealthJudgement starting = member(MemberCondition.DISCONNECTED, Condition.BROKEN, Role.BACKUP, false, null, B);
+        assertIs(Health.BROKEN, false, "until it has caught up with the leader, b", starting);
+        assertEquals(List.of(FindingCode.CATCHING_UP), codes(starting));
+        assertEquals(List.of(FindingCode.NO_LEADER), codes(member(MemberCondition.DISCONNECTED, Condition.BROKEN, Role.BACKUP, false, B, B)));
+        assertEquals(List.of(FindingCode.NO_LEADER), codes(member(MemberCondition.DISCONNECTED, Condition.BROKEN, Role.BACKUP, false, null, null)));
     }
 
     @Test

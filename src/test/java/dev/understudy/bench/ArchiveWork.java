@@ -44,12 +44,14 @@ record ArchiveWork(FleetBench.Setting setting, int hypervisors) implements Work 
     }
 
     @Override
-    public Stand open(ServerKind kind, Path directory) throws IOException {
+    public Stand open(ServerKind kind, Path rounds) throws IOException {
         if (!kind.isOurs()) {
             return sample -> { };
         }
-        Path file = Files.copy(setting.south(new FleetCloud(hypervisors), directory), directory.resolve("db"));
+        Path south = setting.south(new FleetCloud(hypervisors), rounds);
         return sample -> {
+            Path directory = Files.createTempDirectory(rounds, "r");
+            Path file = Files.copy(south, directory.resolve("db"));
             Iterator<Figure> figures = figures().iterator();
             long startNs = System.nanoTime();
             try (MeasuredServer server = MeasuredServer.start(kind, directory, "--archive"); FleetRpc rpc = new FleetRpc(server.socket(), FleetCloud.SOUTH)) {

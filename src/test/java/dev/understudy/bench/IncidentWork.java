@@ -7,6 +7,7 @@ import dev.understudy.endtoend.pacemaker.Trial;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -72,7 +73,11 @@ record IncidentWork(String name, String label, Incident incident, double goalSec
 
         @Override
         public void round(Sample sample) throws IOException {
-            try (Cluster cluster = new Cluster(kind.isOurs() ? Agent.OURS : Agent.OVN, "bench", nodes, options.toArray(String[]::new))) {
+            List<String> all = new ArrayList<>(options);
+            if (kind.isOurs()) {
+                all.add("--programs=" + kind.program().getParent());
+            }
+            try (Cluster cluster = new Cluster(kind.isOurs() ? Agent.OURS : Agent.OVN, "bench", nodes, all.toArray(String[]::new))) {
                 Trial.Outcome outcome = Trial.play(cluster, incident, 0, new Random(seed + ++round), RECOVERY_LIMIT);
                 sample.record(silence(), outcome.silenceSeconds());
                 sample.record(acknowledged(), outcome.acknowledged());

@@ -70,7 +70,11 @@ public record ManualTables(Path results, Path ours, Path peerRoot, int rounds) {
         Path saved = results.resolve(String.join("_", scriptAndRow[0], scriptAndRow[1], servers, rounds + ".md"));
         if (!Files.exists(saved)) {
             List<String> command = new ArrayList<>(List.of("src/test/bin/" + scriptAndRow[0], "--rows=" + scriptAndRow[1], "--servers=" + servers,
-                    "--rounds=" + rounds, "--ours=" + ours, "--peer=" + peerRoot.resolve("usr/sbin/ovsdb-server")));
+                    "--rounds=" + rounds, "--ours=" + ours));
+            // OVN's resource agent needs the installed Open vSwitch: it changes a running backup's source, which 4.0 ignores.
+            if (!scriptAndRow[0].equals("bench-pacemaker")) {
+                command.add("--peer=" + peerRoot.resolve("usr/sbin/ovsdb-server"));
+            }
             if (scriptAndRow[0].equals("bench-fleet")) {
                 command.add("--ovn=" + peerRoot);
             }

@@ -22,6 +22,9 @@ public final class PacemakerBench {
         for (String argument : arguments) {
             if (argument.startsWith("--seed=")) {
                 seed = argument.equals("--seed=") ? seed : Long.parseLong(argument.substring("--seed=".length()));
+            } else if (argument.startsWith("--ours-jvm-options=") || argument.startsWith("--peer=")) {
+                System.err.println("bench-pacemaker: " + argument + " is not supported, because the resource agents start the servers");
+                System.exit(2);
             } else {
                 rest.add(argument);
             }

@@ -55,7 +55,9 @@ public final class ManualPair extends Pair {
         } else {
             follow(active(), NOBODY);
             takeOver();
-            follow(backup(), active().remote());
+            // A backup of Open vSwitch 4.0 keeps its source until it is promoted or restarted.
+            backup().stop();
+            restartBackup();
         }
     }
 

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.cli.DefaultDirectories;
+import dev.understudy.cli.instance.Instances;
 import dev.understudy.support.Json;
 import dev.understudy.support.Program;
 import dev.understudy.support.Program.Outcome;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -154,6 +157,11 @@ class InstanceSetupTest {
         String said = tls.output();
         assertEquals(2, said.lines().filter(line -> line.endsWith(" --private-key=FILE --certificate=FILE --ca-cert=FILE")).count(), said);
         assertTrue(said.contains(" instance.sh nb\n"), said);
+    }
+
+    @Test
+    void systemdStartsInstancesOfTheDefaultDirectory() {
+        assertEquals("systemctl start understudy@nb", new Instances(new DefaultDirectories(Map.of())).startCommand("nb", "start"));
     }
 
     @Test

@@ -112,7 +112,7 @@ final class MemberScan {
             hasReplacedData |= entries.removeLast().hasData();
         }
         if (nextRecordIndex() != entry.index()) {
-            throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": the record at offset " + file.offset() + " is out of sequence; the file is damaged");
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": the record at offset " + file.offset() + " is out of sequence");
         }
         Position after = entry.data() == null ? position() : new Position(position().lineage(), position().index(), entry.data().id());
         int length = (int) (file.end() - file.offset());

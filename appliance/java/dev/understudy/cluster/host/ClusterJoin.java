@@ -51,7 +51,8 @@ final class ClusterJoin {
                     reasons.add(address + ": " + e.getMessage());
                 }
             }
-            obstacles.failed(SUBJECT, self.database() + ": cannot find the cluster to join: " + String.join(", ", reasons) + "; retrying");
+            obstacles.failed(SUBJECT, self.database() + ": cannot find the cluster to join: " + String.join(", ", reasons)
+                    + "; retrying; check that a member of that cluster is running and reachable there");
             Thread.sleep(RETRY_MS);
         }
     }
@@ -65,7 +66,8 @@ final class ClusterJoin {
                 }
                 obstacles.failed(SUBJECT, self.database() + ": cannot join the cluster: it has no leader with a majority; start its stopped members");
             } catch (IOException e) {
-                obstacles.failed(SUBJECT, self.database() + ": cannot save a new server id for joining the cluster: " + e.getMessage() + "; retrying");
+                obstacles.failed(SUBJECT, self.database() + ": cannot save a new server id for joining the cluster: " + e.getMessage()
+                        + "; retrying; check the disk and its free space");
             }
             Thread.sleep(RETRY_MS);
         }
@@ -102,6 +104,6 @@ final class ClusterJoin {
                 reasons.add(address + ": " + e.getMessage());
             }
         }
-        return "cannot join the cluster: " + String.join(", ", reasons) + "; retrying";
+        return "cannot join the cluster: " + String.join(", ", reasons) + "; retrying; check that a majority of its members is running and reachable";
     }
 }

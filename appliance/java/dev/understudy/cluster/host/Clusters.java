@@ -237,9 +237,9 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         } else if (!peer.votes()) {
             LOG.debug("{}: {} is already a non-voting member", database, server);
         } else if (peer.id().equals(host.supervisor().leader())) {
-            throw new AdministrationException("server is the leader; first send it the control command cluster/transfer-leadership " + database);
+            throw new AdministrationException("server is the leader; first run on it: understudy appctl -t INSTANCE cluster/transfer-leadership " + database);
         } else if (!host.membership().change(new MemberChange(ClusterMessage.LISTEN, peer.id(), peer.address()))) {
-            throw new AdministrationException("no cluster leader confirmed the change; check with the control command cluster/status " + database);
+            throw new AdministrationException("no cluster leader confirmed the change; check with: understudy appctl -t INSTANCE cluster/status " + database);
         }
     }
 

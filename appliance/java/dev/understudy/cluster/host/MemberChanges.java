@@ -108,7 +108,7 @@ final class MemberChanges {
         if (next.equals(present)) {
             return null;
         } else if (change.message() != ClusterMessage.REMOVE && !next.voters().containsKey(leader.self())) {
-            return change.address() + " is the leader; first send it the control command cluster/transfer-leadership " + database;
+            return change.address() + " is the leader; first run on it: understudy appctl -t INSTANCE cluster/transfer-leadership " + database;
         }
         String refusal = change.refusal(present, leader.confirm(confirmed -> next.voters().isEmpty() || change.canCommit(present, confirmed)));
         // An earlier change may have ended meanwhile. A member that it removed confirms nothing, and no longer counts.

@@ -142,7 +142,8 @@ final class MessageGate implements Responder {
 
     private IOException reportContradiction(Envelope envelope) {
         String reason = "the logs of servers " + Member.shortName(member.settings().self()) + " and " + Member.shortName(envelope.sender())
-                + " contradict each other: one of them ran on an old copy of its file, or on one that Open vSwitch has rewritten";
+                + " contradict each other: one of them ran on an old copy of its file, or on one that Open vSwitch has rewritten"
+                + "; keep a majority running, so that the server that differs from it can repair itself";
         member.obstacles().failed(member.settings().self(), reason);
         listener.contradictedBy(envelope.address());
         return new IOException(reason);

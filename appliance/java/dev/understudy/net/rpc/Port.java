@@ -108,7 +108,8 @@ public final class Port implements Network.Listener {
     private static void persist(String address, Attempt attempt) throws InterruptedException {
         IOException failure = failure(attempt);
         if (failure != null && !Thread.currentThread().isInterrupted()) {
-            LOG.warn("{}: listen failed ({}); retrying automatically", address, failure.getMessage());
+            LOG.warn("{}: listen failed ({}); retrying automatically; check that this host has the address and that no other process uses it",
+                    address, failure.getMessage());
         }
         while (failure != null) {
             Thread.sleep(RETRY_MS);

@@ -186,7 +186,8 @@ public final class SourceLink {
             }
         }
         if (remotes.size() > 1 && remotes.removeIf(remote -> remote.direction() == Remote.Direction.PASSIVE)) {
-            LOG.error("{}: ignoring the listening {} sources (ptcp:, pssl:, punix:), which cannot be combined with other sources", database, kind);
+            LOG.error("{}: ignoring the listening {} sources (ptcp:, pssl:, punix:), which cannot be combined with other sources"
+                    + "; remove them, or give one of them as the only source", database, kind);
         }
         Collections.shuffle(remotes, network.random());
         return remotes;

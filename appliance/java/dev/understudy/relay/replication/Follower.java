@@ -366,7 +366,8 @@ public final class Follower {
 
     private void installFailed(String why) {
         installing = null;
-        LOG.warn("{}: cannot load database {} from this source: {}; retrying; check that the source serves this database", source, database, why);
+        LOG.warn("{}: cannot load database {} from this source: {}; retrying; if this repeats, check the source's log and this server's memory",
+                source, database, why);
         effects.add(new Effect.Resume());
         if (phase == Phase.INSTALLING) {
             giveUp("cannot load the source's contents: " + why);

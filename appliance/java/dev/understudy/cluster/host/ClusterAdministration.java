@@ -10,63 +10,13 @@ import java.util.List;
  * (ovsdb-server(1), "Cluster Commands").
  */
 public interface ClusterAdministration {
-    /** Of a server that has no clustered databases and never had. */
-    ClusterAdministration NONE = new ClusterAdministration() {
-        @Override
-        public ClusterState state(String database) {
-            throw unknown();
-        }
-
-        @Override
-        public void leave(String database, boolean isForced) {
-            throw unknown();
-        }
-
-        @Override
-        public String remove(String database, String server) {
-            throw unknown();
-        }
-
-        @Override
-        public String setElectionTimer(String database, long timerMs) {
-            throw unknown();
-        }
-
-        @Override
-        public void setBacklogThreshold(String database, BacklogThreshold threshold) {
-            throw unknown();
-        }
-
-        @Override
-        public void addListener(String database, String server) {
-            throw unknown();
-        }
-
-        @Override
-        public void changeAddress(String database, String address) {
-            throw unknown();
-        }
-
-        @Override
-        public void transferLeadership(String database, String server) {
-            throw unknown();
-        }
-
-        @Override
-        public void testFailure(FailureTest test) {
-            // It is nobody's member.
-        }
-    };
-
     /** The refusal for a name that no clustered database has. */
     static AdministrationException unknown() {
         return new AdministrationException("unknown cluster");
     }
 
     /** How this server stands in the clusters of all databases, in the order of their names. */
-    default List<ClusterState> states() {
-        return List.of();
-    }
+    List<ClusterState> states();
 
     /** How this server stands in the cluster of a database. */
     ClusterState state(String database);

@@ -183,9 +183,7 @@ public interface Administration extends AutoCloseable {
     void disableMonitorCond();
 
     /** What may be asked about clustered databases. */
-    default ClusterAdministration clustering() {
-        return ClusterAdministration.NONE;
-    }
+    ClusterAdministration clustering();
 
     /** What may be asked about databases of which other servers have copies. */
     PairAdministration pairing();

@@ -1,5 +1,7 @@
 package dev.understudy.server.control;
 
+import dev.understudy.cluster.host.ClusterAdministration;
+import dev.understudy.cluster.host.NoClusters;
 import dev.understudy.pair.host.PromotionRanking;
 import dev.understudy.pair.host.SyncState;
 import dev.understudy.pair.peering.PairAdministration;
@@ -33,6 +35,11 @@ public final class FakeAdministration implements Administration {
     @Override
     public void watchReadiness() {
         // It has no other servers to probe.
+    }
+
+    @Override
+    public ClusterAdministration clustering() {
+        return new NoClusters();
     }
 
     @Override

@@ -205,7 +205,7 @@ public final class Group implements GroupView, AutoCloseable {
         } catch (Exception problem) {
             if (!isClosed.get()) {
                 obstacle = "this server cannot join its group: " + problem.getMessage();
-                LOG.error("{}", obstacle);
+                LOG.error("{}; it does not retry, so correct the cause and restart it", obstacle);
                 LOG.debug("stack trace of the failure to join the group", problem);
             }
         }

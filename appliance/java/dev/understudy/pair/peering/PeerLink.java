@@ -403,7 +403,8 @@ public final class PeerLink implements ConnectionHandler {
             String objection = peers.receive(this, database, message);
             if (objection != null && !warned) {
                 warned = true;
-                LOG.warn("{}: {}: {}", connection.name(), database, objection);
+                LOG.warn("{}: {}: ignoring a replication message: {}; if replication does not start, run on both servers: understudy check",
+                        connection.name(), database, objection);
             }
         } catch (BrokenChainException broken) {
             peers.quarantine(this, database, broken.getMessage());

@@ -204,7 +204,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         }
         troubles.forEach((name, trouble) -> {
             if (routes.isNewTrouble(name, theirs.server(), trouble)) {
-                LOG.error("{}: {}: {}", link.connection().name(), name, trouble);
+                LOG.error("{}: {}: {}; for advice, run: understudy status", link.connection().name(), name, trouble);
             }
         });
         routes.set(link, shared, troubles).forEach(Runnable::run);

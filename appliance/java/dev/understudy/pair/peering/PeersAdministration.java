@@ -195,7 +195,7 @@ public final class PeersAdministration implements PairAdministration {
                 .filter(follower -> !follower.isReplica() && participation.roleStatus().register().inSync().contains(follower.id()))
                 .max(Comparator.comparing(FollowerStatus::isStreaming).thenComparingLong(FollowerStatus::held))
                 .map(best -> participation.switchOver(best.id()))
-                .orElseGet(() -> no("no backup is in sync"));
+                .orElseGet(() -> no("no backup is in sync, so none can take over; to see why, run: understudy status"));
     }
 
     @Override

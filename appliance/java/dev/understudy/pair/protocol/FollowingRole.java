@@ -438,7 +438,7 @@ final class FollowingRole implements Role {
         phase = FollowerPhase.BROKEN;
         retryTimer.end();
         trouble = reason;
-        self.warn("replication stopped: " + reason);
+        self.warn("replication stopped: " + reason + "; for advice, run: understudy status");
         show(RoleStatus.Condition.BROKEN, "broken: " + reason);
     }
 

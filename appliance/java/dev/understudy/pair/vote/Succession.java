@@ -187,7 +187,7 @@ public final class Succession {
         if (isAgreed && isEarly && !isHeldBack) {
             isHeldBack = true;
             steps.add(new Step.Say(epoch.active() + " is unreachable, but the active server has changed twice within " + (nowMs - changedBeforeMs) / 1000
-                    + " s; delaying the failover"));
+                    + " s; delaying the failover by at most " + pauseMs / 1000 + " s"));
         }
         if (askedMs < sinceMs || nowMs - askedMs >= (isAsking ? ANSWER_LIMIT_MS : ASK_EVERY_MS)) {
             askedMs = nowMs;

@@ -62,7 +62,8 @@ final class VoterJoining {
             }
         }
         if (!unknown.isEmpty()) {
-            say("this voter's directory is empty, so it cannot vote until it has reached all other voters; no answer yet from " + unknown);
+            say("this voter's directory is empty, so it cannot vote until it has reached all other voters; no answer yet from " + unknown
+                    + "; check that they run and are reachable");
             return null;
         }
         return Way.FOUND;

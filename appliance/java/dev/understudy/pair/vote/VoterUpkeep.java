@@ -69,7 +69,8 @@ public final class VoterUpkeep {
     public synchronized void reset() throws IOException {
         VoterCensus.Result found = census().take();
         if (!found.isRemoved() && !found.stranded().contains(settings.electorate().self())) {
-            throw new IOException(found.stranded().isEmpty() ? "the voters can still form a majority" : "only " + found.stranded() + " have votes to reset");
+            throw new IOException(found.stranded().isEmpty() ? "the voters can still form a majority, so nothing was reset; for advice, run: understudy check"
+                    : "only " + found.stranded() + " have votes to reset; run this command there");
         }
         discardLog();
     }

@@ -145,7 +145,7 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
 
     private void start(Pair pair) {
         PairSettings settings = pair.settings.followsGroup() ? pair.settings.following(actives.get(pair.name())) : pair.settings;
-        boolean isOfUse = settings.backup() || paired != PairedDatabases.NONE && settings.excludedTables().isEmpty();
+        boolean isOfUse = settings.backup() || settings.excludedTables().isEmpty();
         if (settings.source() != null && isOfUse) {
             pair.source = new PlainBackup(pair.host, serverId, settings, network, readers, paired,
                     source -> readers.execute(() -> leave(pair, source)));

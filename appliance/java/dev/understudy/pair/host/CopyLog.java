@@ -1,5 +1,6 @@
 package dev.understudy.pair.host;
 
+import dev.understudy.pair.peering.MessageLimits;
 import dev.understudy.pair.protocol.RecordLog;
 import dev.understudy.store.record.LogEntry;
 import dev.understudy.store.record.LogRecord;
@@ -13,9 +14,6 @@ import java.util.List;
  * writer may not have written yet. Used by the participant's steps, one at a time.
  */
 final class CopyLog implements RecordLog {
-    private static final int MESSAGE_LIMIT_BYTES = 512 << 10;
-    private static final int MESSAGE_LIMIT_RECORDS = 4096;
-
     private LogView written;
     private final List<LogRecord> appended = new ArrayList<>();
 
@@ -65,14 +63,14 @@ final class CopyLog implements RecordLog {
     public List<? extends LogEntry> read(long after, long upTo) {
         long end = written.last().index();
         if (after < end) {
-            List<LogRecord> records = written.read(after, Math.min(upTo, end), MESSAGE_LIMIT_BYTES);
-            return records.size() <= MESSAGE_LIMIT_RECORDS ? records : records.subList(0, MESSAGE_LIMIT_RECORDS);
+            List<LogRecord> records = written.read(after, Math.min(upTo, end), MessageLimits.MESSAGE_BYTES);
+            return records.size() <= MessageLimits.MESSAGE_RECORDS ? records : records.subList(0, MessageLimits.MESSAGE_RECORDS);
         }
         int from = Math.toIntExact(after - end);
         int count = 0;
-        for (long bytes = 0; from + count < Math.min(appended.size(), upTo - end) && count < MESSAGE_LIMIT_RECORDS; count++) {
+        for (long bytes = 0; from + count < Math.min(appended.size(), upTo - end) && count < MessageLimits.MESSAGE_RECORDS; count++) {
             bytes += appended.get(from + count).size();
-            if (count > 0 && bytes > MESSAGE_LIMIT_BYTES) {
+            if (count > 0 && bytes > MessageLimits.MESSAGE_BYTES) {
                 break;
             }
         }

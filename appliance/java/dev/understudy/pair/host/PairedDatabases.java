@@ -10,38 +10,6 @@ import java.util.function.Function;
 
 /** The databases of this server that other Understudy servers have, or may have: their roles are decided together with those. Any thread may call. */
 interface PairedDatabases {
-    /** Nobody takes part, and no server is asked whether it would. */
-    PairedDatabases NONE = new PairedDatabases() {
-        @Override
-        public ConnectionHandler greet(String database, Connection made, Function<Connection, ConnectionHandler> plain, Consumer<String> trouble) {
-            return plain.apply(made);
-        }
-
-        @Override
-        public boolean set(String database, PairSettings settings) {
-            return false;
-        }
-
-        @Override
-        public SyncState state(String database) {
-            return null;
-        }
-
-        @Override
-        public boolean mirror(String database) {
-            return true;
-        }
-
-        @Override
-        public void leave(String database) {}
-
-        @Override
-        public void changed() {}
-
-        @Override
-        public void connectWith(Connections connections) {}
-    };
-
     /**
      * Takes a connection that this server has made to the source of a database, and finds out whether Understudy is there.
      *

@@ -3,10 +3,8 @@ package dev.understudy.pair.peering;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonText;
 import dev.understudy.data.json.JsonToken;
-import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.wire.BadMessageException;
 import dev.understudy.net.wire.JsonRpcMessage;
-import dev.understudy.net.wire.JsonRpcWriter;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -58,10 +56,6 @@ final class Comparisons {
     }
 
     private void send(String method, String database, long number, byte[] text) {
-        JsonWriter out = new JsonWriter();
-        JsonRpcWriter.beginNotification(out, method);
-        out.beginArray().value(database).value(number).raw(text).endArray();
-        JsonRpcWriter.endNotification(out);
-        link.send(out.toByteArray());
+        link.send(method, out -> out.value(database).value(number).raw(text));
     }
 }

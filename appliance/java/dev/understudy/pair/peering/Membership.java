@@ -4,34 +4,6 @@ import dev.understudy.serve.role.ServerId;
 
 /** Which servers belong together, as far as that is configured. Any thread may ask. */
 public interface Membership {
-    /** Nobody is named: whoever may write to the databases may become a backup. */
-    Membership OPEN = new Membership() {
-        @Override
-        public boolean isNamed(ServerId server) {
-            return false;
-        }
-
-        @Override
-        public boolean isClosed() {
-            return false;
-        }
-
-        @Override
-        public boolean isOfEarlierVersion(ServerId server) {
-            return false;
-        }
-
-        @Override
-        public String proof(String challenge, String text) {
-            return null;
-        }
-
-        @Override
-        public boolean accepts(String proof, String challenge, String text) {
-            return false;
-        }
-    };
-
     /** Whether a server is named in the configuration. */
     boolean isNamed(ServerId server);
 

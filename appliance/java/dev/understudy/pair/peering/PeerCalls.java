@@ -1,8 +1,6 @@
 package dev.understudy.pair.peering;
 
-import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.wire.JsonRpcMessage;
-import dev.understudy.net.wire.JsonRpcWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -61,11 +59,7 @@ final class PeerCalls {
     }
 
     private void send(String method, String database, long number, byte[] text) {
-        JsonWriter out = new JsonWriter();
-        JsonRpcWriter.beginNotification(out, method);
-        out.beginArray().value(database).value(number).value(new String(text, StandardCharsets.UTF_8)).endArray();
-        JsonRpcWriter.endNotification(out);
-        link.send(out.toByteArray());
+        link.send(method, out -> out.value(database).value(number).value(new String(text, StandardCharsets.UTF_8)));
     }
 
     private void fail(CompletableFuture<byte[]> answer) {

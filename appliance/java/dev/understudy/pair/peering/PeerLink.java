@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,7 +115,7 @@ public final class PeerLink implements ConnectionHandler {
     }
 
     /** Says why the two do not share a database, or null when they do. */
-    void trouble(String database, String why) {
+    void trouble(String why) {
         if (purpose != null) {
             purpose.trouble().accept(why);
         }
@@ -205,9 +206,7 @@ public final class PeerLink implements ConnectionHandler {
         if (!proven && peers.trust().wantsProof(this, theirs.server())) {
             challenge = PeerIdentity.random();
             unanswered = request;
-            JsonWriter out = begin(PeerMethod.CHALLENGE);
-            out.value(challenge).value(peers.self().name());
-            end(out);
+            send(PeerMethod.CHALLENGE, out -> out.value(challenge).value(peers.self().name()));
         } else {
             answer(request, theirs);
         }
@@ -229,9 +228,7 @@ public final class PeerLink implements ConnectionHandler {
     private void prove(JsonRpcMessage message) {
         MessageReader reader = new MessageReader(message);
         String proof = peers.home().membership().proof(reader.string(), proofText(peers.self(), new ServerId(reader.string())));
-        JsonWriter out = begin(PeerMethod.PROOF);
-        out.value(proof == null ? "" : proof);
-        end(out);
+        send(PeerMethod.PROOF, out -> out.value(proof == null ? "" : proof));
     }
 
     /** Only who has made the connection proves anything, so what it says is of no use in the other direction. */
@@ -239,16 +236,14 @@ public final class PeerLink implements ConnectionHandler {
         return dialler + " connects to " + asker;
     }
 
-    private static JsonWriter begin(String method) {
+    /** Sends a notification; {@code params} writes the elements of its array. Any thread may call. */
+    void send(String method, Consumer<JsonWriter> params) {
         JsonWriter out = new JsonWriter();
         JsonRpcWriter.beginNotification(out, method);
-        return out.beginArray();
-    }
-
-    private void end(JsonWriter out) {
+        params.accept(out.beginArray());
         out.endArray();
         JsonRpcWriter.endNotification(out);
-        connection.send(out.toByteArray());
+        send(out.toByteArray());
     }
 
     private static JsonReader firstOf(JsonRpcMessage request) {
@@ -261,6 +256,10 @@ public final class PeerLink implements ConnectionHandler {
     private void refuse(JsonRpcMessage request, String why) {
         String whose = connection.serverProof().isStranger() ? " with " + connection.serverProof() : "";
         LOG.warn("{}: refused a server{}: {}; if it belongs to this pair, run on both: understudy check", connection.name(), whose, why);
+        sendError(request, why);
+    }
+
+    private void sendError(JsonRpcMessage request, String why) {
         JsonWriter out = new JsonWriter();
         JsonRpcWriter.beginError(out, request);
         out.value(why);
@@ -287,9 +286,7 @@ public final class PeerLink implements ConnectionHandler {
     void announce() {
         Hello theirs = hello;
         if (theirs != null) {
-            JsonWriter out = begin(PeerMethod.DATABASES);
-            describe(databases(), isDialled()).write(out);
-            end(out);
+            send(PeerMethod.DATABASES, describe(databases(), isDialled())::write);
         }
     }
 
@@ -304,13 +301,7 @@ public final class PeerLink implements ConnectionHandler {
             return;
         }
         switch (message.kind()) {
-            case REQUEST -> {
-                JsonWriter out = new JsonWriter();
-                JsonRpcWriter.beginError(out, message);
-                out.value("unknown method");
-                JsonRpcWriter.endError(out);
-                connection.sendCopy(out);
-            }
+            case REQUEST -> sendError(message, "unknown method");
             case NOTIFICATION -> {
                 if (PeerMethod.isOurs(message.method())) {
                     heard(message);

@@ -110,17 +110,9 @@ final class PeerTrust {
     /** Why a message of a server that is not believed is not handed on, or null when it is. */
     static String objection(PeerLink link, RoleStatus roleStatus, Message message) {
         boolean isFollowers = switch (message) {
-            case Message.Follow follow -> true;
-            case Message.Start start -> true;
-            case Message.Copy copy -> true;
-            case Message.Held held -> true;
-            case Message.Common common -> false;
-            case Message.Contents contents -> false;
-            case Message.Records records -> false;
-            case Message.Committed committed -> false;
-            case Message.AskAgain askAgain -> false;
-            case Message.HandOver handOver -> false;
-            case Message.Superseded superseded -> false;
+            case Message.Follow _, Message.Start _, Message.Copy _, Message.Held _ -> true;
+            case Message.Common _, Message.Contents _, Message.Records _, Message.Committed _, Message.AskAgain _, Message.HandOver _,
+                    Message.Superseded _ -> false;
         };
         if (!isFollowers) {
             return link.server() + " is not authenticated, and may only follow";

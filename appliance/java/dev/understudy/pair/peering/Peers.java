@@ -209,7 +209,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         });
         routes.set(link, shared, troubles).forEach(Runnable::run);
         // Whoever hears of a trouble may do something about it at once, so the connection must be known by then.
-        link.databases().forEach(name -> link.trouble(name, troubles.get(name)));
+        link.databases().forEach(name -> link.trouble(troubles.get(name)));
         if (link.isDialled()) {
             shared.values().forEach(participation -> participation.tell(new Event.Lead(theirs.server())));
         }

@@ -3,11 +3,9 @@ package dev.understudy.pair.peering;
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.json.JsonReader;
-import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.net.wire.JsonRpcMessage;
-import dev.understudy.net.wire.JsonRpcWriter;
 import dev.understudy.pair.protocol.Event;
 import dev.understudy.pair.protocol.Message;
 import dev.understudy.relay.replication.PartwiseStaging;
@@ -177,11 +175,7 @@ final class SnapshotTransfers {
         @Override
         public void taken(IncomingSnapshot copy, long parts) {
             moves(participation.database());
-            JsonWriter out = new JsonWriter();
-            JsonRpcWriter.beginNotification(out, PeerMethod.TAKEN);
-            out.beginArray().value(participation.database()).value(copy.number()).value(parts).endArray();
-            JsonRpcWriter.endNotification(out);
-            link.send(out.toByteArray());
+            link.send(PeerMethod.TAKEN, out -> out.value(participation.database()).value(copy.number()).value(parts));
         }
 
         @Override

@@ -22,10 +22,7 @@ public record Candidate(ServerId id, UuidAtom lineage, long durable, int priorit
      * another question, which the register answers.
      */
     public static Comparator<Candidate> order(UuidAtom lineage) {
-        return Comparator.<Candidate, Boolean>comparing(one -> !one.lineage.equals(lineage))
-                .thenComparing(Comparator.comparingLong(Candidate::durable).reversed())
-                .thenComparing(Comparator.comparingInt(Candidate::priority).reversed())
-                .thenComparing(Candidate::id);
+        return Comparator.<Candidate, Boolean>comparing(one -> !one.lineage.equals(lineage)).thenComparing(FIRST);
     }
 
     /** Whether this copy and another one have contents that have nothing to do with each other: records after the schema. */

@@ -46,6 +46,34 @@ final class Site implements LocalServer, AutoCloseable {
     static final String DATABASE = "D";
     private static final Timeouts TIMING = new Timeouts(100, 2_000, 500, 300, 300, 0, 2_000, 10_000, false);
 
+    /** Nobody is named: whoever may write to the databases may become a backup. */
+    private static final Membership OPEN = new Membership() {
+        @Override
+        public boolean isNamed(ServerId server) {
+            return false;
+        }
+
+        @Override
+        public boolean isClosed() {
+            return false;
+        }
+
+        @Override
+        public boolean isOfEarlierVersion(ServerId server) {
+            return false;
+        }
+
+        @Override
+        public String proof(String challenge, String text) {
+            return null;
+        }
+
+        @Override
+        public boolean accepts(String proof, String challenge, String text) {
+            return false;
+        }
+    };
+
     final String name;
     final MemoryCopy copy;
     final Peers peers;
@@ -67,7 +95,7 @@ final class Site implements LocalServer, AutoCloseable {
     private Listener secured;
     volatile Participation participation;
     volatile boolean restricted;
-    volatile Membership membership = Membership.OPEN;
+    volatile Membership membership = OPEN;
     /** Whether it was told to follow as the first thing that it had to do with other servers. */
     volatile boolean newcomer;
     /** By what others know it again. */

@@ -12,6 +12,7 @@ import dev.understudy.serve.verify.Check;
 import dev.understudy.serve.verify.Verifier;
 import dev.understudy.store.archive.Window;
 import dev.understudy.store.disk.CutTail;
+import dev.understudy.store.disk.FilePaths;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -175,7 +176,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             if (storage.failure() != null) {
                 add(FindingCode.FILE_UNWRITABLE, Health.BROKEN, storage.failure(), promotion + (storage.needsRewriting()
                         ? "the server rewrites the file as soon as the disk works; check the disk: dmesg"
-                        : "check whether the disk is full or read-only: df -h " + storage.path().getParent()));
+                        : "check whether the disk is full or read-only: df -h " + FilePaths.directory(storage.path())));
             }
             if (storage.isGone()) {
                 // Not broken: nobody shall be led to end this server, which has the only copy.
@@ -276,7 +277,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 case BROKEN, REFUSING -> {
                     if (copy.storage().awaitsRetry()) {
                         add(FindingCode.REPLICATION_IO_ERROR, Health.BROKEN, roleStatus.state(),
-                                "the server retries automatically; check whether the disk is full or read-only: df -h " + copy.storage().path().getParent());
+                                "the server retries automatically; check whether the disk is full or read-only: df -h "
+                                        + FilePaths.directory(copy.storage().path()));
                     } else {
                         add(FindingCode.REPLICATION_STOPPED, Health.BROKEN, roleStatus.state(), rejoin());
                     }

@@ -258,7 +258,7 @@ public final class Archiver implements AutoCloseable {
             hasDirectory = true;
         }
         if (Files.notExists(directory)) {
-            throw new IOException("the directory is missing");
+            throw new IOException("the directory is missing (mount or create it)");
         }
         long reserveBytes = Math.min(RESERVE_BYTES, directory.toFile().getTotalSpace() / 100 * RESERVE_LIMIT_PERCENT) + RESERVE_COPIES * file.toFile().length();
         if (directory.toFile().getUsableSpace() < reserveBytes
@@ -327,7 +327,7 @@ public final class Archiver implements AutoCloseable {
                 snapshotFailure = null;
             } catch (IOException | RuntimeException e) {
                 snapshotFailure = "cannot write an archive snapshot: " + (e instanceof IOException io ? IoErrors.reason(io) : e.toString());
-                LOG.warn("{}: {}", directory, snapshotFailure);
+                LOG.warn("{}: {}; retrying; check its disk, free space and permissions", directory, snapshotFailure);
                 snapshotProgressMs.set(0);
                 // The next attempt waits for this one, and closes a segment.
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(STALL_MS));

@@ -203,7 +203,7 @@ public final class Verifier implements AutoCloseable {
                 known.put(server, result.check().outcome() == Check.Outcome.UNKNOWN ? last : result);
             }
             if (result.differs() && (last == null || !last.check().equals(result.check()))) {
-                LOG.error("{}: {} {}", name, server, result.check().text());
+                LOG.error("{}: {} {}; for advice, run: understudy status", name, server, result.check().text());
             }
         });
         copyCount = count;
@@ -234,7 +234,7 @@ public final class Verifier implements AutoCloseable {
 
     private Check noteFile(Check check) {
         if (check.outcome() == Check.Outcome.DIFFERENT && !check.equals(fileFault)) {
-            LOG.error("{}: the file {}", digest.database().name(), check.text());
+            LOG.error("{}: the file {}; for advice, run: understudy status", digest.database().name(), check.text());
         }
         fileFault = check.outcome() == Check.Outcome.DIFFERENT ? check : check.outcome() == Check.Outcome.SAME ? null : fileFault;
         return check;

@@ -120,7 +120,7 @@ public final class ArchiveWriter implements Closeable {
             }
             use(OpenSegment.resume(files, stored));
         } catch (DamagedFileException e) {
-            LOG.warn("{}", e.getMessage());
+            LOG.warn("{}; archiving continues without this segment; check the archive with: understudy verify", e.getMessage());
         }
     }
 

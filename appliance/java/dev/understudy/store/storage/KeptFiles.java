@@ -99,7 +99,7 @@ final class KeptFiles {
             }
         } catch (IOException e) {
             LOG.warn("{}: cannot remove the expired files of discarded data in its directory: {}"
-                    + "; check the disk and its free space", database, IoErrors.reason(e));
+                    + "; check the disk and the directory's permissions", database, IoErrors.reason(e));
         }
     }
 

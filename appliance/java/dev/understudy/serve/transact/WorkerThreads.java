@@ -115,11 +115,7 @@ public final class WorkerThreads implements AutoCloseable {
     }
 
     private static ThreadFactory daemon(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
+        return Thread.ofPlatform().daemon().name(name).factory();
     }
 
     @Override

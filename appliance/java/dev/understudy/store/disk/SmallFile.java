@@ -42,7 +42,7 @@ public final class SmallFile {
             if (channel.size() > LIMIT_BYTES) {
                 throw new IOException("File too large");
             }
-            return new LogFile(disk, path, channel, channel.size(), null).read(0, (int) channel.size());
+            return LogFile.read(channel, 0, (int) channel.size());
         } catch (NoSuchFileException e) {
             return null;
         } catch (IOException e) {

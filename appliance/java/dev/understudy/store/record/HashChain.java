@@ -32,14 +32,6 @@ public final class HashChain {
         this.position = position;
     }
 
-    /** Begins behind a schema, the text of which is that of its record without the newline. */
-    public static HashChain behind(byte[] schema) {
-        MessageDigest digest = Sha1.digest();
-        digest.update(schema);
-        digest.update((byte) '\n');
-        return new HashChain(digest.digest());
-    }
-
     public Position position() {
         return position;
     }

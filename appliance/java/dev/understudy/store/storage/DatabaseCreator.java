@@ -54,11 +54,8 @@ public final class DatabaseCreator {
     /** Makes a file; when its contents cannot be written, or are wrong, there is none. */
     public void create(Path given, Contents contents) {
         Path path = FilePaths.followLinks(given);
-        FileLocks.Held lock = locks.lock(path, given.toString());
-        try {
+        try (FileLocks.Held _ = locks.lock(path, given.toString())) {
             write(given, path, contents);
-        } finally {
-            lock.close();
         }
     }
 

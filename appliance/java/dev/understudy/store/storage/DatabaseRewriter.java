@@ -25,6 +25,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Writes the databases of files that no server has open anew, in the same files or in others. A file appears under its name when it is complete and
@@ -79,17 +80,13 @@ public final class DatabaseRewriter {
         return Conversion.convert(file.database().snapshot(), schema, uuids);
     }
 
-    private interface Change {
-        void make(DatabaseFile file);
-    }
-
     /** Changes a file while holding its lock and, as the peer does, that of the temporary file beside it. */
-    private void inPlace(Path given, Change change) {
+    private void inPlace(Path given, Consumer<DatabaseFile> change) {
         Path path = FilePaths.followLinks(given);
         Path temporary = FilePaths.temporary(path);
         FileOptions options = FileOptions.readWrite(locks, HistoryLimits.NONE, uuids).on(disk);
         try (DatabaseFile file = DatabaseFile.openWhole(given, options); FileLocks.Held _ = locks.lock(temporary, temporary.toString())) {
-            change.make(file);
+            change.accept(file);
             if (file.failure() != null) {
                 throw file.failure();
             }

@@ -3,30 +3,13 @@ package dev.understudy.store.storage;
 import dev.understudy.data.json.JsonWriter;
 import java.util.List;
 
-/** One of the transactions in a {@link DiscardedFile}. */
-public final class DiscardedTransaction {
-    private final String database;
-    private final long dateMs;
-    private final String comment;
-    private final List<RowDifference> rows;
-
-    DiscardedTransaction(String database, long dateMs, String comment, List<RowDifference> rows) {
-        this.database = database;
-        this.dateMs = dateMs;
-        this.comment = comment;
-        this.rows = rows;
-    }
-
-    /** When it was committed, in ms since 1970. */
-    public long dateMs() {
-        return dateMs;
-    }
-
-    /** What the client said about it; may be empty. */
-    public String comment() {
-        return comment;
-    }
-
+/**
+ * One of the transactions in a {@link DiscardedFile}.
+ *
+ * @param dateMs when it was committed, in ms since 1970
+ * @param comment the client's comment; may be empty
+ */
+public record DiscardedTransaction(String database, long dateMs, String comment, List<RowDifference> rows) {
     /** How many rows it inserted, changed or deleted: none if it was no transaction of a client's. */
     public int rowCount() {
         return rows.size();

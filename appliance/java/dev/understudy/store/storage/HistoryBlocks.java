@@ -4,8 +4,8 @@ import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.monitor.HistoryStore;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.disk.LogFile;
 import dev.understudy.store.record.UndoRecords;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -67,7 +67,7 @@ final class HistoryBlocks {
         List<Extent> extents = new ArrayList<>();
         long size = file.size();
         for (long offset = HEADER_BYTES; offset <= size; offset += extents.getLast().length() + HEADER_BYTES) {
-            ByteBuffer header = read(file, offset - HEADER_BYTES, HEADER_BYTES);
+            ByteBuffer header = ByteBuffer.wrap(LogFile.read(file, offset - HEADER_BYTES, HEADER_BYTES));
             int length = header.getInt() == MAGIC ? header.getInt() : -1;
             if (length < 0 || length > size - offset) {
                 break;
@@ -79,7 +79,7 @@ final class HistoryBlocks {
 
     /** The entries of a block, oldest first; none if it is damaged. */
     static List<Entry> entries(FileChannel file, Extent extent) throws IOException {
-        ByteBuffer bytes = read(file, extent.offset(), extent.length());
+        ByteBuffer bytes = ByteBuffer.wrap(LogFile.read(file, extent.offset(), extent.length()));
         List<Entry> entries = new ArrayList<>();
         boolean isSound = checksum(bytes.array(), 0, extent.length()) == extent.checksum();
         while (isSound && bytes.hasRemaining()) {
@@ -90,15 +90,5 @@ final class HistoryBlocks {
             bytes.position(bytes.position() + length);
         }
         return entries;
-    }
-
-    private static ByteBuffer read(FileChannel file, long offset, int length) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(length);
-        while (bytes.hasRemaining()) {
-            if (file.read(bytes, offset + bytes.position()) < 0) {
-                throw new EOFException();
-            }
-        }
-        return bytes.flip();
     }
 }

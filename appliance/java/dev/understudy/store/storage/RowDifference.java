@@ -69,7 +69,7 @@ public record RowDifference(TableSchema table, UuidAtom uuid, Datum[] before, Da
     }
 
     private static Datum minus(Datum value, Datum other) {
-        return value instanceof AtomMap map ? otherPairs(map, (AtomMap) other) : AtomSet.minus(value, other);
+        return value instanceof AtomMap map ? map.minusPairs((AtomMap) other) : AtomSet.minus(value, other);
     }
 
     private static void insert(JsonWriter writer, RowDifference row) {
@@ -118,13 +118,8 @@ public record RowDifference(TableSchema table, UuidAtom uuid, Datum[] before, Da
     }
 
     private static void mutate(JsonWriter writer, ColumnSchema column, Datum before, Datum after) {
-        if (column.type().isMap()) {
-            mutate(writer, column, "delete", otherKeys((AtomMap) before, (AtomMap) after));
-            mutate(writer, column, "insert", otherPairs((AtomMap) after, (AtomMap) before));
-        } else {
-            mutate(writer, column, "delete", AtomSet.minus(before, after));
-            mutate(writer, column, "insert", AtomSet.minus(after, before));
-        }
+        mutate(writer, column, "delete", column.type().isMap() ? otherKeys((AtomMap) before, (AtomMap) after) : minus(before, after));
+        mutate(writer, column, "insert", minus(after, before));
     }
 
     private static void mutate(JsonWriter writer, ColumnSchema column, String mutator, Datum argument) {
@@ -145,17 +140,5 @@ public record RowDifference(TableSchema table, UuidAtom uuid, Datum[] before, Da
             }
         }
         return AtomSet.ofSorted(keys, count);
-    }
-
-    /** The pairs of a map that another one does not have. */
-    private static AtomMap otherPairs(AtomMap map, AtomMap other) {
-        List<Atom> pairs = new ArrayList<>();
-        for (int i = 0; i < map.size(); i++) {
-            if (!map.value(i).equals(other.get(map.key(i)))) {
-                pairs.add(map.key(i));
-                pairs.add(map.value(i));
-            }
-        }
-        return AtomMap.ofSortedPairs(pairs.toArray(Atom[]::new));
     }
 }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -185,7 +186,12 @@ public final class Truncation implements AutoCloseable {
 
     private boolean endsAlike(Path one, Path other) throws IOException {
         try (FileChannel first = FileChannel.open(one); FileChannel second = FileChannel.open(other)) {
-            return second.size() >= bytes() && FileBlocks.areEqual(first, first.size() - bytes(), second, second.size() - bytes(), bytes());
+            boolean isAlike = second.size() >= bytes();
+            for (long left = bytes(); isAlike && left > 0; left -= READ_BYTES) {
+                int count = (int) Math.min(READ_BYTES, left);
+                isAlike = Arrays.equals(LogFile.read(first, first.size() - left, count), LogFile.read(second, second.size() - left, count));
+            }
+            return isAlike;
         }
     }
 

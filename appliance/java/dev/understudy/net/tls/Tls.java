@@ -135,7 +135,7 @@ public final class Tls {
             context = loaded;
             trouble = null;
             if (loaded.nativeObstacle() != null) {
-                LOG.info("using the JDK's TLS, which takes more CPU time: {}", loaded.nativeObstacle());
+                LOG.info("using the JDK's TLS, which takes more CPU time: {}; no action is needed", loaded.nativeObstacle());
             }
             if (loaded.isStranger()) {
                 LOG.warn("certificate {} matches no name in --ssl-server-certificates={}, so servers with this list refuse it; add its name on all servers",

@@ -356,8 +356,8 @@ public final class Listener implements AutoCloseable {
 
     private void logRefusal() {
         if (REFUSED_LIMIT.allows(SERVER_LOG, Level.WARN)) {
-            SERVER_LOG.warn("{}: connection refused: the limit of {} connections is reached; to list them, run: understudy clients",
-                    remote.text(), loops.acceptedConnections());
+            SERVER_LOG.warn("{}: connection refused: the limit of {} connections is reached; to list them, run: understudy clients; "
+                    + "a larger heap or open-file limit allows more, up to {}", remote.text(), loops.acceptedConnections(), WireLimits.CONNECTION_LIMIT);
         }
     }
 

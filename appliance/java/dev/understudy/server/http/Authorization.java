@@ -105,7 +105,8 @@ final class Authorization {
 
     /** The answer for whom an answer is not meant. */
     HttpAnswer refusal() {
-        return token != null ? HttpAnswer.text(HttpAnswer.UNAUTHORIZED, "authorization required: send the token from the server's --http-token file")
+        return token != null ? HttpAnswer.text(HttpAnswer.UNAUTHORIZED, "authorization required: send the token from the server's --http-token file; "
+                + "a token shorter than " + TOKEN_MIN_BYTES + " bytes is always rejected")
                 : HttpAnswer.text(HttpAnswer.FORBIDDEN, "authorization required: use a certificate that --http-reader names, or set --http-token");
     }
 }

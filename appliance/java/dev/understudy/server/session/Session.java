@@ -232,7 +232,8 @@ final class Session implements ConnectionHandler, Watcher {
     private void answer(JsonRpcMessage message) {
         try {
             if (message.workBytes() > 0 && !connection.account().budget().makeRoom(message.workBytes())) {
-                throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the server has too little memory for this request; split it, or raise the heap limit");
+                throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the server has too little memory for this request; split it, or give the server "
+                        + "a larger heap: -J-Xmx in its instance file, or -Xmx in UNDERSTUDY_JVM_OPTIONS");
             }
             request(message);
         } catch (OvsdbException e) {

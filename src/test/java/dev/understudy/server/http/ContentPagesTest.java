@@ -53,7 +53,8 @@ class ContentPagesTest {
         }
         try (ObservedServer observed = serve()) {
             assertTrue(observed.ask("GET", "/tables?db=T").body().contains("This page needs the token"));
-            assertEquals("authorization required: send the token from the server's --http-token file\n", observed.ask("GET", "/tables?db=T&part=1").body());
+            assertEquals("authorization required: send the token from the server's --http-token file; a token shorter than 16 bytes is always rejected\n",
+                    observed.ask("GET", "/tables?db=T&part=1").body());
         }
     }
 

@@ -149,11 +149,6 @@ public final class JsonRpcMessage {
         return new JsonReader(text, idFrom, idTo);
     }
 
-    /** The id as JSON text, copied; null when the message has none. */
-    public byte[] idText() {
-        return idFrom == ABSENT ? null : Arrays.copyOfRange(text, idFrom, idTo);
-    }
-
     public boolean hasParams() {
         return paramsFrom != ABSENT;
     }

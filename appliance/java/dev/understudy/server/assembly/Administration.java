@@ -156,8 +156,8 @@ public interface Administration extends AutoCloseable {
 
     Drain drain();
 
-    /** Closes every session, so that clients come back: {@code CONN: disconnecting (REASON)} is logged for each. */
-    void reconnectAll(String reason);
+    /** Closes every session, so that clients come back: {@code CONN: disconnecting (user ran ovsdb-server/reconnect)} is logged for each. */
+    void reconnectAll();
 
     /**
      * Turns the logging of committed changes of one table on or off.

@@ -75,8 +75,6 @@ import java.util.stream.Stream;
 
 /** An OVSDB server: databases, remotes, and the sessions that the remotes bring, in one process. */
 public final class Server implements Administration, Sessions.Converter, DatabaseOwner, AutoCloseable {
-    private static final String RECONNECT_REASON = "user ran ovsdb-server/reconnect";
-
     /** How often it is looked for what monitors keep and nobody used for a time. */
     private static final int IDLE_LOOK_SECONDS = 3;
     /** How often clients without updates get the current transaction id. */
@@ -498,8 +496,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
     }
 
     @Override
-    public void reconnectAll(String reason) {
-        sessions.closeAll(reason == null ? RECONNECT_REASON : reason);
+    public void reconnectAll() {
+        sessions.closeAll("user ran ovsdb-server/reconnect");
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.understudy.net.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -88,14 +87,14 @@ class JsonRpcMessageTest {
         assertEquals("echo", message.method());
         assertEquals(Kind.NOTIFICATION, message.kind());
         assertEquals("[2]", text(message, message.paramsFrom(), message.paramsTo()));
-        assertNull(message.idText());
+        assertFalse(message.hasId());
     }
 
     @Test
     void membersAreFoundAmongSpace() {
         JsonRpcMessage message = parse(" \n{ \"id\" : [ 1 , 2 ] , \"method\" : \"tran\\u0073act\" , \"params\" : [ \"é\" ] } ");
         assertSame("transact", message.method());
-        assertEquals("[ 1 , 2 ]", new String(message.idText(), StandardCharsets.UTF_8));
+        assertEquals("[ 1 , 2 ]", text(message, message.idFrom(), message.idTo()));
         assertEquals("[ \"é\" ]", text(message, message.paramsFrom(), message.paramsTo()));
         assertTrue(message.params().peek() == dev.understudy.data.json.JsonToken.ARRAY);
     }

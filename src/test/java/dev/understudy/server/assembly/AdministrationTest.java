@@ -105,7 +105,7 @@ class AdministrationTest {
             try (JsonRpcClient aware = server.connect(); JsonRpcClient unaware = server.connect()) {
                 aware.call("set_db_change_aware", Json.of("[true]")).expectResult();
                 unaware.call("list_dbs", Json.of("[]")).expectResult();
-                server.server.reconnectAll(null);
+                server.server.reconnectAll();
                 assertTrue(aware.closedWithin(TestServer.PATIENCE) && unaware.closedWithin(TestServer.PATIENCE));
                 assertTrue(server.log().contains("disconnecting (user ran ovsdb-server/reconnect)"));
             }

@@ -152,7 +152,7 @@ class ControlServerTest {
         assertRefused("no such remote", "ovsdb-server/remove-remote", "punix:b");
         assertAnswer("", "ovsdb-server/reconnect");
         assertAnswer("", "ovsdb-server/disable-monitor-cond");
-        assertEquals(List.of("reconnect: user ran ovsdb-server/reconnect", "disable"), administration.calls);
+        assertEquals(List.of("reconnect", "disable"), administration.calls);
     }
 
     @Test

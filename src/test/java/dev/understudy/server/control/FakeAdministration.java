@@ -159,8 +159,8 @@ public final class FakeAdministration implements Administration {
     }
 
     @Override
-    public synchronized void reconnectAll(String reason) {
-        calls.add("reconnect: " + reason);
+    public synchronized void reconnectAll() {
+        calls.add("reconnect");
     }
 
     @Override

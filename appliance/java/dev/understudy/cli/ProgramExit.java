@@ -36,7 +36,7 @@ public final class ProgramExit {
             return FAILURE;
         } catch (RuntimeException | Error bug) {
             LoggerFactory.getLogger("util").debug("internal error", bug);
-            System.err.println(program + ": internal error: " + bug);
+            System.err.println(program + ": internal error: " + bug + "; please report this bug");
             return FAILURE;
         } finally {
             System.out.flush();

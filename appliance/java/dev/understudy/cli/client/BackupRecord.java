@@ -64,7 +64,8 @@ final class BackupRecord implements AutoCloseable {
                 file.write(left);
             }
         } catch (IOException e) {
-            throw new FatalException("cannot write the backup's temporary file (" + SystemError.text(e) + "); check the free space in TMPDIR");
+            throw new FatalException("cannot write the backup's temporary file (" + SystemError.text(e)
+                    + "); check the free space in the output file's directory and in TMPDIR");
         }
     }
 
@@ -101,7 +102,7 @@ final class BackupRecord implements AutoCloseable {
                 out.bytes(part.array(), 0, part.position());
             }
         } catch (IOException e) {
-            throw new FatalException("cannot read the backup's temporary file (" + SystemError.text(e) + "); check the disk that holds TMPDIR");
+            throw new FatalException("cannot read the backup's temporary file (" + SystemError.text(e) + "); check the disks for errors: dmesg");
         }
     }
 

@@ -67,7 +67,7 @@ public final class ContainerMain {
         if (members.isEmpty()) {
             return programs.own("ovsdb-tool", "create", database, schema);
         } else if (!members.contains(host)) {
-            throw new FatalException("UNDERSTUDY_HOST='" + host + "' is not listed in UNDERSTUDY_MEMBERS");
+            throw new FatalException("UNDERSTUDY_HOST='" + host + "' is not listed in UNDERSTUDY_MEMBERS; set it to this member's entry in that list");
         }
         String port = variable("UNDERSTUDY_RAFT_PORT", "6643");
         List<String> others = members.stream().filter(member -> !member.equals(host)).toList();

@@ -49,8 +49,10 @@ public final class Instances {
 
     /** An instance as its service would start it. A database and a socket that the file does not name get their defaults. */
     public Instance read(String name) {
-        if (!Files.isReadable(description(name))) {
-            throw new FatalException(description(name) + " is missing or unreadable; to create the instance, run: understudy setup " + name);
+        if (Files.notExists(description(name))) {
+            throw new FatalException(description(name) + " is missing; to create the instance, run: understudy setup " + name);
+        } else if (!Files.isReadable(description(name))) {
+            throw new FatalException(description(name) + " cannot be read; check its permissions, or run this command as root");
         }
         String kind = Instance.SERVER;
         List<String> arguments = new ArrayList<>();

@@ -125,7 +125,7 @@ final class InitialDatabase {
     private Path readSchema(String text, boolean mayBeDatabase) {
         Path file = Files.isRegularFile(Path.of(text)) ? Path.of(text) : schemas.getOrDefault(text, Path.of(text));
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            throw new FatalException("--schema='" + text + "': no such file");
+            throw new FatalException("--schema='" + text + "': no such file, or it is not readable; give the path of an .ovsschema file");
         }
         if (!mayBeDatabase || !isDatabase(file)) {
             SchemaFile.read(file);

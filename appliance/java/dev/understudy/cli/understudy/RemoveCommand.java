@@ -144,8 +144,8 @@ final class RemoveCommand {
             MemberSummary summary = Instance.summary(database);
             if (summary != null && !summary.hasLeft()) {
                 ClusterHeader member = summary.identity().header();
-                lines.add("Its cluster still counts it. On another member, run: understudy appctl -t " + instance.name() + " cluster/kick " + member.name()
-                        + " " + member.localAddress());
+                lines.add("Its cluster still counts it as a member. To remove it, run on another member: understudy appctl -t " + instance.name()
+                        + " cluster/kick " + member.name() + " " + member.localAddress());
             }
         }
         return lines;

@@ -178,7 +178,8 @@ final class TimelineCommands {
         Source source = source();
         ArchiveBackup.Result result = ArchiveBackup.run(source.directory, Path.of(directory), prunes);
         result.faults().stream().distinct().forEach(fault -> warn("the backup is incomplete: " + fault));
-        Optional.ofNullable(result.setAside()).ifPresent(earlier -> warn("the archive no longer reaches back to the last backup, which is now in " + earlier));
+        Optional.ofNullable(result.setAside()).ifPresent(earlier -> warn("the archive no longer reaches back to the last backup, which is now in " + earlier
+                + "; to avoid such gaps, back up more often, or raise --archive-max-age and --archive-max-size"));
         if (!result.faults().isEmpty()) {
             return ServerCommands.FAILED;
         }

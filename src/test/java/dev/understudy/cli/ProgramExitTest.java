@@ -39,6 +39,7 @@ class ProgramExitTest {
 
     @Test
     void aMistakeOfOursIsOneLineToo() {
-        assertEquals("program: internal error: java.lang.IllegalStateException: ours\n", errorsOf(1, () -> fail(new IllegalStateException("ours"))));
+        assertEquals("program: internal error: java.lang.IllegalStateException: ours; please report this bug\n",
+                errorsOf(1, () -> fail(new IllegalStateException("ours"))));
     }
 }

@@ -1,5 +1,6 @@
 package dev.understudy.base.vlog;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -81,10 +82,6 @@ public final class CoverageRates {
     }
 
     private static double sum(long[] values) {
-        long sum = 0;
-        for (long value : values) {
-            sum += value;
-        }
-        return sum;
+        return Arrays.stream(values).sum();
     }
 }

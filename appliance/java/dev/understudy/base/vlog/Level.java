@@ -3,29 +3,27 @@ package dev.understudy.base.vlog;
 /** How much a line matters, from nothing at all to everything. A destination takes its own level and all before it. */
 public enum Level {
     /** Nothing is logged. Only a setting, never the level of a line. */
-    OFF("OFF", 1),
+    OFF(1),
     /** The process is about to die or its data are at risk. */
-    EMER("EMER", 1),
+    EMER(1),
     /** Something failed that should not. */
-    ERR("ERR", 3),
+    ERR(3),
     /** Something is wrong but can be lived with. */
-    WARN("WARN", 4),
+    WARN(4),
     /** What an operator wants to know later. */
-    INFO("INFO", 6),
+    INFO(6),
     /** What only a developer wants to know. */
-    DBG("DBG", 7);
+    DBG(7);
 
-    private final String word;
     private final int severity;
 
-    Level(String word, int severity) {
-        this.word = word;
+    Level(int severity) {
         this.severity = severity;
     }
 
     /** The word as it stands in a log line. */
     public String word() {
-        return word;
+        return name();
     }
 
     /** The severity of RFC 5424, 0 to 7. */
@@ -40,14 +38,11 @@ public enum Level {
 
     /** The level with this name in any case, or null. */
     static Level find(String name) {
-        return switch (name.length()) {
-            case 3 -> name.equalsIgnoreCase("off") ? OFF
-                    : name.equalsIgnoreCase("err") ? ERR
-                    : name.equalsIgnoreCase("dbg") ? DBG : null;
-            case 4 -> name.equalsIgnoreCase("info") ? INFO
-                    : name.equalsIgnoreCase("warn") ? WARN
-                    : name.equalsIgnoreCase("emer") ? EMER : null;
-            default -> null;
-        };
+        for (Level level : values()) {
+            if (level.name().equalsIgnoreCase(name)) {
+                return level;
+            }
+        }
+        return null;
     }
 }

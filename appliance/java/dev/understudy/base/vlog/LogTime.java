@@ -1,8 +1,10 @@
 package dev.understudy.base.vlog;
 
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.IsoFields;
 import java.util.Locale;
 import java.util.TimeZone;
 
@@ -12,14 +14,13 @@ final class LogTime {
     private static final String[] MONTHS = {
         "January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November", "December"
     };
-    private static final int[] DAYS_BEFORE_MONTH = {0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334};
-    private static final long SECONDS_PER_DAY = 86_400;
 
     private final long epochSecond;
     private final int millis;
     private final int offsetSeconds;
     private final String zone;
-    private final long year;
+    private final LocalDateTime time;
+    private final int year;
     private final int month;
     private final int day;
     private final int hour;
@@ -33,24 +34,15 @@ final class LogTime {
         this.millis = (int) Math.floorMod(epochMillis, 1000L);
         this.offsetSeconds = offsetSeconds;
         this.zone = zone;
-        long local = epochSecond + offsetSeconds;
-        long days = Math.floorDiv(local, SECONDS_PER_DAY);
-        int rest = (int) Math.floorMod(local, SECONDS_PER_DAY);
-        hour = rest / 3600;
-        minute = rest / 60 % 60;
-        second = rest % 60;
-        weekday = (int) Math.floorMod(days + 4, 7L);
-        // Days are counted from 1 March of year 0, so that the leap day is the last one of a year of this count.
-        long shifted = days + 719_468;
-        long era = Math.floorDiv(shifted, 146_097L);
-        int dayOfEra = (int) (shifted - era * 146_097);
-        int yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365;
-        int dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100);
-        int marchMonth = (5 * dayOfYear + 2) / 153;
-        day = dayOfYear - (153 * marchMonth + 2) / 5 + 1;
-        month = marchMonth < 10 ? marchMonth + 2 : marchMonth - 10;
-        year = yearOfEra + era * 400 + (month < 2 ? 1 : 0);
-        yearday = DAYS_BEFORE_MONTH[month] + day - 1 + (month > 1 && isLeap(year) ? 1 : 0);
+        time = LocalDateTime.ofEpochSecond(epochSecond + offsetSeconds, 0, ZoneOffset.UTC);
+        year = time.getYear();
+        month = time.getMonthValue() - 1;
+        day = time.getDayOfMonth();
+        hour = time.getHour();
+        minute = time.getMinute();
+        second = time.getSecond();
+        weekday = time.getDayOfWeek().getValue() % 7;
+        yearday = time.getDayOfYear() - 1;
     }
 
     static LogTime utc(long epochMillis) {
@@ -96,8 +88,8 @@ final class LogTime {
             case 'D', 'x' -> append(out, "%m/%d/%y");
             case 'e' -> pad(out, day, 2, ' ');
             case 'F' -> append(out, "%Y-%m-%d");
-            case 'g' -> pad(out, Math.floorMod(isoYear(), 100L), 2, '0');
-            case 'G' -> out.append(isoYear());
+            case 'g' -> pad(out, Math.floorMod(time.get(IsoFields.WEEK_BASED_YEAR), 100L), 2, '0');
+            case 'G' -> out.append(time.get(IsoFields.WEEK_BASED_YEAR));
             case 'H' -> pad(out, hour, 2, '0');
             case 'I' -> pad(out, hour12(), 2, '0');
             case 'j' -> pad(out, yearday + 1, 3, '0');
@@ -116,7 +108,7 @@ final class LogTime {
             case 'T', 'X' -> append(out, "%H:%M:%S");
             case 'u' -> out.append(isoWeekday());
             case 'U' -> pad(out, (yearday + 7 - weekday) / 7, 2, '0');
-            case 'V' -> pad(out, isoWeek(), 2, '0');
+            case 'V' -> pad(out, time.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR), 2, '0');
             case 'w' -> out.append(weekday);
             case 'W' -> pad(out, (yearday + 7 - (isoWeekday() - 1)) / 7, 2, '0');
             case 'y' -> pad(out, Math.floorMod(year, 100L), 2, '0');
@@ -140,37 +132,6 @@ final class LogTime {
 
     private int isoWeekday() {
         return weekday == 0 ? 7 : weekday;
-    }
-
-    /** The week of ISO 8601 within the calendar year: 0 belongs to the year before, 53 may belong to the next. */
-    private int rawIsoWeek() {
-        return (yearday + 1 - isoWeekday() + 10) / 7;
-    }
-
-    private int isoWeek() {
-        int week = rawIsoWeek();
-        if (week == 0) {
-            return isoWeeks(year - 1);
-        }
-        return week > isoWeeks(year) ? 1 : week;
-    }
-
-    private long isoYear() {
-        int week = rawIsoWeek();
-        return week == 0 ? year - 1 : week > isoWeeks(year) ? year + 1 : year;
-    }
-
-    private static int isoWeeks(long year) {
-        return lastWeekday(year) == 4 || lastWeekday(year - 1) == 3 ? 53 : 52;
-    }
-
-    /** The weekday of 31 December, 0 for Sunday. */
-    private static long lastWeekday(long year) {
-        return Math.floorMod(year + Math.floorDiv(year, 4L) - Math.floorDiv(year, 100L) + Math.floorDiv(year, 400L), 7L);
-    }
-
-    private static boolean isLeap(long year) {
-        return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
     }
 
     /** Appends a number that is not negative, padded on the left to the given width. */

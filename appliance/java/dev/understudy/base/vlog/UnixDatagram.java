@@ -58,11 +58,8 @@ final class UnixDatagram {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocate(message.length);
             MemorySegment.copy(message, 0, bytes, ValueLayout.JAVA_BYTE, 0, message.length);
-            long sent = (long) sendto.invokeExact(descriptor, bytes, (long) message.length, MSG_NOSIGNAL, address,
+            long _ = (long) sendto.invokeExact(descriptor, bytes, (long) message.length, MSG_NOSIGNAL, address,
                     (int) address.byteSize());
-            if (sent < 0) {
-                return;
-            }
         } catch (Throwable e) {
             throw new IllegalStateException("cannot send a message to syslog", e);
         }

@@ -1,6 +1,7 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.JsonArguments;
 import dev.understudy.data.engine.Condition;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonText;

@@ -6,9 +6,7 @@ import dev.understudy.data.json.NameTable;
 import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.TableSchema;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** A table that a monitor watches: which columns, and which kinds of changes of each. */
 final class MonitoredTable {
@@ -36,19 +34,12 @@ final class MonitoredTable {
         for (String word : words) {
             addGroup(server, word);
         }
-        Map<String, Integer> byName = new HashMap<>();
-        for (int i = 0; i < columns.size(); i++) {
-            byName.put(columns.get(i).name(), i);
-        }
-        this.indexes = new NameTable<>(byName);
+        this.indexes = SelectedRows.indexesByName(columns);
     }
 
     private void addGroup(ServerRequests server, String words) {
         Group group = new Group(new ArrayList<>(), new ArrayList<>());
-        int from = 0;
-        while (from <= words.length()) {
-            int comma = words.indexOf(',', from);
-            String word = words.substring(from, comma < 0 ? words.length() : comma);
+        for (String word : words.split(",")) {
             if (word.startsWith("!") && KINDS.contains(word.substring(1))) {
                 group.unwanted.add(word.substring(1));
             } else if (!word.isEmpty()) {
@@ -59,7 +50,6 @@ final class MonitoredTable {
                 }
                 group.columns.add(column);
             }
-            from = comma < 0 ? Integer.MAX_VALUE : comma + 1;
         }
         if (group.columns.isEmpty()) {
             group.columns.addAll(schema.columns());

@@ -29,11 +29,15 @@ final class SelectedRows {
     SelectedRows(TableSchema schema, List<ColumnSchema> columns) {
         this.schema = schema;
         this.columns = columns;
+        this.indexes = indexesByName(columns);
+    }
+
+    static NameTable<Integer> indexesByName(List<ColumnSchema> columns) {
         Map<String, Integer> byName = new HashMap<>();
         for (int i = 0; i < columns.size(); i++) {
             byName.put(columns.get(i).name(), i);
         }
-        this.indexes = new NameTable<>(byName);
+        return new NameTable<>(byName);
     }
 
     /** Writes a select operation for all rows of a table. */

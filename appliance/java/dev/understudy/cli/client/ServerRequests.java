@@ -92,12 +92,7 @@ record ServerRequests(RpcConnection rpc, String database) {
 
     /** The schema of the database. */
     DatabaseSchema schema() {
-        return schema(database);
-    }
-
-    /** The schema of a database. */
-    DatabaseSchema schema(String name) {
-        return SchemaReader.read(ask("get_schema", new JsonWriter().beginArray().value(name).endArray()));
+        return SchemaReader.read(ask("get_schema", new JsonWriter().beginArray().value(database).endArray()));
     }
 
     /** Asks to be told of databases that come and go instead of being disconnected. An old server that cannot is left alone. */

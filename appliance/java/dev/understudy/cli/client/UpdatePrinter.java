@@ -1,6 +1,7 @@
 package dev.understudy.cli.client;
 
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.LogDate;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.schema.ColumnSchema;
@@ -8,8 +9,6 @@ import dev.understudy.data.schema.DatumReader;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.Interner;
 import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
@@ -70,7 +69,7 @@ final class UpdatePrinter {
     private void print(MonitoredTable monitored, JsonReader reader, boolean initial) {
         PrintableTable table = new PrintableTable(options, tables.size() > 1 ? monitored.name() : null, headings(monitored));
         if (clock != null) {
-            table.setTime(time(clock.get()));
+            table.setTime(LogDate.ofMillis(clock.get().toEpochMilli()));
         }
         DatumReader values = new DatumReader(reader, null, interner);
         expectObject(reader, "<table-update> for table " + monitored.name());
@@ -161,23 +160,5 @@ final class UpdatePrinter {
             reader.seek(position);
             table.json(reader);
         }
-    }
-
-    /** As in {@code 2026-01-31 23:59:59.123}, in UTC. */
-    static String time(Instant instant) {
-        LocalDateTime utc = LocalDateTime.ofInstant(instant, ZoneOffset.UTC);
-        StringBuilder text = new StringBuilder(24);
-        append(text, utc.getYear(), 4).append('-');
-        append(text, utc.getMonthValue(), 2).append('-');
-        append(text, utc.getDayOfMonth(), 2).append(' ');
-        append(text, utc.getHour(), 2).append(':');
-        append(text, utc.getMinute(), 2).append(':');
-        append(text, utc.getSecond(), 2).append('.');
-        return append(text, utc.getNano() / 1_000_000, 3).toString();
-    }
-
-    private static StringBuilder append(StringBuilder text, int number, int digits) {
-        String decimal = Integer.toString(number);
-        return text.repeat('0', Math.max(0, digits - decimal.length())).append(decimal);
     }
 }

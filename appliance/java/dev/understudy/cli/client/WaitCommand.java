@@ -26,11 +26,7 @@ final class WaitCommand {
     /** @param arguments perhaps a server; a database; a state: added, connected or removed */
     void run(List<String> arguments) {
         String state = arguments.getLast();
-        boolean known = switch (state) {
-            case "added", "connected", "removed" -> true;
-            default -> false;
-        };
-        if (!known) {
+        if (!List.of("added", "connected", "removed").contains(state)) {
             throw new FatalException(state + ": unknown state");
         }
         String server = servers.takeServer(arguments, 2);

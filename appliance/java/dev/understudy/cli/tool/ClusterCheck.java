@@ -14,6 +14,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The command that checks the files of several servers of one cluster, each by itself and all against each other: check-cluster. The properties are those of
@@ -86,7 +87,7 @@ final class ClusterCheck {
     private static void requireSameCluster(MemberLog first, MemberLog other) {
         ClusterHeader a = first.header();
         ClusterHeader b = other.header();
-        if (a.clusterId() == null ? b.clusterId() != null : !a.clusterId().equals(b.clusterId())) {
+        if (!Objects.equals(a.clusterId(), b.clusterId())) {
             throw new FatalException(first.file() + " has cluster ID " + shown(a.clusterId()) + " but " + other.file() + " has cluster ID "
                     + shown(b.clusterId()));
         }

@@ -11,6 +11,7 @@ import dev.understudy.store.storage.DatabaseCreator;
 import dev.understudy.store.storage.DatabaseRewriter;
 import dev.understudy.store.storage.DatabaseRewriter.Remark;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** The commands that write standalone files: create, compact, convert. */
 final class FileCommands {
@@ -62,13 +63,9 @@ final class FileCommands {
         return new Remark(participle + " by ovsdb-tool " + Version.PEER, surroundings.clock().millis());
     }
 
-    private interface Rewriting {
-        void run(DatabaseRewriter rewriter);
-    }
-
-    private int rewrite(Rewriting rewriting) {
+    private int rewrite(Consumer<DatabaseRewriter> rewriting) {
         try {
-            rewriting.run(new DatabaseRewriter(surroundings.locks(), surroundings.disk(), surroundings.uuids()));
+            rewriting.accept(new DatabaseRewriter(surroundings.locks(), surroundings.disk(), surroundings.uuids()));
             return 0;
         } catch (OvsdbException e) {
             throw e.tag() == ErrorTag.IO_ERROR && e.details().endsWith("failed to lock lockfile") ? withoutTag(e) : e;

@@ -1,7 +1,7 @@
 package dev.understudy.cli.tool;
 
 import dev.understudy.cli.Command;
-import dev.understudy.cli.FatalException;
+import dev.understudy.cli.JsonArguments;
 import dev.understudy.cli.Option;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
@@ -11,8 +11,6 @@ import dev.understudy.data.engine.RoleBasedAccess;
 import dev.understudy.data.engine.TransactOutcome;
 import dev.understudy.data.engine.TransactRequest;
 import dev.understudy.data.engine.TransactionContext;
-import dev.understudy.data.json.JsonDiagnosis;
-import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonText;
 import dev.understudy.data.json.JsonToken;
@@ -21,7 +19,6 @@ import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.store.record.HistoryLimits;
 import dev.understudy.store.storage.DatabaseFile;
 import dev.understudy.store.storage.FileOptions;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -51,28 +48,13 @@ final class TransactionCommands {
     private int run(List<String> arguments, FileOptions options) {
         Path path = arguments.size() > 1 ? Path.of(arguments.getFirst()) : surroundings.directories().defaultDatabase();
         try (DatabaseFile file = DatabaseFile.openWhole(path, options.on(surroundings.disk()))) {
-            byte[] transaction = arguments.getLast().getBytes(StandardCharsets.UTF_8);
-            requireJson(transaction);
+            byte[] transaction = JsonArguments.json(arguments.getLast()).text();
             JsonWriter results = new JsonWriter();
             execute(file, path, transaction, options.access() instanceof FileOptions.ReadWrite, results);
             JsonWriter sorted = new JsonWriter(results.length() + 1);
             JsonText.writeSorted(new JsonReader(results.array(), 0, results.length()), sorted);
             surroundings.out().write(sorted.put('\n').array(), 0, sorted.length());
             return 0;
-        }
-    }
-
-    private static void requireJson(byte[] text) {
-        try {
-            JsonReader reader = new JsonReader(text);
-            boolean top = reader.peek() == JsonToken.ARRAY || reader.peek() == JsonToken.OBJECT;
-            if (!top) {
-                throw new JsonException("syntax error at beginning of input");
-            }
-            reader.skipValue();
-            reader.expectEnd();
-        } catch (JsonException e) {
-            throw new FatalException('"' + new String(text, StandardCharsets.UTF_8) + "\": " + JsonDiagnosis.of(text, e));
         }
     }
 

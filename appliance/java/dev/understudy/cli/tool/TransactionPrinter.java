@@ -1,5 +1,6 @@
 package dev.understudy.cli.tool;
 
+import dev.understudy.cli.LogDate;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonText;
 import dev.understudy.data.json.JsonToken;

@@ -1,6 +1,5 @@
-package dev.understudy.cli.client;
+package dev.understudy.cli;
 
-import dev.understudy.cli.FatalException;
 import dev.understudy.data.json.JsonDiagnosis;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
@@ -8,7 +7,7 @@ import dev.understudy.data.json.JsonToken;
 import java.nio.charset.StandardCharsets;
 
 /** JSON in arguments. */
-final class JsonArguments {
+public final class JsonArguments {
     private JsonArguments() {
     }
 
@@ -17,7 +16,7 @@ final class JsonArguments {
      *
      * @throws FatalException when it is not the text of an object or array
      */
-    static JsonReader json(String argument) {
+    public static JsonReader json(String argument) {
         byte[] text = argument.getBytes(StandardCharsets.UTF_8);
         try {
             JsonReader reader = new JsonReader(text);

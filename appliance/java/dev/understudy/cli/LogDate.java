@@ -1,10 +1,10 @@
-package dev.understudy.cli.tool;
+package dev.understudy.cli;
 
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 
 /** Times as the log shows them: {@code 2026-11-20 18:39:03.978}, in UTC. */
-final class LogDate {
+public final class LogDate {
     private static final long MILLIS_PER_SECOND = 1000;
     private static final int NANOS_PER_MILLI = 1_000_000;
 
@@ -15,7 +15,7 @@ final class LogDate {
     }
 
     /** @param millis the time in ms since 1970 */
-    static String ofMillis(long millis) {
+    public static String ofMillis(long millis) {
         return of(Math.floorDiv(millis, MILLIS_PER_SECOND), (int) Math.floorMod(millis, MILLIS_PER_SECOND));
     }
 
@@ -23,7 +23,7 @@ final class LogDate {
      * @param seconds the time in s since 1970; what is beyond the calendar is its first or last day
      * @param millis the ms after that
      */
-    static String of(long seconds, int millis) {
+    public static String of(long seconds, int millis) {
         long within = Math.clamp(seconds, FIRST_SECOND, LAST_SECOND);
         LocalDateTime time = LocalDateTime.ofEpochSecond(within, millis * NANOS_PER_MILLI, ZoneOffset.UTC);
         StringBuilder text = new StringBuilder(32);

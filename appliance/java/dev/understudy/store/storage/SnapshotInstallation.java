@@ -81,16 +81,16 @@ public final class SnapshotInstallation implements AutoCloseable {
             throw replay.failure();
         }
         for (TableSchema table : staged.schema().tables()) {
-            if (!replay.applied().equals(at) || !isEqual(table, replay.database())) {
+            if (!replay.applied().equals(at) || !hasSameRows(table, staged, replay.database())) {
                 throw new OvsdbException(ErrorTag.OVSDB_ERROR, temporary + ": the snapshot read back differs from the one written; check the disk");
             }
         }
     }
 
-    private boolean isEqual(TableSchema table, Database read) {
-        int[] differences = {read.rowCount(table) - staged.rowCount(table)};
-        staged.forEachRow(table, row -> differences[0] += isEqual(table, row, read.row(table, row.uuid())) ? 0 : 1);
-        return differences[0] == 0;
+    static boolean hasSameRows(TableSchema table, Database written, Database read) {
+        int[] differences = {0};
+        written.forEachRow(table, row -> differences[0] += isEqual(table, row, read.row(table, row.uuid())) ? 0 : 1);
+        return differences[0] == 0 && read.rowCount(table) == written.rowCount(table);
     }
 
     private static boolean isEqual(TableSchema table, Row one, Row other) {

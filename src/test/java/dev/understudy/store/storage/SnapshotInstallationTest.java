@@ -12,6 +12,7 @@ import dev.understudy.data.engine.Conversion;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.disk.FaultyDisk;
 import dev.understudy.store.disk.FilePaths;
@@ -88,6 +89,16 @@ class SnapshotInstallationTest {
             assertEquals(AT.lineage(), stage.file().position().lineage());
         }
         assertFalse(Files.exists(FilePaths.temporary(path)));
+    }
+
+    @Test
+    void theCheckOfTheNewFileNoticesMissingAndExtraRows() {
+        Database full = staged(SEED);
+        Database empty = RandomStory.empty(SEED);
+        TableSchema table = full.schema().tables().stream().filter(each -> full.rowCount(each) > 0).findFirst().orElseThrow();
+        assertTrue(SnapshotInstallation.hasSameRows(table, full, full));
+        assertFalse(SnapshotInstallation.hasSameRows(table, full, empty));
+        assertFalse(SnapshotInstallation.hasSameRows(table, empty, full));
     }
 
     @Test

@@ -6,6 +6,7 @@ import dev.understudy.store.disk.IoErrors;
 import dev.understudy.store.disk.LogFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -71,6 +72,8 @@ final class KeptFiles {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")))) {
             LogFile.transfer(log.channel(), 0, log.length(), out, 0);
             out.force(true);
+        } catch (FileAlreadyExistsException e) {
+            throw e; // That file is an earlier copy.
         } catch (IOException e) {
             disk.delete(target);
             throw e;

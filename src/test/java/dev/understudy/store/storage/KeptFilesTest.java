@@ -1,11 +1,14 @@
 package dev.understudy.store.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.understudy.store.disk.LocalDisk;
+import dev.understudy.store.disk.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -56,6 +59,20 @@ class KeptFilesTest {
         assertEquals(all, names(), "none is old");
         tidy(JUST_AFTER_MS);
         assertEquals(all.stream().filter(name -> !name.endsWith("-10") && !name.endsWith("-11")).toList(), names());
+    }
+
+    @Test
+    void aCopyThatFindsNoFreeNameDeletesNoEarlierOne() throws IOException {
+        Path path = Files.createFile(directory.resolve("a.db"));
+        for (int attempt = 1; attempt <= KeptFiles.NAMES_LIMIT; attempt++) {
+            Files.createFile(KeptFiles.replaced(path, 0, attempt));
+        }
+        List<String> all = names();
+        try (FileChannel channel = FileChannel.open(path)) {
+            LocalDisk disk = new LocalDisk();
+            assertThrows(FileAlreadyExistsException.class, () -> KeptFiles.copy(new LogFile(disk, path, channel, 0, null), disk, 0));
+        }
+        assertEquals(all, names());
     }
 
     @Test

@@ -558,8 +558,8 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         RequestOutcome outcome = (wanted.backup() ? pairing.giveWay(participation, successor)
                 : pairing.takeOver(participation, "told by a command")).join();
         if (!outcome.done()) {
-            throw new AdministrationException(participation.database() + ": " + outcome.text()
-                    + "; \"understudy/promote --force " + participation.database() + "\" promotes it anyway, but may lose acknowledged writes");
+            throw new AdministrationException(participation.database() + ": " + outcome.text() + (wanted.backup() ? ""
+                    : "; \"understudy/promote --force " + participation.database() + "\" promotes it anyway, but may lose acknowledged writes"));
         }
     }
 

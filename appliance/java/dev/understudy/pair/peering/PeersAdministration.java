@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 
 /** {@link PairAdministration} by what {@link Peers} and the participations know. */
 public final class PeersAdministration implements PairAdministration {
+    private static final String STILL_STARTING = "replication is still starting; try again";
     private static final String REPLACE_WARNING =
             "rejoin --replace copies the active server's database, and discards all writes that it lacks, even acknowledged ones";
     /** How long a server that is to be active, and has just begun to follow, may take to come into sync first. */
@@ -180,7 +181,7 @@ public final class PeersAdministration implements PairAdministration {
         if (participation == null) {
             return absent(database);
         } else if (participation.roleStatus() == null) {
-            return no("replication is still starting; try again");
+            return no(STILL_STARTING);
         } else if (!participation.roleStatus().isActive()) {
             return no("this server is not active, " + participation.roleStatus().epoch().active() + " is; run the switchover there");
         }
@@ -201,7 +202,9 @@ public final class PeersAdministration implements PairAdministration {
     @Override
     public CompletableFuture<RequestOutcome> rejoin(String database, Rejoin how) {
         Participation participation = participation(database);
-        if (how == Rejoin.REPLACE && (participation == null || !participation.roleStatus().isActive())) {
+        if (how != Rejoin.KEEP && participation != null && participation.roleStatus() == null) {
+            return no(STILL_STARTING);
+        } else if (how == Rejoin.REPLACE && (participation == null || !participation.roleStatus().isActive())) {
             return peers.replace(database);
         } else if (participation == null) {
             return peers.home().find(database) == null ? absent(database) : no("this copy is not replicating; " + REPLACE_WARNING);

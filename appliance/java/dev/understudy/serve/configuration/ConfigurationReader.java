@@ -82,7 +82,7 @@ public final class ConfigurationReader {
                 }
                 case "sync_from" -> sync = sync.withSource(string("sync_from"));
                 case "sync_exclude" -> sync = sync.withExcludedTables(ExcludedTables.parse(string("sync_exclude")));
-                case "sync_probe_interval" -> sync = sync.withProbeInterval(Math.toIntExact(reader.readLong()));
+                case "sync_probe_interval" -> sync = sync.withProbeInterval(integer("sync_probe_interval"));
                 case "is_backup" -> sync = sync.withBackup(reader.readBoolean());
                 case "is_replica" -> sync = sync.withReplica(reader.readBoolean());
                 case EXTENSIONS -> readExtensions();
@@ -103,6 +103,14 @@ public final class ConfigurationReader {
             throw new AdministrationException("\"" + member + "\" must be a string");
         }
         return reader.readString();
+    }
+
+    private int integer(String member) {
+        long value = reader.readLong();
+        if (value != (int) value) {
+            throw new AdministrationException("\"" + member + "\" is out of range; the maximum is " + Integer.MAX_VALUE);
+        }
+        return (int) value;
     }
 
     /** What reads the value of one member whose name is told. */

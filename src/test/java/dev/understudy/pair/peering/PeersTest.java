@@ -301,6 +301,18 @@ class PeersTest {
     }
 
     @Test
+    void aRejoinThatDependsOnTheRoleIsRefusedBeforeThereIsOne() throws Exception {
+        try (Site b = Site.backup(directory, "b")) {
+            b.participation = b.unstartedParticipation("D");
+            PeersAdministration pairing = new PeersAdministration(b.peers, () -> List.of("D"), Participation::promote, status -> status);
+            for (PairAdministration.Rejoin how : List.of(PairAdministration.Rejoin.DRY_RUN, PairAdministration.Rejoin.REPLACE)) {
+                assertEquals(new RequestOutcome(false, "replication is still starting; try again"), Site.outcome(pairing.rejoin("D", how)));
+            }
+            b.participation = null;
+        }
+    }
+
+    @Test
     void aMemberThatWasPromotedMeanwhileIsBelieved() throws Exception {
         try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
             AutoCloseable connection = b.dial(a);

@@ -239,15 +239,19 @@ final class Site implements LocalServer, AutoCloseable {
     @Override
     public synchronized Participation participation(String database, boolean follows) {
         if (participation == null) {
-            Settings settings = new Settings(new ServerId(name), new CommitPolicy.Sync(1), TIMING, isReplica, lazily);
-            Participation made = new Participation(database, settings, peers,
-                    new Participation.Means(timer, own, () -> System.nanoTime() / 1_000_000, System::currentTimeMillis, (roleStatus, why) -> { }));
+            Participation made = unstartedParticipation(database);
             copy.tell(made);
             copy.released = copy.last().index();
             participation = made;
             made.begin(copy, PersistentFacts.alone(copy.last()), participant -> new OwnRegister(participant::register));
         }
         return participation;
+    }
+
+    Participation unstartedParticipation(String database) {
+        Settings settings = new Settings(new ServerId(name), new CommitPolicy.Sync(1), TIMING, isReplica, lazily);
+        return new Participation(database, settings, peers,
+                new Participation.Means(timer, own, () -> System.nanoTime() / 1_000_000, System::currentTimeMillis, (roleStatus, why) -> { }));
     }
 
     @Override

@@ -113,6 +113,7 @@ class ConfigurationTest {
         assertRefused("\"databases\" is missing", "{'remotes':{}}");
         assertRefused("\"remotes\" must be an object or null", "{'remotes':[],'databases':null}");
         assertRefused("\"databases\" must be an object or null", "{'remotes':null,'databases':'x'}");
+        assertRefused("\"sync_probe_interval\" is out of range", "{'remotes':null,'databases':null,'sync_probe_interval':2147483648}");
         assertRefusedDatabase("configuration of database \"D\" failed: Object expected", "5");
         assertRefusedDatabase("Type mismatch for member 'service-model'", "{'service-model':5}");
         assertRefusedDatabase("Unrecognized database service model: \"x\"", "{'service-model':'x'}");

@@ -90,9 +90,14 @@ public final class Instances {
         return others;
     }
 
-    /** The command that starts an instance. The systemd unit reads only the default directory. */
+    /** Whether the systemd units run these instances. They read only the default directory, so a unit of the same name may run another instance. */
+    public boolean haveUnits() {
+        return directories.instances().equals(Path.of(DefaultDirectories.INSTANCES));
+    }
+
+    /** The command that starts an instance. */
     public String startCommand(String name, String systemctlVerb) {
-        return (directories.instances().equals(Path.of(DefaultDirectories.INSTANCES)) ? "systemctl " + systemctlVerb + " understudy@" : "instance.sh ") + name;
+        return (haveUnits() ? "systemctl " + systemctlVerb + " understudy@" : "instance.sh ") + name;
     }
 
     /** The process of one, or 0 when it does not run. */

@@ -72,9 +72,11 @@ final class RemoveCommand {
         List<String> farewell = farewell(instance);
         stop(name);
         delete(instances.description(name));
-        // Which 'understudy migrate' writes.
-        delete(Path.of("/etc/tmpfiles.d/understudy-" + name + ".conf"));
-        delete(Path.of("/etc/systemd/system/understudy@" + name + ".service.d/socket-owner.conf"));
+        if (instances.haveUnits()) {
+            // Which 'understudy migrate' writes.
+            delete(Path.of("/etc/tmpfiles.d/understudy-" + name + ".conf"));
+            delete(Path.of("/etc/systemd/system/understudy@" + name + ".service.d/socket-owner.conf"));
+        }
         // What one that was killed has left.
         files(directories.instancesRun(), file -> file.matches(Pattern.quote(name) + "\\.(pid|sock|\\d+\\.ctl)")).forEach(RemoveCommand::delete);
         System.out.println("removed " + name);
@@ -90,7 +92,7 @@ final class RemoveCommand {
 
     /** Ends the service for good, and whoever runs the instance without one. */
     private void stop(String name) {
-        if (Files.isDirectory(Path.of("/run/systemd/system"))) {
+        if (instances.haveUnits() && Files.isDirectory(Path.of("/run/systemd/system"))) {
             programs.ask(List.of("systemctl", "disable", "--now", "--quiet", "understudy@" + name, "understudy-backup@" + name + ".timer"));
         }
         ProcessHandle.of(instances.process(name)).ifPresent(process -> {

@@ -138,7 +138,8 @@ final class SetupCommand {
         DeploymentModel model = model(database);
         model.check(given);
         List<String> lines = new ArrayList<>(List.of(
-                "# Instance " + name + ". One option of ovsdb-server(1) per line. To apply a change, run: systemctl restart understudy@" + name,
+                "# Instance " + name + ". One option of ovsdb-server(1) per line. To apply a change, "
+                        + (instances.haveUnits() ? "run: " + instances.startCommand(name, "restart") : "restart the instance."),
                 "# Memory: at most 35 % of the machine. For another limit: -J-Xmx4g"));
         NextSteps steps = new NextSteps(name, instances.startCommand(name, "enable --now"), tlsFiles().keySet());
         if (model == DeploymentModel.WITNESS) {

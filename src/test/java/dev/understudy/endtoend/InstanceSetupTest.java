@@ -184,6 +184,18 @@ class InstanceSetupTest {
     }
 
     @Test
+    void anInstanceOfAPrivateDirectoryLeavesTheUnitOfItsNameAlone() throws IOException {
+        setup("one");
+        assertFalse(Files.readString(directory.resolve("one.conf")).contains("systemctl"));
+        String withSystemd = """
+                mount -t tmpfs run /run && mkdir -p /run/systemd/system && echo 'touch "$OVS_RUNDIR/called"' > /run/systemctl && chmod +x /run/systemctl
+                PATH=/run:$PATH exec "$0" remove one""";
+        here(Program.of("unshare", "--mount", "sh", "-ec", withSystemd, Path.of(ServerKind.OURS.server()).resolveSibling("understudy").toString())).output();
+        assertFalse(Files.exists(directory.resolve("one.conf")));
+        assertFalse(Files.exists(directory.resolve("called")), "systemctl was called");
+    }
+
+    @Test
     void whatRunsIsRemovedOnlyWhenItMayBeStopped() {
         setup("one");
         try (Program.Running server = here(Program.of(Path.of(ServerKind.OURS.server()).resolveSibling("instance.sh").toString(), "one")).start()) {

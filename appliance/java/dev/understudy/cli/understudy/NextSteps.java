@@ -2,6 +2,7 @@ package dev.understudy.cli.understudy;
 
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cluster.file.ClusterHeader;
+import dev.understudy.store.disk.FilePaths;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,7 +26,7 @@ final class NextSteps {
     }
 
     void server(DefaultDirectories directories) {
-        lines.add("Query it:             understudy client dump unix:" + directories.instancesRun().resolve(instance + ".sock"));
+        lines.add("Query it:             understudy client dump unix:" + FilePaths.shellWord(directories.instancesRun().resolve(instance + ".sock")));
     }
 
     void pair(ListenAddress partner, boolean isActive) {

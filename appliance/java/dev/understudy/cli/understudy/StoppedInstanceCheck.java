@@ -36,6 +36,7 @@ import dev.understudy.serve.readiness.ReadinessWatch;
 import dev.understudy.serve.readiness.RemoteProbe;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.server.session.TlsConfiguration;
+import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.record.FileKind;
 import dev.understudy.store.record.RecordFile;
 import java.io.IOException;
@@ -97,12 +98,13 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
     private void checkFiles() {
         ServiceAccount account = new ServiceAccount(new ProgramRunner());
         FILE_OPTIONS.stream().map(instance::option).filter(name -> isFile(name) && !account.mayRead(Path.of(name))).forEach(name -> findings.add(
-                new Finding(FindingCode.FILE_INACCESSIBLE, name, Health.BROKEN, "the server's user cannot read " + name, "check the file: ls -l " + name)));
+                new Finding(FindingCode.FILE_INACCESSIBLE, name, Health.BROKEN, "the server's user cannot read " + name,
+                        "check the file: ls -l " + FilePaths.shellWord(Path.of(name)))));
         Stream.concat(instance.databases().stream(), instance.votes(directories).stream()).map(Path::toAbsolutePath)
                 .flatMap(file -> Files.isDirectory(file) ? Stream.of(file) : Stream.of(file, file.getParent())).distinct()
                 .filter(file -> Files.exists(file) && !account.mayWrite(file)).forEach(file -> findings.add(
                         new Finding(FindingCode.FILE_INACCESSIBLE, file.toString(), Health.BROKEN, "the server's user cannot write to " + file,
-                                "check its owner: ls -ld " + file)));
+                                "check its owner: ls -ld " + FilePaths.shellWord(file))));
     }
 
     private static boolean isFile(String name) {

@@ -226,6 +226,9 @@ final class TimelineCommands {
         if (archive != null && !operands.isEmpty()) {
             throw new FatalException("verify takes a database or --archive, but not both");
         }
+        if (archive == null) {
+            operands.forEach(servers::chooseByDatabase);
+        }
         String answer = archive == null ? ask("verify", Stream.concat(servers.flags().stream(), operands.stream()).toList())
                 : Check.report(new TreeMap<>(Map.of(archive, verifyArchive(Path.of(archive)))), servers.flags().contains("--json"));
         print(answer);

@@ -136,8 +136,8 @@ final class UnderstudyProgram {
         Subcommand task = tasks.stream().filter(each -> each.command() == command).findFirst().orElseThrow();
         boolean isStrict = task.options().stream().anyMatch(option -> ofInstances.contains(option) || ofTimeline.contains(option));
         for (String option : given) {
-            // A server refuses a --dry-run that it does not support. Any other command would ignore it, and write.
-            boolean isUnsafe = option.equals("dry-run") && !task.options().contains("target");
+            // A command that ignored --dry-run would write, and a server would take it for a name.
+            boolean isUnsafe = option.equals("dry-run");
             // The other commands have always taken the options of each other, and scripts may give them.
             if (!task.options().contains(option) && (isStrict || isUnsafe || ofInstances.contains(option) || ofTimeline.contains(option))) {
                 throw new FatalException("'" + command.name() + "' does not take --" + option + hint);

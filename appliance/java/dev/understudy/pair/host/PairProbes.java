@@ -124,7 +124,7 @@ public final class PairProbes {
             if (status != null && status.register().version() > 0
                     && current.completeOnTimeout(status.register(), ReadinessWatch.PROBE_LIMIT_MS, TimeUnit.MILLISECONDS).join().version() == 0) {
                 throw new Probe.Failure("the voters have no record of the active server of " + participation.database(),
-                        "on the server with the newest data run: understudy promote --force");
+                        "on the server with the newest data run: understudy promote --force " + participation.database());
             }
         }
     }

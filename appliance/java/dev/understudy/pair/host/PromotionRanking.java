@@ -101,8 +101,7 @@ public record PromotionRanking(String database, String role, ServerId active, Li
         }
         for (Candidate other : told.backupsWithout(own.id())) {
             if (own.isRivalOf(other)) {
-                return "no server was active before, and " + other.id() + " has unrelated data; force the promotion of the server with the right data"
-                        + ": understudy promote --force";
+                return "no server was active before, and " + other.id() + " has unrelated data; force the promotion of the server with the right data";
             } else if (other.durable() > own.durable()) {
                 return "no server was active before, and " + other.id() + " has more records";
             }

@@ -7,6 +7,7 @@ import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.VoterTrouble;
 import dev.understudy.store.disk.DiskWatch;
+import dev.understudy.store.disk.FilePaths;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -275,7 +276,8 @@ public final class VotedRegisters implements AutoCloseable {
         if (stall != null) {
             return new VoterTrouble("the voter here cannot vote: " + stall, "check the disk: dmesg; iostat -x 1");
         } else if (failure != null) {
-            return new VoterTrouble("the voter here has stopped: " + failure, "check whether the disk is full or read-only: df -h " + settings.directory());
+            return new VoterTrouble("the voter here has stopped: " + failure,
+                    "check whether the disk is full or read-only: df -h " + FilePaths.shellWord(settings.directory()));
         } else if (obstacle != null) {
             return new VoterTrouble(obstacle, "check the network and the disks of both voters");
         } else if (isJoining) {

@@ -128,7 +128,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 add(FindingCode.DISK_STALLED, Health.DEGRADED, "the disk was stalled a moment ago", "check the disk: dmesg; iostat -x 1");
             }
             if (!disk.quarantined().isEmpty()) {
-                String files = disk.quarantined().stream().map(Path::toString).collect(Collectors.joining(" "));
+                String files = disk.quarantined().stream().map(FilePaths::shellWord).collect(Collectors.joining(" "));
                 add(FindingCode.SELF_REPAIRED, Health.GOOD, "this server has repaired itself, and has kept its damaged files",
                         "find the cause, then remove them: rm -r " + files);
             }
@@ -176,7 +176,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             if (storage.failure() != null) {
                 add(FindingCode.FILE_UNWRITABLE, Health.BROKEN, storage.failure(), promotion + (storage.needsRewriting()
                         ? "the server rewrites the file as soon as the disk works; check the disk: dmesg"
-                        : "check whether the disk is full or read-only: df -h " + FilePaths.directory(storage.path())));
+                        : "check whether the disk is full or read-only: df -h " + FilePaths.shellWord(FilePaths.directory(storage.path()))));
             }
             if (storage.isGone()) {
                 // Not broken: nobody shall be led to end this server, which has the only copy.
@@ -187,7 +187,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 Path last = storage.discarded().getLast();
                 add(FindingCode.WRITES_DISCARDED, Health.GOOD, "this server discarded writes that the active server lacked, and saved them in "
                         + (storage.discarded().size() == 1 ? last : storage.discarded().size() + " files, most recently " + last),
-                        "review the writes before you delete the file: understudy replay " + last);
+                        "review the writes before you delete the file: understudy replay " + FilePaths.shellWord(last));
             }
         }
 
@@ -278,7 +278,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     if (copy.storage().awaitsRetry()) {
                         add(FindingCode.REPLICATION_IO_ERROR, Health.BROKEN, roleStatus.state(),
                                 "the server retries automatically; check whether the disk is full or read-only: df -h "
-                                        + FilePaths.directory(copy.storage().path()));
+                                        + FilePaths.shellWord(FilePaths.directory(copy.storage().path())));
                     } else {
                         add(FindingCode.REPLICATION_STOPPED, Health.BROKEN, roleStatus.state(), rejoin());
                     }
@@ -401,7 +401,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             if (!audit.damage().isEmpty()) {
                 add(FindingCode.ARCHIVE_DAMAGED, Health.DEGRADED, "the archive is damaged: " + audit.damage().getLast(),
                         "a later snapshot protects new transactions; "
-                        + "copy the file from a backup, or move away all files older than that snapshot, then run: understudy verify");
+                        + "copy the file from a backup, or move away all files older than that snapshot, then run: understudy verify " + database);
             }
             if (audit.window() != null && audit.window().isCramped()) {
                 add(FindingCode.ARCHIVE_FULL, Health.DEGRADED, "the archive has reached --archive-max-size, and goes back only to "
@@ -414,7 +414,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
             if (found.file() != null) {
                 add(FindingCode.FILE_DIFFERS, Health.DEGRADED, "the file " + found.file().text(),
-                        "compare with the other servers or a backup (understudy verify); "
+                        "compare with the other servers or a backup (understudy verify " + database + "); "
                         + "if the data in memory is correct, rewrite the file: " + COMPACT + database);
             }
             for (Check other : found.copies()) {
@@ -468,9 +468,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
         }
 
-        private static Path place(String remote) {
-            Path file = Path.of(remote.substring(remote.indexOf(':') + 1));
-            return file.getParent() == null ? Path.of(".") : file.getParent();
+        private static String place(String remote) {
+            return FilePaths.shellWord(FilePaths.directory(Path.of(remote.substring(remote.indexOf(':') + 1))));
         }
     }
 

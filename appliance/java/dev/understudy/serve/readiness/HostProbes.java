@@ -9,6 +9,7 @@ import dev.understudy.net.tls.TlsContext;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.health.FindingCode;
 import dev.understudy.store.disk.DiskWatch;
+import dev.understudy.store.disk.FilePaths;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ public final class HostProbes {
 
     /** @param fileBytes the size of the database's file */
     public static Probe disk(String database, Path directory, LongSupplier fileBytes) {
-        return Probe.local(database, FindingCode.DISK_PROBE, "", "check the disk: df -h " + directory + "; dmesg", () -> {
+        return Probe.local(database, FindingCode.DISK_PROBE, "", "check the disk: df -h " + FilePaths.shellWord(directory) + "; dmesg", () -> {
             long neededBytes = fileBytes.getAsLong() + SPARE_BYTES;
             if (Files.isDirectory(directory) && directory.toFile().getUsableSpace() < neededBytes) {
                 throw new IOException(directory + " has less than the " + (neededBytes >> 20) + " MiB of free space that an active server needs");

@@ -30,6 +30,12 @@ public final class FilePaths {
         return parent == null ? Path.of(".") : parent;
     }
 
+    /** A path as one word of a shell command, for hints that an operator may paste. */
+    public static String shellWord(Path path) {
+        String text = path.toString();
+        return text.matches("[\\w./@:+,=-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
     /** Where the next version of a file is made before it takes the file's name. */
     public static Path temporary(Path file) {
         return file.resolveSibling(file.getFileName() + ".tmp");

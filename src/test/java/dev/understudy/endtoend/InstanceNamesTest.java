@@ -60,6 +60,7 @@ class InstanceNamesTest {
         assertSays(FAILED, "pair: ok", "status", "--check");
         assertSays(1, "this host has several instances; name one with -t: idle, pair", "promote");
         assertSays(0, "database D: ok", "status", "D");
+        assertSays(0, "D", "verify", "D");
         assertSays(1, "this host has several instances", "status", "Unknown");
         assertSays(1, "idle is not running", "status", "-t", "idle");
         assertSays(1, "this host has no instance idel, only: idle, pair", "status", "-t", "idel");

@@ -49,6 +49,7 @@ class CommandHelpTest {
     void aCommandThatWritesDoesNotIgnoreDryRun() {
         assertTrue(run("replay", "--dry-run", "/nonexistent/x", "unix:/nonexistent/a").err().contains("'replay' does not take --dry-run"));
         assertTrue(run("mirror", "--dry-run", "unix:/nonexistent/a", "unix:/nonexistent/b", "D").err().contains("'mirror' does not take --dry-run"));
+        assertTrue(run("switchover", "-t", "nb", "--dry-run").err().contains("'switchover' does not take --dry-run"));
     }
 
     @Test

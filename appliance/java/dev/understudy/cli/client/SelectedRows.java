@@ -61,12 +61,13 @@ final class SelectedRows {
         int count = 0;
         while (results.nextElement()) {
             if (count == expected) {
-                throw new FatalException("reply is not array of " + expected + " elements, but has more: " + ServerRequests.text(results.value()));
+                throw new FatalException("the server could not complete the query: " + ServerRequests.text(results.value())
+                        + "; check the server's log, then retry");
             }
             each.accept(count++);
         }
         if (count < expected) {
-            throw new FatalException("reply is not array of " + expected + " elements, but of " + count);
+            throw new FatalException("the server's reply has only " + count + " of the " + expected + " requested tables; check the server's log, then retry");
         }
     }
 

@@ -98,7 +98,8 @@ public final class ContainerMain {
             if (silent.isEmpty()) {
                 return true;
             }
-            System.err.println("container.sh: waiting for " + String.join(" ", silent) + " to report whether a cluster already exists");
+            System.err.println("container.sh: waiting for " + String.join(" ", silent) + " to report whether a cluster already exists"
+                    + "; if this lasts, check that every member is running and reachable on port " + clientPort);
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(RETRY_SECONDS));
         }
     }

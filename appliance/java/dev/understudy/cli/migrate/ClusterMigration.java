@@ -3,6 +3,7 @@ package dev.understudy.cli.migrate;
 import dev.understudy.cli.ControlClient;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.TextFiles;
+import dev.understudy.store.disk.FilePaths;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -97,8 +98,8 @@ final class ClusterMigration {
                     remotes.forEach(remote -> removeFromSource("remote", remote));
                 }
                 sockets.otherRemotes().forEach(remote -> destination.ask("ovsdb-server/add-remote", remote));
-            }, () -> Target.warn("the database has moved, but some remotes may not have; check these with ovs-appctl ovsdb-server/list-remotes: "
-                    + String.join(" ", remotes)));
+            }, () -> Target.warn("the database has moved, but the new server may not listen on all of the old server's remotes (" + String.join(" ", remotes)
+                    + "); check with: understudy appctl -t " + FilePaths.shellWord(Path.of(destination.target())) + " ovsdb-server/list-remotes"));
         } finally {
             source.attempt("ovsdb-server/remove-remote", "punix:" + sourceSocket);
             destination.attempt("ovsdb-server/remove-remote", "punix:" + destinationSocket);
@@ -109,7 +110,8 @@ final class ClusterMigration {
         if (!leads(source == target.control ? destination : source)) {
             throw new FatalException("the local Open vSwitch member is not the leader; begin on the host that leads Open vSwitch's cluster");
         } else if (!isDestinationEmpty()) {
-            throw new FatalException("the new cluster is not empty. If the database has moved already, stop and mask the old server");
+            throw new FatalException("the new cluster is not empty. If the database has moved already, stop and mask the old server"
+                    + "; otherwise, migrate to a cluster that has no rows yet");
         } else if (!destination.ask("ovsdb-server/list-remotes").stream().allMatch(remote -> remote.startsWith("punix:"))) {
             throw new FatalException("the new cluster must have no clients yet: on each host, remove all its remotes except Unix sockets");
         }
@@ -128,9 +130,10 @@ final class ClusterMigration {
         if (!mirror.awaitCopy()) {
             throw new FatalException("the database could not be copied to the new cluster; check the logs of both clusters, and run the command again");
         }
-        System.out.println("the new cluster follows the old one");
-        target.await(ELECTION_LIMIT, "this host does not lead both clusters: try again", () -> leads(source) && leads(destination));
-        target.await(KICK_LIMIT, "timed out removing the old cluster's other members; check its cluster/status", this::kickNext);
+        System.out.println("the new cluster follows the old one: it has the data, and the clients move next");
+        target.await(ELECTION_LIMIT, "this host is not the leader of both the old and the new cluster"
+                + "; run the command again on the host that leads Open vSwitch's cluster", () -> leads(source) && leads(destination));
+        target.await(KICK_LIMIT, "timed out removing the old cluster's other members; check that they are running and reachable", this::kickNext);
         if (source == target.control) {
             target.pause(DEPARTURE_TIME);
         }
@@ -147,7 +150,9 @@ final class ClusterMigration {
         if (!clearDestination()) {
             Target.warn("the new cluster has an outdated copy that could not be cleared; recreate the new cluster before you retry");
         }
-        Target.warn("the old cluster continues, with every acknowledged write. Members missing from its cluster/status must rejoin it");
+        Target.warn("the old cluster continues, with every acknowledged write. The migration may have removed its other members: "
+                + "retry it, or join them to the old cluster again. To list the members, run: understudy appctl -t "
+                + FilePaths.shellWord(Path.of(source.target())) + " cluster/status " + database);
     }
 
     /** Starts the removal of one other member of the source. Returns true when all are removed. */

@@ -27,7 +27,8 @@ final class OtherProcess {
             environment = words(process.resolve("environ")).stream().map(word -> word.split("=", 2)).filter(parts -> parts.length == 2)
                     .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (first, _) -> first));
         } catch (IOException e) {
-            throw new FatalException("cannot find the process behind " + server.target() + " in /proc to read its options; is it in another container?", e);
+            throw new FatalException("cannot find the process behind " + server.target() + " in /proc to read its options"
+                    + "; check that the server is running, and not in another container than this command", e);
         }
     }
 

@@ -21,7 +21,7 @@ final class RunOptionCommand {
             process.onExit().thenRun(ended);
             return new RunOptionCommand(command, process);
         } catch (IOException e) {
-            throw new FatalException("could not start command: " + e.getMessage());
+            throw new FatalException("could not start the --run command: " + e.getMessage());
         }
     }
 

@@ -28,7 +28,8 @@ record AddressCommand(ToolEnvironment surroundings) {
         return new Command("change-cluster-address", "db server address...", 3, Command.ANY, arguments -> {
             String name = arguments.getFirst();
             if (arguments.size() % 2 == 0) {
-                throw new FatalException(arguments.getLast() + ": the new address of this server is missing");
+                throw new FatalException(arguments.getLast() + ": the new address of this server is missing"
+                        + "; give each member's id or old address, then its new address");
             }
             ClusterCommands.headerOf(name);
             try (ClusterFile file = ClusterFile.open(Path.of(name), surroundings.locks(), surroundings.disk())) {

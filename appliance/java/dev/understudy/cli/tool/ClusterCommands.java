@@ -255,7 +255,7 @@ final class ClusterCommands {
         } catch (IOException e) {
             throw IoErrors.of(file + ": open failed", e);
         } catch (JsonException e) {
-            throw new FatalException(file + ": is not a JSON object: " + e.getMessage());
+            throw new FatalException(file + ": the header is not a JSON object (" + e.getMessage() + "); create it with: ovsdb-tool db-raft-header");
         }
         return strings;
     }

@@ -39,10 +39,12 @@ final class NextSteps {
 
     void group(String members, Path secret) {
         lines.addAll(List.of("",
-                "On the servers, each with its own name:",
-                "  understudy setup INSTANCE --schema=FILE --listen=PORT --server-name=NAME --group=" + members + " --group-secret=" + secret + tls,
+                "Copy " + secret + " to the other members, then set up each one. NAME is that member's name in --group.",
+                "On a server, with the same schema as the other servers:",
+                "  understudy setup INSTANCE --schema=FILE --listen=PORT --server-name=NAME --group=" + members
+                        + " --group-secret=" + FilePaths.shellWord(secret) + tls,
                 "On a witness:",
-                "  understudy setup " + instance + " --witness --server-name=NAME --group=" + members + " --group-secret=" + secret + tls,
+                "  understudy setup " + instance + " --witness --server-name=NAME --group=" + members + " --group-secret=" + FilePaths.shellWord(secret) + tls,
                 "On the first start, no server becomes active until all members are running."));
     }
 

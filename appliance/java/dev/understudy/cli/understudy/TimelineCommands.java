@@ -15,6 +15,7 @@ import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchiveBackup;
 import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.store.archive.ArchiveReplay;
+import dev.understudy.store.disk.FilePaths;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -117,7 +118,8 @@ final class TimelineCommands {
             ProgressBar.enable();
             Source source = source();
             if (source.lag != null && request.option("to").equals("now")) {
-                throw new ArchiveException("nothing was written: the archive lacks the latest writes; to restore anyway, add --archive=" + source.directory);
+                throw new ArchiveException("nothing was written: the archive lacks the latest writes; retry later, or restore without them by adding "
+                        + "--archive=" + FilePaths.shellWord(source.directory));
             }
             Timeline timeline = archive != null ? Timeline.of(source.directory) : Timeline.of(source.directory, source.lag);
             String answer = output == null ? timeline.answer(request) : timeline.restore(request, Path.of(output));
@@ -178,8 +180,9 @@ final class TimelineCommands {
         Source source = source();
         ArchiveBackup.Result result = ArchiveBackup.run(source.directory, Path.of(directory), prunes);
         result.faults().stream().distinct().forEach(fault -> warn("the backup is incomplete: " + fault));
-        Optional.ofNullable(result.setAside()).ifPresent(earlier -> warn("the archive no longer reaches back to the last backup, which is now in " + earlier
-                + "; to avoid such gaps, back up more often, or raise --archive-max-age and --archive-max-size"));
+        Optional.ofNullable(result.setAside()).ifPresent(earlier -> warn("the backup's history has a gap, because the server's archive no longer reaches back "
+                + "to the previous backup; that backup was moved to " + earlier
+                + "; to avoid such gaps, back up more often, or raise the server's --archive-max-age and --archive-max-size"));
         if (!result.faults().isEmpty()) {
             return ServerCommands.FAILED;
         }

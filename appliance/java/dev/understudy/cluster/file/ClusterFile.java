@@ -209,7 +209,7 @@ public final class ClusterFile implements AutoCloseable {
             return;
         }
         String loss = (lastIndex == NO_INDEX ? "is an older copy, or Open vSwitch has rewritten it without a majority"
-                : "ends with entry " + lastIndex + " in term " + lastVote.term())
+                : "is incomplete or an older copy: it ends with entry " + lastIndex + " in term " + lastVote.term())
                 + ", but this server had already synced entry " + hint.index(header()) + " in term " + hint.term(header());
         if (isTorn || !hint.identity().isAlone()) {
             throw new DamagedFileException(path, loss + " (if the files of all servers were replaced by older copies on purpose, remove " + hint.path() + ")");

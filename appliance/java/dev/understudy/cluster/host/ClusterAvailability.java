@@ -117,7 +117,7 @@ final class ClusterAvailability implements AutoCloseable {
     void withdraw() {
         if (available.isDone()) {
             available = new CompletableFuture<>();
-            owner.dismissClients("database " + self.database() + " is being replaced");
+            owner.dismissClients("this server is repairing its copy of database " + self.database() + " from the cluster leader");
         }
     }
 

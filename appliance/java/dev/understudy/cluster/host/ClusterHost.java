@@ -440,7 +440,8 @@ final class ClusterHost implements LogListener, AutoCloseable {
 
     @Override
     public void violated(String invariant) {
-        supervisor.failed("stopped serving the database until the server is restarted, because an invariant is violated: " + invariant, false);
+        supervisor.failed("an internal error stopped the database (an invariant is violated: " + invariant + ")"
+                + "; save the server's log and database file, restart the server, and report it as a bug", false);
         availability.abandon();
     }
 

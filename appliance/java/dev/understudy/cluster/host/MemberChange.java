@@ -48,7 +48,7 @@ record MemberChange(ClusterMessage message, String server, String address) {
         if (canCommit(present, confirmed)) {
             return null;
         } else if (message == ClusterMessage.MOVE) {
-            return "the leader cannot reach " + address + ", or has no majority";
+            return "the leader cannot reach " + address + ", or has no majority; check that the other members are running and can connect to that address";
         }
         MemberSet next = applyTo(present);
         if (next.voters().isEmpty()) {

@@ -69,7 +69,8 @@ final class MemberChanges {
             } catch (IOException | IllegalStateException e) {
                 // Once the request has been accepted, only the log can report that it came to nothing.
                 LOG.atLevel(answer.complete(ClusterMessage.NO) ? Level.DEBUG : Level.INFO)
-                        .log("{}: cluster membership change ({} {}) failed: {}", database, change.message().word(), change.address(), e.getMessage());
+                        .log("{}: cluster membership change ({} request for {}) failed: {}; to list the members, run: understudy status",
+                                database, change.message().word(), change.address(), e.getMessage());
             }
         });
         return answer;

@@ -128,8 +128,8 @@ final class MemberRepair {
     }
 
     private String doubt(Standing standing) {
-        return "the leader at " + standing.addresses().getFirst() + " does not list this server as a member, but may be running on an old file. "
-                + "If it is, stop that leader. If this server was removed on purpose, run: "
+        return "the leader at " + standing.addresses().getFirst() + " does not list this server as a member, but may be running on an old file"
+                + ", such as a restored copy of its database. If it is, stop that leader. If this server was removed on purpose, run: "
                 + "understudy appctl -t INSTANCE cluster/leave --force " + self.database();
     }
 

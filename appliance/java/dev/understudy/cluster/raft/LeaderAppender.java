@@ -182,7 +182,8 @@ final class LeaderAppender extends LogAppenderBase {
     }
 
     private String describe(String what, String reason) {
-        return "cannot replicate " + what + " to server " + Member.shortName(id) + " at " + getFollower().getPeer().getAddress() + ": " + reason + "; retrying";
+        return "cannot replicate " + what + " to server " + Member.shortName(id) + " at " + getFollower().getPeer().getAddress() + ": " + reason
+                + "; retrying; if this persists, check the logs of both servers";
     }
 
     /** Ratis gives a join up when the server has not responded for a while, so one that is stuck must not count as responding. */

@@ -159,7 +159,8 @@ public final class Member implements AutoCloseable {
             asLeader.proposed(entry);
         } else {
             disconnect();
-            listener.failed("internal error: this server acted as the leader of term " + entry.getTerm() + " without having won its election");
+            listener.failed("internal error: this server acted as the leader of term " + entry.getTerm() + " without having won its election"
+                    + "; report it as a bug");
         }
     }
 

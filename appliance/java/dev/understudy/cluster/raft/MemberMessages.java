@@ -99,7 +99,8 @@ final class MemberMessages {
             if (!threshold.isExceeded(senders + waiting.size(), bytes)) {
                 return List.of();
             }
-            LOG.warn("{}: send backlog limit exceeded, dropping {} messages ({} bytes); check that member and the network", target, waiting.size(), bytes);
+            LOG.warn("server {} is not keeping up: send backlog limit exceeded, dropping {} messages ({} bytes); check that member and the network",
+                    target, waiting.size(), bytes);
             return takeAll();
         }
 

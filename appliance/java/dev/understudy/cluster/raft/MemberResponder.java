@@ -119,7 +119,8 @@ final class MemberResponder implements Responder {
             return reply;
         } catch (IOException | RuntimeException e) {
             String reason = Member.rootMessage(e);
-            member.obstacles().failed(member.settings().self(), "this server cannot install the leader's snapshot: " + reason);
+            member.obstacles().failed(member.settings().self(), "this server cannot install the leader's snapshot: " + reason
+                    + "; the leader will send it again; if this persists, check this server's disk and its free space");
             if (!member.division().getStateMachine().getLifeCycleState().isRunning()) {
                 // Ratis has begun to replace the old snapshot and never resumes. A restart checks what is left.
                 listener.failed("this server cannot install the leader's snapshot: " + reason);

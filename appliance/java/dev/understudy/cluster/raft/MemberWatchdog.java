@@ -75,14 +75,16 @@ final class MemberWatchdog {
         DivisionInfo info = division.getInfo();
         LifeCycle.State state = info.getLifeCycleState();
         if (state.isClosingOrClosed() || server.getLifeCycleState().isClosingOrClosed()) {
-            return "Raft stopped after an error and will restart";
+            return "its Raft service stopped after an error and will restart automatically";
         } else if (state == LifeCycle.State.RUNNING && !isAtWork(division, info)) {
-            return info.isLeader() ? "Raft is stuck in the leader role and will restart" : "Raft elections are stuck, so Raft will restart";
+            return info.isLeader() ? "its Raft service is stuck in the leader role and will restart automatically"
+                    : "its Raft service is stuck in an election and will restart automatically";
         }
         long passed = info.getLastAppliedIndex();
         long next = delivery.delivered() + 1;
         boolean isMissing = next <= passed || next <= division.getRaftLog().getLastCommittedIndex() && division.getRaftLog().getTermIndex(next) == null;
-        return isMissing && division.getStateMachine().getLifeCycleState().isRunning() ? "Raft will restart because its log lacks entry " + next : null;
+        return isMissing && division.getStateMachine().getLifeCycleState().isRunning()
+                ? "its Raft service cannot find log entry " + next + " and will restart automatically" : null;
     }
 
     /** Whether the thread is there that each role has. */

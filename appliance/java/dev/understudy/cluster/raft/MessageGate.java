@@ -90,7 +90,8 @@ final class MessageGate implements Responder {
         String recipient = envelope != null ? envelope.subject().recipient()
                 : call == Call.MESSAGE || call == Call.CLUSTER ? "" : header.getReplyId().toStringUtf8();
         if (!recipient.isEmpty() && !recipient.equals(self.self())) {
-            throw new IOException("the request reached the wrong server: this is server " + self.self() + ", not " + recipient);
+            throw new IOException("the request reached the wrong server: this is server " + self.self() + ", not " + recipient
+                    + "; that member has been replaced, or its address is wrong");
         } else if (call != Call.CLUSTER && !header.getRaftGroupId().getId().asReadOnlyByteBuffer()
                 .equals(ByteBuffer.allocate(2 * Long.BYTES).putLong(self.cluster().high()).putLong(self.cluster().low()).flip())) {
             throw new IOException("the request reached a member of a different cluster; check the member addresses");

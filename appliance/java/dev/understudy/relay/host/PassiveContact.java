@@ -102,7 +102,9 @@ final class PassiveContact implements SourceContact {
         if (isConnected()) {
             return null;
         }
-        return listener == null || listener.lastError() == null ? "the source has not connected" : "cannot listen: " + listener.lastError();
+        return listener == null || listener.lastError() == null
+                ? "the source has not connected to this server's listener " + remote.text() + "; check that it is running and set to connect there"
+                : "cannot listen: " + listener.lastError();
     }
 
     /** Whoever has not come yet may be about to. */

@@ -375,7 +375,7 @@ public final class Follower {
     }
 
     private void applyFailed(String why) {
-        LOG.warn("{}: cannot apply an update to the local copy of {}; downloading the whole database again: {}"
+        LOG.warn("{}: cannot apply an update to the local copy of {} ({}); downloading the whole database again"
                 + "; if this repeats, report it as a bug", source, database, why);
         lastId = UuidAtom.ZERO;
         giveUp("cannot apply an update from the source: " + why);

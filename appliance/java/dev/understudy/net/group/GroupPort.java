@@ -87,7 +87,7 @@ final class GroupPort extends ServerSocket {
                 });
             } catch (IOException problem) {
                 if (!isClosed()) {
-                    complaints.about("door", "cannot accept connections from group members: " + problem.getMessage());
+                    complaints.about("door", "cannot accept connections from group members: " + problem.getMessage() + "; retrying");
                     pause();
                 }
             }

@@ -56,7 +56,7 @@ final class Handshake {
         try {
             text = read(new DataInputStream(secured.getInputStream()), GreetingAnswer.LIMIT_BYTES, ANSWERS, binding);
         } catch (EOFException closed) {
-            throw new IOException("closed the connection without an answer", closed);
+            throw new IOException("closed the connection without an answer; if this repeats, compare the releases of both members", closed);
         }
         return new Opened(secured, GreetingAnswer.decode(text));
     }
@@ -79,7 +79,8 @@ final class Handshake {
     }
 
     private TlsEngines engines() throws IOException {
-        return Optional.ofNullable(tls.get()).orElseThrow(() -> new IOException("cannot be authenticated: this server's TLS files are unusable"));
+        return Optional.ofNullable(tls.get()).orElseThrow(
+                () -> new IOException("cannot be authenticated: this server's TLS files are unusable; check the private key and certificates here"));
     }
 
     private static byte[] binding(SSLSocket socket) throws IOException {

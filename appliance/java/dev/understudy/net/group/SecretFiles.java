@@ -1,5 +1,6 @@
 package dev.understudy.net.group;
 
+import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.disk.IoErrors;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -103,7 +104,7 @@ public final class SecretFiles implements AutoCloseable {
             if (stamp.equals(stamps.get(path))) {
                 return;
             } else if (Files.size(path) > FILE_LIMIT_BYTES) {
-                throw new GroupException("secret file " + path + " is longer than " + FILE_LIMIT_BYTES + " bytes");
+                throw new GroupException("secret file " + path + " is longer than " + FILE_LIMIT_BYTES + " bytes; check that it is the right file");
             }
             byte[] text = Files.readAllBytes(path);
             if (trim(text).length < LENGTH_MIN_BYTES) {
@@ -111,7 +112,7 @@ public final class SecretFiles implements AutoCloseable {
                         + " are needed (generate a secret with: openssl rand -hex 32)");
             }
             if (!Collections.disjoint(Files.getPosixFilePermissions(path), Set.of(PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE))) {
-                LOG.warn("secret file {} is accessible to all users of this host; run: chmod o-rw {}", path, path);
+                LOG.warn("secret file {} is accessible to all users of this host; run: chmod o-rw {}", path, FilePaths.shellWord(path));
             }
             contents.put(path, text);
             stamps.put(path, stamp);

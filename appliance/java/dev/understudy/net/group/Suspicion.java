@@ -11,7 +11,7 @@ public record Suspicion(String member, Cause cause, long afterMs) {
     /** What was noticed first. */
     public enum Cause {
         /** Its connection was closed, and it accepts no other: its process has ended, or its host refuses. */
-        CLOSED("closed its connection and refuses new ones"),
+        CLOSED("closed its connection and refuses new ones, so its process has probably ended"),
         /** Nothing was heard of it for the limit: its host is down, the link is cut, or it is held up. */
         SILENT("is not responding"),
         /** Its process was started again: the one that was there has ended. */

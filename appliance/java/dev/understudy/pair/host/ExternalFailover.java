@@ -85,7 +85,8 @@ final class ExternalFailover implements SharedRegisters {
         }
         Candidate better = roleStatus.policy() instanceof CommitPolicy.Async ? better(participation.self(), roleStatus, told) : null;
         if (better != null) {
-            return refused(better.id() + " has more records: " + better.durable() + ", while this server has " + roleStatus.durable());
+            return refused(better.id() + " has more records: " + better.durable() + ", while this server has " + roleStatus.durable()
+                    + "; promote " + better.id() + " instead");
         }
         return participation.promote(false, reason).thenCompose(outcome -> outcome.done() ? CompletableFuture.completedFuture(outcome)
                 : beginAnew(participation, told, reason, outcome));

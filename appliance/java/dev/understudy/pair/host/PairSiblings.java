@@ -37,7 +37,7 @@ record PairSiblings(Participations participations, Participation participation, 
         RoleStatus status = participation.roleStatus();
         if (status != null && status.policy() instanceof CommitPolicy.SyncStrict(int backups) && status.isInSync(participation.self())
                 && status.register().backups() <= backups) {
-            return Optional.of("too few backups would remain for sync-strict");
+            return Optional.of("too few backups would remain for the commit policy sync-strict");
         }
         long voters = Stream.ofNullable(participations.group()).flatMap(group -> group.members().stream())
                 .filter(member -> !member.isSelf() && member.presence() == Presence.PRESENT && failover.voters().contains(member.name())).count();

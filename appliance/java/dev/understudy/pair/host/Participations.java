@@ -163,7 +163,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     }
 
     public void resetVotes() throws IOException {
-        registers().flatMap(SharedRegisters::voters).orElseThrow(() -> new IOException("this server is not a voter")).reset();
+        registers().flatMap(SharedRegisters::voters).orElseThrow(() -> new IOException("this server is not a voter, so it has no votes to reset")).reset();
     }
 
     private List<DatabaseReport> reports() {

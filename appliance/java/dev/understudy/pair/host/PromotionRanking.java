@@ -103,7 +103,7 @@ public record PromotionRanking(String database, String role, ServerId active, Li
             if (own.isRivalOf(other)) {
                 return "no server was active before, and " + other.id() + " has unrelated data; force the promotion of the server with the right data";
             } else if (other.durable() > own.durable()) {
-                return "no server was active before, and " + other.id() + " has more records";
+                return "no server was active before, and " + other.id() + " has more records; promote " + other.id() + " instead";
             }
         }
         return null;
@@ -123,9 +123,9 @@ public record PromotionRanking(String database, String role, ServerId active, Li
             boolean isOfEpoch = report.epoch() == known.epoch().number() && report.active().equals(known.epoch().active().name());
             boolean isInSync = known.inSync().contains(new ServerId(other.getKey()));
             if (obstacle == null && !isOfEpoch && (isInSync || report.epoch() >= known.epoch().number())) {
-                obstacle = other.getKey() + " disagrees that " + known.epoch().active() + " was active last";
+                obstacle = other.getKey() + " disagrees that " + known.epoch().active() + " was active last; compare the data before you force a promotion";
             } else if (obstacle == null && isInSync && report.durable() > roleStatus.durable()) {
-                obstacle = other.getKey() + " has more records";
+                obstacle = other.getKey() + " has more records; promote " + other.getKey() + " instead";
             }
         }
         return obstacle == null ? null : "the failover register is empty, and " + obstacle;

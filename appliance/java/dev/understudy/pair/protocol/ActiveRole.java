@@ -383,8 +383,8 @@ final class ActiveRole implements Role {
             return new ClientService.Refusing(epoch, self.awaitingRegister("the failover register has not recently confirmed this server as active"), true);
         }
         if (self.policy() instanceof CommitPolicy.SyncStrict(int backups) && followers.streaming(register) < backups) {
-            return new ClientService.Refusing(epoch, followers.streaming(register) + " of " + backups + " backups in sync, and sync-strict requires them",
-                    false);
+            return new ClientService.Refusing(epoch,
+                    followers.streaming(register) + " of " + backups + " backups in sync, and the commit policy sync-strict requires them", false);
         }
         return new ClientService.Active(epoch);
     }

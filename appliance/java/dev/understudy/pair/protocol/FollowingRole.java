@@ -145,8 +145,8 @@ final class FollowingRole implements Role {
 
     /** Whether the copy may be that of an active server; if not, that is said. */
     private boolean isFit(boolean force) {
-        String obstacle = self.settings.isReplica() ? "a replica is never promoted"
-                : phase == FollowerPhase.BUSY ? "this server is still resynchronizing with " + source
+        String obstacle = self.settings.isReplica() ? "this server is a read-only replica (see --replica); promote a backup instead"
+                : phase == FollowerPhase.BUSY ? "this server is still resynchronizing with " + source + "; try again when it has finished"
                 : phase == FollowerPhase.BROKEN && !force ? trouble
                 : null;
         if (obstacle != null) {
@@ -163,7 +163,7 @@ final class FollowingRole implements Role {
         }
         if (active.equals(self.id)) {
             return self.settings.beginning() == InitialRole.REGISTERED && !isSetBack() && isFit(false)
-                    ? PromotingRole.begin(self, connected, false, "the register says that this server is active", nowMs) : this;
+                    ? PromotingRole.begin(self, connected, false, "the failover register names this server as active", nowMs) : this;
         }
         if (!active.equals(source) && !isLed) {
             follow(active, nowMs);

@@ -76,7 +76,7 @@ public final class Participant {
                 : null;
         if (obstacle != null) {
             if (told.begins()) {
-                self.warn("stays a backup although it is configured as active: " + obstacle + "; to make it active, run: understudy promote");
+                self.warn("stays a backup although it is configured as active: " + obstacle + "; if no other server is active, run: understudy promote");
             }
         } else if (isFirst && told.begins()) {
             return PromotingRole.start(self, connected, "started as active", nowMs);
@@ -219,7 +219,8 @@ public final class Participant {
             case FollowingRole following -> { }
             case PromotingRole promoting -> self.say("promotion canceled: " + epoch.active() + " is active in epoch " + epoch);
             case ActiveRole active -> self.warn("not active any more: " + epoch.active() + " was promoted in epoch " + epoch
-                    + " while this server was active in epoch " + self.register().epoch() + "; unreplicated writes will be discarded to a file");
+                    + " while this server was active in epoch " + self.register().epoch()
+                    + "; any unreplicated writes will be removed from the database and saved to a file, which \"understudy status\" names");
         }
         ServerId source = epoch.active().equals(self.id) ? null : epoch.active();
         if (role instanceof FollowingRole following) {

@@ -60,7 +60,7 @@ final class ParticipantState {
         Position missing = lacks(facts.committed()) ? facts.committed() : lacks(held(facts.register())) ? held(facts.register()) : null;
         if (missing != null) {
             warn("the database file has lost records: it has " + log.last().text() + ", but not " + missing.text()
-                    + ", which this server once held; it is an older copy or a different database");
+                    + ", which this server once held; it is an older copy or a different database; for advice, run: understudy status");
             this.facts = facts.withCommitted(null);
             lose(true);
         }

@@ -94,7 +94,7 @@ final class PromotingRole implements Role {
 
     /** Begins an epoch in a register that was empty a moment ago. Only the first value is proposed: it is refused if another server was promoted since. */
     static Role refill(ParticipantState self, Set<ServerId> connected, Register empty, long nowMs) {
-        PromotingRole promoting = new PromotingRole(self, connected, "the register had forgotten who is active", false, nowMs);
+        PromotingRole promoting = new PromotingRole(self, connected, "the failover register had lost its record of the active server", false, nowMs);
         promoting.enter(promoting.proposal(empty, false), nowMs);
         return promoting;
     }
@@ -262,7 +262,8 @@ final class PromotingRole implements Role {
             self.learn(committed.register());
             return stay("it may lack writes that " + active + " has acknowledged; promote " + active + " instead", nowMs);
         } else if (self.register().isAfter(committed.register())) {
-            return stay(active + " has older failover state than it once sent to this server, as if its disk was replaced", nowMs);
+            return stay(active + " has older failover state than it once sent to this server, as if its disk was replaced"
+                    + "; compare the data of both servers before you force a promotion", nowMs);
         } else if (committed.isSure() ? committed.index() <= last.index() : hearing.end() != null && self.log.hasHad(hearing.end())) {
             isTold = true;
             self.learn(committed.register());
@@ -406,7 +407,7 @@ final class PromotingRole implements Role {
 
     String state() {
         return switch (phase) {
-            case Phase.Asking asking -> "was active before the restart; checking whether another server was promoted since";
+            case Phase.Asking asking -> "was active before the restart; checking whether another server was promoted since this one stopped";
             case Phase.Hearing hearing -> "being promoted: checking for newer writes on " + hearing.active() + ", which was active last";
             case Phase.Reading reading -> self.awaitingRegister("being promoted: asks the register");
             case Phase.Proposed proposed -> self.awaitingRegister("being promoted: asks the register");

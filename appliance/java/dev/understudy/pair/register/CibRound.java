@@ -82,7 +82,8 @@ final class CibRound {
     }
 
     private static IOException invalid(IllegalArgumentException cause) {
-        return new IOException("the cluster configuration has an invalid failover register: " + cause.getMessage(), cause);
+        return new IOException("the cluster configuration has an invalid failover register: " + cause.getMessage()
+                + "; undo any manual edit of the property understudy-RESOURCE-DATABASE (see \"cibadmin --query --scope crm_config\")", cause);
     }
 
     private Answer answer(String database) {

@@ -56,7 +56,9 @@ final class PacemakerReadiness {
         checkPromotion(cib, before, plan.first("revised_cluster_status"));
         long stepsLeft = CibTools.SCORE_MAX - cib.number("admin_epoch");
         require(stepsLeft < 0 || stepsLeft > ADMIN_EPOCH_WARNING_STEPS, "Pacemaker's admin_epoch stops at " + CibTools.SCORE_MAX
-                + ": once all servers run this release, run cibadmin --modify --xml-text '<cib admin_epoch=\"" + (CibTools.SCORE_MAX + 1) + "\"/>'");
+                + ", and is at or near that limit, where a configuration change on an isolated node could undo a failover"
+                + "; once all servers run this release and all nodes are online, run: cibadmin --modify --xml-text '<cib admin_epoch=\""
+                + (CibTools.SCORE_MAX + 1) + "\"/>'");
     }
 
     /** Corosync counts votes, and the register counts the nodes on which Pacemaker runs. */
@@ -76,10 +78,10 @@ final class PacemakerReadiness {
     private void checkFencing(Cib.View view, XmlElement cib, XmlElement status) throws IOException {
         XmlElement properties = cib.first("crm_config");
         if (PacemakerValues.fencing(name -> value(properties, name)) == Fencing.OFF) {
-            require(view.nodes() != 2, "fencing is off, so neither of the two nodes would continue without the other");
+            require(view.nodes() != 2, "fencing is off, so neither of the two nodes would continue without the other; configure and enable fencing");
         } else if (!PacemakerValues.isTrue(value(properties, "have-watchdog"))) {
             List<XmlElement> devices = status.all("resource").stream().filter(one -> one.get("resource_agent").startsWith("stonith:")).toList();
-            require(!devices.isEmpty(), "fencing is on, but there is no fence device");
+            require(!devices.isEmpty(), "fencing is on, but there is no fence device, so Pacemaker cannot fail over from a dead node; configure one");
             List<XmlElement> configured = cib.all("primitive").stream().filter(one -> one.get("class").equals("stonith")).toList();
             // A device that is made from a template has no class of its own.
             require(configured.isEmpty() || configured.stream().anyMatch(this::mayFenceThisNode),
@@ -112,7 +114,7 @@ final class PacemakerReadiness {
 
     private String likelyCause(XmlElement cib) {
         if (cib.all("node_state").stream().anyMatch(node -> node.get("uname").equals(here) && value(node, scoreName()).equals(PacemakerValues.UNSET))) {
-            return "the node has no promotion score";
+            return "the node has no promotion score; check that its server is running and in sync";
         }
         List<String> clones = cib.all("clone").stream().filter(clone -> id(clone.first("primitive")).equals(resource)).map(PacemakerReadiness::id).toList();
         List<String> constraints = cib.all("rsc_location").stream().filter(one -> one.get("rsc").equals(resource) || clones.contains(one.get("rsc")))

@@ -70,7 +70,7 @@ public final class RegisterText {
         }
         String[] words = value.split(" ");
         if (words.length != LEAST_VALUE_WORDS && words.length != LEAST_VALUE_WORDS + 1) {
-            throw new IllegalArgumentException(value + ": is not VERSION EPOCH ACTIVE SERVERS [HELD]");
+            throw new IllegalArgumentException("\"" + value + "\" does not have the form VERSION EPOCH ACTIVE-SERVER IN-SYNC-SERVERS [POSITION]");
         }
         TreeSet<ServerId> inSync = new TreeSet<>();
         for (String name : words[3].split(",")) {
@@ -79,7 +79,7 @@ public final class RegisterText {
         Register register = new Register(number(words[0]), new Epoch(number(words[1]), new ServerId(words[2])), inSync,
                 words.length > LEAST_VALUE_WORDS ? position(words[LEAST_VALUE_WORDS]) : null);
         if (register.version() < 1 || register.epoch().number() < 1) {
-            throw new IllegalArgumentException(value + ": versions and epochs count from 1");
+            throw new IllegalArgumentException("the first two numbers of \"" + value + "\", its version and epoch, must be at least 1");
         }
         return register;
     }
@@ -89,7 +89,7 @@ public final class RegisterText {
         UuidAtom lineage = parts.length == 3 ? UuidAtom.parse(parts[0]) : null;
         UuidAtom id = parts.length == 3 ? UuidAtom.parse(parts[2]) : null;
         if (lineage == null || id == null) {
-            throw new IllegalArgumentException(word + ": is not LINEAGE:INDEX:ID");
+            throw new IllegalArgumentException("the position \"" + word + "\" does not have the form UUID:NUMBER:UUID");
         }
         return new Position(lineage, number(parts[1]), id);
     }
@@ -98,7 +98,7 @@ public final class RegisterText {
         try {
             return Long.parseLong(word);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(word + ": is not a number");
+            throw new IllegalArgumentException("\"" + word + "\" is not a number");
         }
     }
 }

@@ -34,7 +34,7 @@ final class StepFile {
         try {
             while (channel.tryLock() == null) {
                 if (remainingMs.getAsLong() <= 0) {
-                    throw new IOException("another server on this node holds the lock on " + path);
+                    throw new IOException("timed out waiting for another server on this node to release the lock on " + path);
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
             }

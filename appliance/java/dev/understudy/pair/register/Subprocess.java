@@ -27,7 +27,7 @@ final class Subprocess {
         String program = builder.command().getFirst();
         try {
             if (last != null && !last.waitFor(END_LIMIT_MS, TimeUnit.MILLISECONDS)) {
-                throw new IOException("the last run of " + program + " cannot be killed");
+                throw new IOException("the previous run of " + program + " was killed, but has not ended; look for a hung process");
             }
             Process process = builder.start();
             last = process;

@@ -93,7 +93,7 @@ final class RegisterLog implements LogListener {
         try {
             answer = table.apply(RegisterCodec.command(command));
         } catch (IOException e) {
-            supervisor.failed("the voter's log has an entry that this release cannot read: " + e.getMessage(), false);
+            supervisor.failed("the voter's log has an entry that this release cannot read (" + e.getMessage() + "); compare the voters' releases", false);
             throw new UncheckedIOException(e);
         }
         shown = table.all();
@@ -144,7 +144,7 @@ final class RegisterLog implements LogListener {
     @Override
     public void leadsNoMore() {
         waiting.values().removeIf(owed -> {
-            owed.answer.completeExceptionally(new IOException("this voter is no longer the leader"));
+            owed.answer.completeExceptionally(new IOException("this voter is no longer the leader of the voters"));
             return true;
         });
     }
@@ -167,7 +167,7 @@ final class RegisterLog implements LogListener {
 
     @Override
     public void violated(String invariant) {
-        supervisor.failed("an invariant is violated: " + invariant, false);
+        supervisor.failed("an invariant is violated: " + invariant + "; please report this bug", false);
     }
 
     @Override

@@ -181,7 +181,7 @@ final class RegisterQuestions implements AutoCloseable {
     }
 
     private void failed(Attempt attempt, Throwable trouble) {
-        LOG.debug("a failover register request to voter {} failed: {}", attempt.target, trouble.getMessage());
+        LOG.debug("a failover register request to voter {} failed: {}; such requests are retried automatically", attempt.target, trouble.getMessage());
         if (attempt.isLast()) {
             silent = attempt.target;
             again(attempt.question, null);

@@ -180,7 +180,7 @@ public final class Succession {
         boolean isGone = sight.active() == SuccessionView.Active.GONE;
         boolean isEarly = !isGone && changedBeforeMs != NEVER && nowMs - changedBeforeMs < pauseMs;
         if (isAgreed && !isEarly && nowMs - agreedSinceMs >= rank() * TURN_MS) {
-            promote(steps, epoch.active() + (isGone ? " has ended" : " is not heard any more") + ", as a majority of " + voters.size() + " voters confirms",
+            promote(steps, epoch.active() + (isGone ? " has ended" : " is not responding") + ", as a majority of " + voters.size() + " voters confirms",
                     nowMs);
             return;
         }

@@ -40,7 +40,8 @@ public final class VoterUpkeep {
         String address = settings.addresses().get(member);
         MemberClient.Info info = address == null ? null : census().ask(member, address);
         if (info != null && (!info.hasLog() || info.leader() == null)) {
-            throw new Probe.Failure(member + " is running, but " + (info.hasLog() ? "knows no leader of the voters" : "has not joined the voters"), "");
+            throw new Probe.Failure(member + " is running, but " + (info.hasLog() ? "knows no leader of the voters" : "has not joined the voters"),
+                    "if this persists, check that all voters are running and can reach each other");
         }
     }
 
@@ -52,13 +53,14 @@ public final class VoterUpkeep {
             return;
         }
         explain(state);
-        throw new IOException("the voters do not confirm writes to the failover register");
+        throw new IOException("the voters do not confirm writes to the failover register; failover needs a majority of them running and reachable");
     }
 
     private void explain(VoteStatus.State state) throws IOException {
         VoterCensus.Result found = census().take();
         if (!found.stranded().isEmpty()) {
-            throw new Probe.Failure("most voters have lost their votes, so no server can become or stay active", "on " + String.join(", ", found.stranded())
+            throw new Probe.Failure("most voters have lost their votes (their copies of the failover register), so no server can become or stay active",
+                    "on " + String.join(", ", found.stranded())
                     + " run: understudy reset-votes; then, on the server with the newest data: understudy promote --force");
         } else if (found.isRemoved() && state != VoteStatus.State.JOINING) {
             throw new Probe.Failure("the other voters have removed this one", "if it was replaced, stop it; otherwise run: understudy reset-votes");
@@ -90,7 +92,7 @@ public final class VoterUpkeep {
         try {
             registers.voter().reset().orTimeout(RESET_LIMIT_MS, TimeUnit.MILLISECONDS).join();
         } catch (CompletionException e) {
-            throw new IOException("cannot quarantine " + settings.logDirectory() + "; check the disk", e);
+            throw new IOException("cannot reset the votes, because " + settings.logDirectory() + " could not be moved aside; check the disk", e);
         }
     }
 

@@ -182,7 +182,7 @@ class StrangersTest {
                     return socket.getInputStream().read(new byte[Greeting.LIMIT_BYTES]);
                 }
             }));
-            assertEquals("closed the connection without an answer",
+            assertEquals("closed the connection without an answer; if this repeats, compare the releases of both members",
                     assertThrows(IOException.class, () -> a.inquire(new MemberAddress("c", "127.0.0.1", port.getLocalPort()))).getMessage());
         }
     }

@@ -200,14 +200,14 @@ class PromotionRankingTest {
         remembering(C, 1, B, 9);
         checkObstacleToNewRegister(null, register(B, A, B));
         remembering(B, 2, B, 8);
-        checkObstacleToNewRegister("b has more records", register(B, A, B));
+        checkObstacleToNewRegister("b has more records; promote b instead", register(B, A, B));
         remembering(B, 2, B, 7);
         checkObstacleToNewRegister("this server may lack acknowledged writes", register(B, B));
         remembering(B, 0, new ServerId(""), 1);
-        checkObstacleToNewRegister("b disagrees that b was active last", register(B, A, B));
+        checkObstacleToNewRegister("b disagrees that b was active last; compare the data before you force a promotion", register(B, A, B));
         remembering(B, 2, B, 7);
         remembering(C, 3, C, 7);
-        checkObstacleToNewRegister("c disagrees that b was active last", register(B, A, B));
+        checkObstacleToNewRegister("c disagrees that b was active last; compare the data before you force a promotion", register(B, A, B));
         member(B, Presence.UNSEEN, DatabaseReport.Role.BACKUP, LINEAGE, 7);
         checkObstacleToNewRegister("not all servers are reachable to compare their data; start the missing ones", register(B, A, B));
         member(B, Presence.PRESENT, DatabaseReport.Role.ACTIVE, LINEAGE, 7);

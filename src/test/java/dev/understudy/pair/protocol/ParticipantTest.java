@@ -211,13 +211,13 @@ class ParticipantTest extends ParticipantStage {
     @Test
     void rule3StrictKeepsItsBackupAndRefuses() {
         lead(new CommitPolicy.SyncStrict(1));
-        assertEquals(new ClientService.Refusing(new Epoch(2, A), "0 of 1 backups in sync, and sync-strict requires them", false), service);
+        assertEquals(new ClientService.Refusing(new Epoch(2, A), "0 of 1 backups in sync, and the commit policy sync-strict requires them", false), service);
         join(B);
         assertEquals(new ClientService.Active(new Epoch(2, A)), service);
         take(new Event.Disconnected(B));
         nowMs += 10 * Timeouts.DEFAULT.answerLimitMs();
         assertFalse(has(Effect.Propose.class, take(new Event.Tick())));
-        assertEquals(new ClientService.Refusing(new Epoch(2, A), "0 of 1 backups in sync, and sync-strict requires them", false), service);
+        assertEquals(new ClientService.Refusing(new Epoch(2, A), "0 of 1 backups in sync, and the commit policy sync-strict requires them", false), service);
     }
 
     @Test

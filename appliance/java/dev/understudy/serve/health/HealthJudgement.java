@@ -130,7 +130,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             if (!disk.quarantined().isEmpty()) {
                 String files = disk.quarantined().stream().map(FilePaths::shellWord).collect(Collectors.joining(" "));
                 add(FindingCode.SELF_REPAIRED, Health.GOOD, "this server has repaired itself, and has kept its damaged files",
-                        "find the cause, then remove them: rm -r " + files);
+                        "find the cause in the server's log, then remove the files: rm -r " + files);
             }
         }
 
@@ -200,8 +200,10 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             CutTail damage = copy.storage().damage();
             if (damage != null && !isPair) { // Otherwise the other server has these records.
                 add(FindingCode.FILE_DAMAGED, Health.DEGRADED,
-                        "the database lacks the last " + damage.lengthBytes() + " bytes of its file: " + damage.reason().getMessage(),
-                        "restore a backup, or accept the loss of those records: " + COMPACT + database + "; rm " + damage.copyOf(copy.storage().path()));
+                        "the database file is damaged, so the transactions in its last " + damage.lengthBytes() + " bytes were not loaded: "
+                                + damage.reason().getMessage(),
+                        "restore a backup, or accept the loss of those transactions: " + COMPACT + database
+                                + "; rm " + FilePaths.shellWord(damage.copyOf(copy.storage().path())));
             }
             String missing = ready >= wanted ? "" : ready + " of " + wanted + " backups in sync: " + missing(copy, backups);
             String remedy = ready >= wanted ? "" : remedy(copy, backups);
@@ -253,7 +255,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 return "";
             }
             return late.stream().anyMatch(peer -> peer.trouble() != null) ? "on that server, " + rejoin()
-                    : copy.partner() != null && copy.obstacle() != null ? "start it, then " + connectionTest(copy.partner())
+                    : copy.partner() != null && copy.obstacle() != null ? "start the backup if it is stopped, then " + connectionTest(copy.partner())
                     : "start the backup, then run on its host: understudy status " + database;
         }
 
@@ -272,7 +274,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     .orElse(null);
             // A server that was demoted knows of no later epoch than its own.
             boolean isKnown = roleStatus.epoch().number() > 0 && !roleStatus.epoch().active().equals(copy.self());
-            String from = isKnown ? roleStatus.epoch().active().name() : copy.partner() == null ? "the active server" : copy.partner();
+            String from = isKnown ? roleStatus.epoch().active().name()
+                    : copy.partner() == null ? "the active server" : "the other server (--sync-from=" + copy.partner() + ")";
             switch (roleStatus.condition()) {
                 case BROKEN, REFUSING -> {
                     if (copy.storage().awaitsRetry()) {
@@ -328,7 +331,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             RoleStatus roleStatus = member.status().roleStatus();
             List<PeerStatus> peers = member.status().peers();
             List<String> silent = peers.stream().filter(peer -> peer.address() == null).map(peer -> peer.id().name()).toList();
-            String look = "find the unreachable members, and start them: " + CLUSTER_STATUS + database;
+            String look = "start any stopped members, and check the network between the members; to list them, run: " + CLUSTER_STATUS + database;
             switch (member.condition()) {
                 case FAILED -> add(FindingCode.MEMBER_STOPPED, Health.BROKEN, "this server cannot continue as a member: " + member.failure(),
                         "check the server's log and its cluster state: " + CLUSTER_STATUS + database);
@@ -400,8 +403,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
             if (!audit.damage().isEmpty()) {
                 add(FindingCode.ARCHIVE_DAMAGED, Health.DEGRADED, "the archive is damaged: " + audit.damage().getLast(),
-                        "a later snapshot protects new transactions; "
-                        + "copy the file from a backup, or move away all files older than that snapshot, then run: understudy verify " + database);
+                        "new transactions are still archived; copy the file from a backup, or give up the older history by moving away all archive files "
+                        + "older than the first snapshot after the damage; then run: understudy verify " + database);
             }
             if (audit.window() != null && audit.window().isCramped()) {
                 add(FindingCode.ARCHIVE_FULL, Health.DEGRADED, "the archive has reached --archive-max-size, and goes back only to "

@@ -42,7 +42,7 @@ public record Resilience(boolean isReady, String text) {
         if (register.backups() < 1) {
             return NONE;
         } else if (policy instanceof CommitPolicy.SyncStrict(int backups) && register.backups() <= backups) {
-            return new Resilience(false, "writes stop if a server is lost: sync-strict has no backup to spare");
+            return new Resilience(false, "writes stop if a server is lost: commit policy sync-strict needs every backup that is now in sync");
         } else if (mode == FailoverMode.MANUAL) {
             return new Resilience(false, "failover is manual: if " + register.epoch().active() + " is lost, promote a backup");
         }

@@ -68,7 +68,8 @@ public final class ReadinessWatch implements AutoCloseable {
     /** From now on the process is degraded until its probes have passed. */
     public void start() {
         for (Probe probe : plan.probes()) {
-            schedule(probe).finding = new Finding(probe.code(), probe.name(), Health.DEGRADED, "the first probe of " + probe.subject() + " is pending", "");
+            schedule(probe).finding = new Finding(probe.code(), probe.name(), Health.DEGRADED,
+                    "the server has just started, and its first \"" + probe.subject() + "\" check is pending", "");
         }
         timer.scheduleWithFixedDelay(() -> Writer.guarded(() -> {
             run(false);
@@ -197,7 +198,8 @@ public final class ReadinessWatch implements AutoCloseable {
             Finding found = switch (failure) {
                 case null -> profile == null ? null : judge(profile);
                 case Probe.Failure known -> degraded(known.getMessage(), known.remedy());
-                case TimeoutException _ -> degraded("the probe of " + probe.subject() + " got no answer in " + PROBE_LIMIT_MS + " ms", probe.remedy());
+                case TimeoutException _ -> degraded("the periodic \"" + probe.subject() + "\" check got no answer in " + PROBE_LIMIT_MS + " ms",
+                        probe.remedy());
                 default -> degraded(SystemErrors.text(failure), probe.remedy());
             };
             long before = failures;

@@ -66,7 +66,8 @@ record Chronology(Archive archive, TimeText times) {
         }
         ArchivedTransaction rollback = last == null ? null : rollbackOf(last);
         if (rollback != null) {
-            throw refusal(dateMs, "is ambiguous: the transactions of that time were discarded, and " + rollback.id() + " is the state without them");
+            throw refusal(dateMs, "is ambiguous: the transactions of that time were later rolled back; transaction " + rollback.id()
+                    + " gives the state without them");
         }
         return between(from, to, dateMs, last == null ? startMs : last.provenance().dateMs());
     }

@@ -20,7 +20,7 @@ public record Report(Request.Kind kind, String database, List<Item> items, Names
     /** Consecutive transactions that change only bookkeeping. */
     public record Fold(int count, String firstId, String lastId) implements Item {
         public String text() {
-            return count + (count == 1 ? " transaction" : " transactions") + " of bookkeeping";
+            return count + (count == 1 ? " transaction" : " transactions") + " that changed only counters and status columns";
         }
     }
 

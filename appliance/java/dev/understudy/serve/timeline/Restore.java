@@ -40,7 +40,7 @@ final class Restore implements Revision.Target {
         this.moment = dateMs == 0 ? to : Instant.ofEpochMilli(dateMs).toString();
         if (dateMs != 0 && archive.segments().stream().skip(point.segment() + 1L)
                 .anyMatch(segment -> segment.start() == Segment.Start.GAP || segment.start() == Segment.Start.FAULT)) {
-            throw moments.chronology().refusal(dateMs, "is before a gap in the archive, so the history of that time may have been replaced");
+            throw moments.chronology().refusal(dateMs, "is before a gap in the archive, during which the transactions of that time may have been rolled back");
         }
         RowParser parser = new RowParser(database.schema());
         Commit archived = database.history().find(archive.segments().getLast().after());

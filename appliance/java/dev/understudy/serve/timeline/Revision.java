@@ -122,7 +122,7 @@ final class Revision {
         }
         items.addAll(notices);
         if (!kept.isEmpty()) {
-            items.add(new Report.Notice("omitted", "left out: the counters and states in " + String.join(", ", kept)));
+            items.add(new Report.Notice("omitted", "left out: these counters and status columns keep their current values: " + String.join(", ", kept)));
         }
         items.addAll(finish(transaction, plan, effects, target.comment()));
         return items;
@@ -149,10 +149,10 @@ final class Revision {
             RowDelta effect = actual.get(row);
             if (effect == null && plan.inserts(row)) {
                 plan.remark(request.excluded().isEmpty() ? Plan.Kind.CONFLICT : Plan.Kind.CONSEQUENCE, row, null,
-                        "cannot be restored, because no row has a strong reference to it", null);
+                        "cannot be restored without a parent row: no row has a strong reference to it", null);
             } else {
                 plan.remark(Plan.Kind.WARNING, row, null, effect != null && effect.isDelete() ? "is deleted too, because it loses its last strong reference"
-                        : "loses its references to garbage-collected rows", null);
+                        : "loses its references to rows that are deleted because nothing else keeps them", null);
             }
         });
     }

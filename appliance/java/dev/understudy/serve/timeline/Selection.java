@@ -43,7 +43,7 @@ record Selection(Plan plan, Request request, Names names) {
             RowDelta omitted = plan.bookkeeping().essence(RowDelta.between(row.table(), row.uuid(), plan.then(row), wanted));
             if (omitted != null) {
                 plan.remark(Plan.Kind.UNSELECTED, row, null,
-                        omitted.isInsert() ? "is not restored" : omitted.isDelete() ? "is not deleted" : "keeps later values", null);
+                        omitted.isInsert() ? "is not restored" : omitted.isDelete() ? "is not deleted" : "keeps its current values", null);
             }
         }
     }

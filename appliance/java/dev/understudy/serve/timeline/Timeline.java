@@ -48,7 +48,7 @@ public final class Timeline {
 
     /** For an archive alone, which may be a copy. */
     public static Timeline of(Path directory) {
-        return of(directory, "the server may have later ones; use \"now\" for the end of the archive");
+        return of(directory, "the server may have later transactions; use \"now\" for the end of the archive");
     }
 
     /** @param lag null if its server has just confirmed that it is up to date */

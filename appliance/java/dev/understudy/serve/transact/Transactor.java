@@ -236,7 +236,7 @@ public final class Transactor {
         }
         // Records name their clients when there is an archive, which holds the text of all removed values several times.
         if (journal.namesClients() && Footprint.retainedBy(changes) > budget.partBytes()) {
-            return "the archive can record the removal of at most " + budget.partBytes() + " bytes at a time; change fewer rows";
+            return "the transaction deletes or overwrites more than the " + budget.partBytes() + " bytes that can be archived at a time; change fewer rows";
         }
         long roomBytes = budget.dataLimitBytes() - budget.bytes(Use.DATA);
         boolean isFull = (transaction.isLong() || roomBytes < ON_LOOP.memoryBytes()) && ChangeDigest.of(changes).growthBytes() > Math.max(0, roomBytes);

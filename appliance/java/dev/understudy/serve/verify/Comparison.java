@@ -74,7 +74,8 @@ record Comparison(Check check, long delta, boolean isMajority, Retry retry) {
             }
             Long here = answer.mark() == null ? null : answer.totalThere() != null ? Long.valueOf(own.total()) : digest.totalAt(answer.mark().id());
             if (here == null) {
-                return answer.mark() == null ? unknown(server, "has not computed its digest yet; try again later", Retry.DIGEST) : apart(server);
+                return answer.mark() == null ? unknown(server, "has not computed the checksum of its contents yet; try again later", Retry.DIGEST)
+                        : apart(server);
             }
             long delta = Objects.requireNonNullElse(answer.totalThere(), answer.mark().total()) - here;
             if (!isThorough && last != null && last.differs() && last.delta == delta) {

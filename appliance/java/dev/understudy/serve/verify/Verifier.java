@@ -273,7 +273,8 @@ public final class Verifier implements AutoCloseable {
         try {
             List<Check> checks = new ArrayList<>(hasFile ? List.of(CompletableFuture.supplyAsync(this::checkFile, files).join()) : List.of());
             checks.addAll(CompletableFuture.supplyAsync(() -> compare(true), comparisons).join());
-            copies.absent().forEach(server -> checks.add(new Check(server, Check.Outcome.UNKNOWN, "is not connected, or cannot compare contents")));
+            copies.absent().forEach(server -> checks.add(new Check(server, Check.Outcome.UNKNOWN,
+                    "was not compared, because it is not connected or does not support comparisons; see \"understudy status\"")));
             return checks;
         } finally {
             waiting.decrementAndGet();

@@ -216,7 +216,7 @@ public final class Archive {
      */
     public ArchivedTransaction find(String id) {
         List<ArchivedTransaction> found = new ArrayList<>();
-        List<String> reasons = new ArrayList<>(List.of("the archive has no transaction " + id));
+        List<String> reasons = new ArrayList<>(List.of("the archive has no transaction " + id + " (\"understudy log\" lists the ids)"));
         scan(start(), end(), true, List.of(new Clue(SearchKeys.ofTransaction(id), "[\"" + id)), tolerating(reasons::add, (transaction, parser) -> {
             if (transaction.id().startsWith(id)) {
                 found.add(transaction);

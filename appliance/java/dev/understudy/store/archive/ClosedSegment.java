@@ -32,7 +32,7 @@ final class ClosedSegment {
         try {
             Native.load();
         } catch (LinkageError e) {
-            throw new IOException("cannot load the Zstandard library: " + e.getMessage(), e);
+            throw new IOException("cannot load the Zstandard library, which compresses the archive: " + e.getMessage(), e);
         }
     }
 

@@ -118,7 +118,8 @@ public final class LogFile implements AutoCloseable {
             return;
         }
         Path copy = copyTail();
-        LOG.info("{}: truncating {} unusable bytes at offset {}; they are saved in {}", path, tail.lengthBytes(), tail.offset(), copy);
+        LOG.info("{}: removing the incomplete or damaged end of the file ({} bytes at offset {}); it is saved in {}",
+                path, tail.lengthBytes(), tail.offset(), copy);
         tail = null;
         dirty = true;
     }

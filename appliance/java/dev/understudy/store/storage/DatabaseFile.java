@@ -263,8 +263,8 @@ public final class DatabaseFile implements AutoCloseable {
     public Database stateAt(Position position) {
         LogView view = log.index().view();
         if (!view.holds(position)) {
-            throw new OvsdbException(ErrorTag.OVSDB_ERROR, name() + ": the file has no record at position " + position.text()
-                    + "; resynchronize this server with: understudy rejoin --replace");
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, name() + ": cannot roll back to position " + position.text()
+                    + ", which is not among the file's records; resynchronize this server with: understudy rejoin --replace");
         }
         return open.stateAt(position, view.end(position.index()), log.file().channel(), memory.database().schema());
     }

@@ -73,8 +73,8 @@ record OpenFile(String name, Path path, Disk disk, UuidSource uuids, FileLocks.H
         if (replay.failure() != null) {
             throw replay.failure();
         } else if (!replay.applied().equals(position)) {
-            throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": replay ends at position " + replay.applied().text() + " instead of " + position.text()
-                    + "; run: understudy verify");
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": the file may be damaged: rereading it ends at position " + replay.applied().text()
+                    + " instead of " + position.text() + "; run: understudy verify");
         }
         return replay.database();
     }

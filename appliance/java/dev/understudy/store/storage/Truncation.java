@@ -86,7 +86,8 @@ public final class Truncation implements AutoCloseable {
             Path target = take(temporary);
             file.disk().syncDirectory(directory);
             saved = true;
-            LOG.info("{}: saved {} discarded records after {} in {}; review them with understudy replay FILE", file.name(), count(), end.text(), target);
+            LOG.info("{}: discarding {} records that the active server lacks (after position {}); they are saved, and to review them, run: "
+                    + "understudy replay {}", file.name(), count(), end.text(), FilePaths.shellWord(target));
             return new Discarded(target, count());
         } catch (IOException e) {
             throw IoErrors.of(file.name() + ": cannot save the discarded records to a file", e);
@@ -224,7 +225,7 @@ public final class Truncation implements AutoCloseable {
     }
 
     static OvsdbException unknown(String name, Position end, LogView log) {
-        return new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": cannot truncate at " + end.text() + ": it has records from " + log.first().text() + " to "
-                + log.last().text() + "; resynchronize this server with: understudy rejoin --replace");
+        return new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": cannot roll back to position " + end.text() + ", which is not among the file's records ("
+                + log.first().text() + " to " + log.last().text() + "); resynchronize this server with: understudy rejoin --replace");
     }
 }

@@ -212,7 +212,8 @@ class HealthJudgementTest {
     @Test
     void aServerThatWasDemotedIsNotAskedWhetherItIsDeadItself() {
         partner = "tcp:192.0.2.2:6641";
-        assertIs(Health.DEGRADED, false, "if tcp:192.0.2.2:6641 is dead", judge(A, Role.BACKUP, Condition.WAITING, "nobody to follow", A, B));
+        assertIs(Health.DEGRADED, false, "if the other server (--sync-from=tcp:192.0.2.2:6641) is dead",
+                judge(A, Role.BACKUP, Condition.WAITING, "nobody to follow", A, B));
     }
 
     @Test

@@ -49,7 +49,7 @@ record Authorities(List<X509Certificate> trusted, SecurityLevel level, List<X509
             checkValidity(certificate);
             level.check(certificate, i == path.size() - 1);
             if (!hasPurpose(certificate, i == 0, isClient)) {
-                throw Refusal.WRONG_PURPOSE.of(certificate, "is not meant for a TLS " + (isClient ? "client" : "server"));
+                throw Refusal.WRONG_PURPOSE.of(certificate, "is not meant for a TLS " + (isClient ? "client" : "server") + "; check its key usage");
             }
         }
         validate(path);

@@ -146,7 +146,7 @@ final class PemFile {
                 return Arrays.copyOfRange(key, i + 2, i + 2 + length);
             }
         }
-        throw new InvalidKeySpecException("the private key does not name its curve");
+        throw new InvalidKeySpecException("the private key does not name its elliptic curve; convert it with openssl ec -param_enc named_curve");
     }
 
     static byte[] der(int tag, byte[]... contents) {

@@ -31,7 +31,7 @@ public final class ServerCertificates {
         SortedSet<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         for (String name : text.split(",", -1)) {
             if (name.isEmpty() || !name.strip().equals(name)) {
-                throw new IllegalArgumentException("\"" + name + "\" is not a valid certificate name");
+                throw new IllegalArgumentException("\"" + name + "\" is not a valid certificate name; separate names with one comma and no spaces");
             } else if (name.indexOf('/') >= 0) {
                 throw new IllegalArgumentException("\"" + name + "\" looks like a file name; specify the name in the certificate instead");
             } else if (!names.add(name)) {

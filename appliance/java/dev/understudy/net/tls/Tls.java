@@ -130,12 +130,12 @@ public final class Tls {
         try {
             TlsContext loaded = TlsContext.load(wanted, revocations);
             if (context != null || trouble != null) {
-                LOG.info("certificate files have changed and were read again, valid until {}", loaded.notAfter().toInstant());
+                LOG.info("certificate files have changed and were read again; the certificate is valid until {}", loaded.notAfter().toInstant());
             }
             context = loaded;
             trouble = null;
             if (loaded.nativeObstacle() != null) {
-                LOG.info("using the JDK's TLS, which takes more CPU time: {}; no action is needed", loaded.nativeObstacle());
+                LOG.info("using the JDK's TLS, which takes more CPU time than the BoringSSL library: {}; no action is needed", loaded.nativeObstacle());
             }
             if (loaded.isStranger()) {
                 LOG.warn("certificate {} matches no name in --ssl-server-certificates={}, so servers with this list refuse it; add its name on all servers",

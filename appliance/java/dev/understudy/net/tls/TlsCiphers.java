@@ -114,7 +114,7 @@ final class TlsCiphers {
             chosen.clear();
             chosen.addAll(sorted);
         } else if (!item.matches("@SECLEVEL=[0-5]")) {
-            LOG.error("{}: command in cipher string not recognized", item);
+            LOG.error("ignoring \"{}\" in --ssl-ciphers: only @STRENGTH and @SECLEVEL=0 to @SECLEVEL=5 are recognized", item);
         }
     }
 

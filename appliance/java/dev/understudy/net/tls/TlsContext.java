@@ -130,7 +130,7 @@ public final class TlsContext {
 
     private static void refuseClients(X509Certificate[] chain, boolean isClient) throws CertificateException {
         if (isClient) {
-            throw Refusal.UNKNOWN_CA.of(chain[0], "cannot be verified, because there is no CA certificate yet");
+            throw Refusal.UNKNOWN_CA.of(chain[0], "cannot be verified until the --bootstrap-ca-cert file exists: there is no CA certificate yet");
         }
     }
 

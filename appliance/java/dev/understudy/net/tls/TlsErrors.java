@@ -29,7 +29,7 @@ public final class TlsErrors {
         Throwable deepest = cause;
         for (Throwable at = cause; at != null; at = at.getCause()) {
             if (at.getClass().getSimpleName().equals(FOREIGN_RECORD) || at.getMessage() != null && FOREIGN.stream().anyMatch(at.getMessage()::startsWith)) {
-                return "the other side does not speak SSL/TLS";
+                return "the other side does not speak SSL/TLS; it may be configured for plain TCP";
             }
             certificate |= at instanceof CertificateException;
             deepest = at.getMessage() == null && !(at instanceof ClosedChannelException) ? deepest : at;

@@ -86,7 +86,8 @@ final class Outbox implements SendQueue.Owner {
     /** Gives the other side up if it has read nothing for too long, and looks again later. */
     private void watch(StallWatch stall) {
         if (stall.isStalled(IoLoop.nowMs(), queue.sentBytes(), queue.bytes() > 0)) {
-            connection.overLimit("the peer has read nothing for " + WireLimits.STALL_LIMIT_MS / 1000 + " s in the middle of a message");
+            connection.overLimit("the other side seems hung or unreachable: it has read nothing for " + WireLimits.STALL_LIMIT_MS / 1000
+                    + " s in the middle of a message");
         } else {
             nextLook = loop.eventLoop().schedule(() -> watch(stall), STALL_LOOK_MS, TimeUnit.MILLISECONDS);
         }

@@ -41,7 +41,7 @@ record ServerReadiness(ServerOptions options, PairProbes pairs, Clusters cluster
         if (settings.containsKey(Profile.FAILOVER) || clusters.siblings().findAny().isPresent()) {
             // A successor must admit the same clients.
             Optional.ofNullable(tls.loaded()).ifPresent(context -> settings.put("the fingerprint of --ca-cert and --crl", context.trustFingerprint()));
-            settings.put("the number of db: remotes", Integer.toString(remotes.columnCount()));
+            settings.put("the number of --remote=db:DB,TABLE,COLUMN options", Integer.toString(remotes.columnCount()));
         }
         return settings;
     }

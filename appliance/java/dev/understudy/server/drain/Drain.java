@@ -217,8 +217,9 @@ public final class Drain {
                     work.reach(moved);
                 } else {
                     long leaving = mover.countLeaving();
-                    return "drained: " + (moved - Math.min(moved, leaving)) + " clients disconnected; " + mover.countMovable(0) + " came back or are new"
-                            + (leaving == 0 ? "" : "; " + leaving + " leave once they have read their replies");
+                    return "drained: " + (moved - Math.min(moved, leaving)) + " clients disconnected; "
+                            + mover.countMovable(0) + " have connected or reconnected here since the drain began"
+                            + (leaving == 0 ? "" : "; " + leaving + " more will be disconnected once they have read their replies");
                 }
             }
         }

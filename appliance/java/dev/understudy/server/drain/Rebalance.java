@@ -39,8 +39,8 @@ final class Rebalance {
                 long batch = returned < RETURNED_LIMIT_CLIENTS ? mover.move(busiest, excess(busiest), ClientMover.nowMs() - startMs, false) : 0;
                 // One empty batch may be a lost request.
                 if (batch == 0 && wasEmpty) {
-                    return "partly balanced: " + moved + " clients disconnected; " + describe() + "; the clients of " + busiest
-                            + " hold a lock, need the leader, have no other address, or have just been moved";
+                    return "partly balanced: " + moved + " clients disconnected; " + describe() + "; no more clients can leave " + busiest
+                            + ", because they hold a lock, need the leader, have no other address, or have just been moved";
                 }
                 count();
                 returned = clients.getOrDefault(busiest, 0L) < before ? 0 : returned + batch;

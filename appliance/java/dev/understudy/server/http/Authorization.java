@@ -1,5 +1,6 @@
 package dev.understudy.server.http;
 
+import dev.understudy.store.disk.IoErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -98,7 +99,7 @@ final class Authorization {
             byte[] wanted = Files.readString(token).strip().getBytes(StandardCharsets.UTF_8);
             return wanted.length >= TOKEN_MIN_BYTES && MessageDigest.isEqual(wanted, shown);
         } catch (IOException e) {
-            LOG.warn("cannot read the --http-token file, so every token is rejected: {}", e.toString());
+            LOG.warn("cannot read the --http-token file {}: {}; every token is rejected until it is readable", token, IoErrors.reason(e));
             return false;
         }
     }

@@ -265,7 +265,7 @@ final class Session implements ConnectionHandler, Watcher {
             case PeerMethod.HELLO -> meet(request);
             case RemoteProbe.METHOD -> {
                 if (isRestricted() || connection.serverProof().isStranger()) {
-                    refuse(request, "the remote is read-only, has an RBAC role, or does not accept this certificate as a server's");
+                    refuse(request, "the remote is read-only, has an RBAC role, or does not list this server's certificate in --ssl-server-certificates");
                 } else {
                     reply(request, writer -> writer.value(all.means().profile().get().withoutSecrets().encode()));
                 }

@@ -153,7 +153,7 @@ class TlsTest {
             while (plain.receive() != null) {
                 continue;
             }
-            wire.awaitLog("SSL_accept: the other side does not speak SSL/TLS ");
+            wire.awaitLog("SSL_accept: the other side does not speak SSL/TLS; it may be configured for plain TCP ");
             assertNull(silent.receive());
             wire.awaitLog("SSL_accept: handshake timed out after 10000ms ");
             Waiting.until("both to be gone", () -> listener.connectionCount() == 0);

@@ -118,8 +118,8 @@ public final class Instances {
         }
         Instance instance = read(name);
         if (!instance.missing().isEmpty()) {
-            throw new FatalException(name + " is not running, and " + instance.missing().getFirst() + " is missing; if it is lost, recreate it with: "
-                    + instance.setupCommand());
+            throw new FatalException(name + " is not running, and " + instance.missing().getFirst() + " is missing; put it back or, if it is lost, "
+                    + "create an empty one with: " + instance.setupCommand());
         }
         String failure = failure(directories.instancesLog().resolve(name + ".log"));
         throw new FatalException(name + " is not running" + (failure.isEmpty() ? "" : ", because its last start failed: " + failure)

@@ -61,7 +61,7 @@ public final class VoterUpkeep {
         if (!found.stranded().isEmpty()) {
             throw new Probe.Failure("most voters have lost their votes (their copies of the failover register), so no server can become or stay active",
                     "on " + String.join(", ", found.stranded())
-                    + " run: understudy reset-votes; then, on the server with the newest data: understudy promote --force");
+                            + " run: understudy reset-votes; then, on the server with the newest data: understudy promote --force");
         } else if (found.isRemoved() && state != VoteStatus.State.JOINING) {
             throw new Probe.Failure("the other voters have removed this one", "if it was replaced, stop it; otherwise run: understudy reset-votes");
         }

@@ -254,8 +254,10 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             if (!late.isEmpty() && late.stream().allMatch(peer -> peer.trouble() == null && peer.address() != null)) {
                 return "";
             }
+            // A listening remote (ptcp:, pssl:, punix:) is this server's own address.
+            boolean isTestable = copy.partner() != null && !copy.partner().startsWith("p");
             return late.stream().anyMatch(peer -> peer.trouble() != null) ? "on that server, " + rejoin()
-                    : copy.partner() != null && copy.obstacle() != null ? "start the backup if it is stopped, then " + connectionTest(copy.partner())
+                    : isTestable && copy.obstacle() != null ? "start the backup if it is stopped, then " + connectionTest(copy.partner())
                     : "start the backup, then run on its host: understudy status " + database;
         }
 
@@ -465,7 +467,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                                     + "ovsdb-server/add-remote " + remote.remote();
                             case KEYS -> "install valid TLS files (no restart is needed); to inspect one: openssl x509 -noout -text -in CERTIFICATE";
                             case EXPIRED -> "renew the certificate; the server rereads it without a restart";
-                            case FULL -> "check the open connections and the limit on open files: ss -p; prlimit --nofile --pid PID";
+                            case FULL -> "check the connections, the heap limit and the limit on open files: ss -p; prlimit --nofile --pid PID";
                             case NAME -> "remove the remote: " + APPCTL + "ovsdb-server/remove-remote " + remote.remote();
                         });
             }

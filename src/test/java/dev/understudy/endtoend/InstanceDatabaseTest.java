@@ -50,7 +50,8 @@ class InstanceDatabaseTest {
 
     private void assertMadeAnew(Path database) throws IOException {
         Outcome start = run(program("instance.sh"), "nb");
-        assertEquals("instance.sh: " + database + " is missing; if it is lost, recreate it with: understudy setup nb --schema=FILE\n", start.err());
+        assertEquals("instance.sh: " + database + " is missing; put it back or, if it is lost, "
+                + "create an empty one with: understudy setup nb --schema=FILE\n", start.err());
         assertEquals(1, start.status());
         Outcome setup = setup("nb", "--schema=" + schema);
         assertEquals(0, setup.status(), setup::toString);

@@ -71,7 +71,7 @@ class InstanceNamesTest {
         Path machine = directory.resolve("machine");
         Files.writeString(machine.resolve("lost.conf"), "");
         assertSays(1, "lost is not running, and " + machine.resolve("lost.db")
-                + " is missing; if it is lost, recreate it with: understudy setup lost --schema=FILE\n",
+                + " is missing; put it back or, if it is lost, create an empty one with: understudy setup lost --schema=FILE\n",
                 "status", "-t", "lost");
         Files.writeString(machine.resolve("lost.db"), "nothing");
         assertEquals(1, instance.program("instance.sh", "lost").run().status());

@@ -98,6 +98,13 @@ class HealthJudgementTest {
     }
 
     @Test
+    void noConnectionTestIsAdvisedForAListeningRemote() {
+        partner = "ptcp:6645";
+        obstacle = "the source has not connected";
+        assertIs(Health.DEGRADED, true, "start the backup, then run on its host", active());
+    }
+
+    @Test
     void aPartnerThatNeverCameIsMissed() {
         partner = "tcp:nowhere.invalid:6641";
         obstacle = "host not found";

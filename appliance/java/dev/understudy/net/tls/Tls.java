@@ -143,7 +143,7 @@ public final class Tls {
             }
         } catch (TlsContext.UnusableException problem) {
             if (!problem.getMessage().equals(trouble)) {
-                LOG.error("{}{}; correct the files, which are read again without a restart", problem.getMessage(),
+                LOG.error("{}{}; corrected files are read again without a restart", problem.getMessage(),
                         context == null ? "" : "; still using the previously loaded TLS files");
             }
             trouble = problem.getMessage();

@@ -108,7 +108,8 @@ public final class TlsContext {
             throw new UnusableException("CA certificate " + file + " cannot verify peers, because it lacks the root CA; add the certificate of "
                     + trusted.getLast().getIssuerX500Principal().getName());
         } else if (settings.crl() != null && settings.trust() instanceof TrustAnyone) {
-            throw new UnusableException("--crl needs a CA certificate, because --ca-cert=none accepts every peer");
+            throw new UnusableException("--crl needs a CA certificate, because --ca-cert=none accepts every peer"
+                    + " (change one of these options, and restart)");
         }
         List<X509CRL> lists = settings.crl() == null || file == null ? List.of() : read("revocation list", settings.crl(), PemFile::revocationLists);
         // One known signer shows that this is the right file. The list of a CA that was just removed may still be in it.

@@ -263,7 +263,7 @@ final class PromotingRole implements Role {
             return stay("it may lack writes that " + active + " has acknowledged; promote " + active + " instead", nowMs);
         } else if (self.register().isAfter(committed.register())) {
             return stay(active + " has older failover state than it once sent to this server, as if its disk was replaced"
-                    + "; compare the data of both servers before you force a promotion", nowMs);
+                    + "; compare both servers with ovsdb-client dump, then run on the one with the right data: understudy promote --force", nowMs);
         } else if (committed.isSure() ? committed.index() <= last.index() : hearing.end() != null && self.log.hasHad(hearing.end())) {
             isTold = true;
             self.learn(committed.register());

@@ -128,7 +128,7 @@ final class PairingReport {
         } else if (member != null && !member.isPresent()) {
             return member.presence() + " since " + Instant.ofEpochMilli(member.sinceMs()).truncatedTo(ChronoUnit.SECONDS);
         } else if (peer.following() != null && peer.following().isStreaming()) {
-            return "following " + self + (peer.role().equals(PeerStatus.PLAIN) ? " row by row" : "");
+            return "following " + self + (peer.role().equals(PeerStatus.PLAIN) ? " row by row, so it never counts as in sync" : "");
         }
         return member == null ? "-" : member.state().isEmpty() ? member.presence() : member.state();
     }

@@ -188,7 +188,8 @@ final class RecordReader {
     /** The current record, its hash checked, as one text. Valid until {@link #next}. */
     JsonReader whole() {
         if (header.length() > WHOLE_LIMIT_BYTES) {
-            throw error(header.length() + " bytes starting at offset " + bodyOffset + " exceed the record size limit of " + WHOLE_LIMIT_BYTES + " bytes");
+            throw error(header.length() + " bytes starting at offset " + bodyOffset + " exceed the record size limit of " + WHOLE_LIMIT_BYTES + " bytes"
+                    + "; the file is probably damaged there, so keep it, and use another server's copy or a backup");
         }
         window.seek(bodyOffset);
         int length = (int) header.length();

@@ -67,7 +67,8 @@ public final class Syncer implements AutoCloseable {
                 return;
             }
         }
-        synced.done(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, file.name() + ": too many transactions are waiting for the disk; retry later"));
+        synced.done(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED,
+                file.name() + ": too many transactions are waiting for the disk; this one may have taken effect, so check before you retry it"));
     }
 
     private void run() {

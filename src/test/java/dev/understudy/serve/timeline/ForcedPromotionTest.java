@@ -31,7 +31,7 @@ class ForcedPromotionTest {
             servers.transact(0, Network.addSwitch("red") + Network.comment("shared"));
             servers.idOf(1, "shared");
             servers.server(1).stop();
-            Waiting.until("verify misses the partner", () -> servers.control(0, "understudy/verify").contains("s1 is not connected"));
+            Waiting.until("verify misses the partner", () -> servers.control(0, "understudy/verify").contains("s1 was not compared"));
             assertEquals(3, servers.understudy(0, "verify").run().status());
             servers.transact(0, Network.addSwitch("blue") + Network.comment("lost"));
             SortedSet<String> withLost = Network.rows(servers.transact(0, Network.selectAll()));

@@ -281,8 +281,8 @@ class SickPairTest {
         witnessDisk.hang();
         try {
             Waiting.until(LIMIT, () -> status.output().contains("health: failed") && status.output().contains("the disk is stalled"), status::output);
-            // A takeover needs the voters.
-            nodes.forEach(node -> node.await("ok", ""));
+            // The servers are ok only until their next probe of the witness.
+            nodes.forEach(node -> node.await("degraded", "the voter here cannot vote"));
             active().command("understudy/switchover", "Ledger").output();
             awaitWrites();
         } finally {

@@ -46,7 +46,7 @@ final class Site implements LocalServer, AutoCloseable {
     static final String DATABASE = "D";
     private static final Timeouts TIMING = new Timeouts(100, 2_000, 500, 300, 300, 0, 2_000, 10_000, false);
 
-    /** Nobody is named: whoever may write to the databases may become a backup. */
+    /** No server is named, so any server that may write to the databases may become a backup. */
     private static final Membership OPEN = new Membership() {
         @Override
         public boolean isNamed(ServerId server) {

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 
 /** Completes the CycloneDX plugin's SBOM with the components that Maven cannot see. Run it on the JDK from which the bundled runtime is linked. */
 public final class Sbom {
-    private static final Pattern COORDINATES = Pattern.compile("([\\w.-]+):([\\w.-]+):(?:jar|bundle):(\\S+)");
+    /** The group, name and version of a library in META-INF/DEPENDENCIES, and the name and URL of its licence. */
+    private static final Pattern LIBRARY = Pattern.compile("([\\w.-]+):([\\w.-]+):(?:jar|bundle):(\\S+)(?:\\s+License: (.+?) +\\((\\S+)\\))?");
 
     private final ObjectNode bom;
 
@@ -43,12 +44,16 @@ public final class Sbom {
     private void addShadedLibraries(Path jar) throws IOException {
         JsonNode parent = find("components", "name", "ratis-thirdparty-misc").orElseThrow();
         try (FileSystem contents = FileSystems.newFileSystem(jar)) {
-            Matcher library = COORDINATES.matcher(Files.readString(contents.getPath("META-INF/DEPENDENCIES")));
+            Matcher library = LIBRARY.matcher(Files.readString(contents.getPath("META-INF/DEPENDENCIES")));
             while (library.find()) {
                 String purl = "pkg:maven/%s/%s@%s?type=jar".formatted(library.group(1), library.group(2), library.group(3));
                 // Ratis lists SLF4J, but uses our copy.
                 if (!library.group(1).equals("org.slf4j") && find("components", "purl", purl).isEmpty()) {
-                    add(parent, purl).put("type", "library").put("group", library.group(1)).put("name", library.group(2)).put("version", library.group(3));
+                    ObjectNode component = add(parent, purl).put("type", "library")
+                            .put("group", library.group(1)).put("name", library.group(2)).put("version", library.group(3));
+                    if (library.group(4) != null) {
+                        component.putArray("licenses").addObject().putObject("license").put("name", library.group(4)).put("url", library.group(5));
+                    }
                 }
             }
         }

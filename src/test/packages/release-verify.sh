@@ -21,6 +21,7 @@ sbom() { jq --exit-status --raw-output "$1" understudy-*.cdx.json; }
 bin/understudy --version | grep -Fx "Understudy $(sbom .metadata.component.version)"
 runtime/bin/java --version | grep -F "(build $(sbom '.components[] | select(.name == "openjdk") | .version'))"
 sbom '.components[] | select(.name == "grpc-core")'
+sbom '[.components[] | select(.licenses | not) | .name] == []'
 sbom '[.dependencies[].dependsOn[]?] - [.components[]."bom-ref"] == []'
 # Only Maven's components have hashes. Those with a classifier are native libraries, which are shipped unpacked.
 sbom '.components[] | select(.hashes and (.purl | contains("classifier=") | not)) | "lib/\(.name)-\(.version).jar"' | sort > listed

@@ -42,9 +42,11 @@ public record Instance(String name, String kind, List<String> arguments, List<St
         return kind.equals(WITNESS) ? List.of() : databases().stream().filter(Files::notExists).toList();
     }
 
-    /** The command that recreates a missing database. */
-    String setupCommand() {
-        return "understudy setup " + name + (kind.equals(MEMBER) ? " --join=HOST" : " --schema=FILE");
+    /** Says that a database is missing, and how to recreate it. */
+    String describeMissing(Path database) {
+        return database + " is missing; put it back or, if it is lost, " + (kind.equals(MEMBER)
+                ? "rejoin the cluster with: understudy setup " + name + " --schema=DB_NAME --address=THIS_HOST:PORT --join=OTHER_HOST:PORT"
+                : "create an empty one with: understudy setup " + name + " --schema=FILE");
     }
 
     /** The value of an option, or null. */

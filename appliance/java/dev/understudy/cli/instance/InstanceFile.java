@@ -76,7 +76,8 @@ final class InstanceFile {
         }
         String rest = text.substring(end + 1).strip();
         if (!rest.isEmpty() && !rest.startsWith("#")) {
-            throw new IllegalArgumentException("'" + rest + "' follows the closing quotation mark");
+            throw new IllegalArgumentException("'" + rest + "' follows the closing quotation mark"
+                    + (rest.startsWith("-") ? "; put each option on its own line" : ""));
         }
         return text.substring(1, end);
     }

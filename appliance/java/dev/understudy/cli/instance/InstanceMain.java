@@ -37,7 +37,7 @@ public final class InstanceMain {
             default -> {
                 for (Path database : instance.missing()) {
                     if (!isRepairable(database, arguments)) {
-                        throw new FatalException(database + " is missing; put it back or, if it is lost, create an empty one with: " + instance.setupCommand());
+                        throw new FatalException(instance.describeMissing(database));
                     }
                 }
                 System.out.println("kind=" + instance.kind() + " jvm_options=" + quoted(String.join(" ", instance.jvmOptions())));

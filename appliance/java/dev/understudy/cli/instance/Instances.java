@@ -52,7 +52,7 @@ public final class Instances {
         if (Files.notExists(description(name))) {
             throw new FatalException(description(name) + " is missing; to create the instance, run: understudy setup " + name);
         } else if (!Files.isReadable(description(name))) {
-            throw new FatalException(description(name) + " cannot be read; check its permissions, or run this command as root");
+            throw new FatalException(description(name) + " cannot be read by the user " + System.getProperty("user.name") + "; check its permissions");
         }
         String kind = Instance.SERVER;
         List<String> arguments = new ArrayList<>();
@@ -118,12 +118,12 @@ public final class Instances {
         }
         Instance instance = read(name);
         if (!instance.missing().isEmpty()) {
-            throw new FatalException(name + " is not running, and " + instance.missing().getFirst() + " is missing; put it back or, if it is lost, "
-                    + "create an empty one with: " + instance.setupCommand());
+            throw new FatalException(name + " is not running, and " + instance.describeMissing(instance.missing().getFirst()));
         }
-        String failure = failure(directories.instancesLog().resolve(name + ".log"));
-        throw new FatalException(name + " is not running" + (failure.isEmpty() ? "" : ", because its last start failed: " + failure)
-                + "; start it with: " + startCommand(name, "start"));
+        Path log = directories.instancesLog().resolve(name + ".log");
+        String failure = failure(log);
+        throw new FatalException(name + " is not running" + (failure.isEmpty() ? "; "
+                : ", because its last start failed: " + failure + "; see " + log + ", fix the cause, then ") + "start it with: " + startCommand(name, "start"));
     }
 
     /** The first thing that a server complained about in its log when its last start failed; empty when it did not. */

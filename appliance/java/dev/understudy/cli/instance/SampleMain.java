@@ -95,7 +95,8 @@ public final class SampleMain {
             long startNanos = System.nanoTime();
             while (!backup.reports("understudy/status", ".* yes .* following .*") && pause()) {
                 if (System.nanoTime() - startNanos > START_LIMIT.toNanos()) {
-                    throw new FatalException("the backup did not start replicating. Last logged problems:\n" + lastComplaint(active) + lastComplaint(backup));
+                    throw new FatalException("the backup did not start replicating; see " + active.files().resolve("log") + " and "
+                            + backup.files().resolve("log") + ("\n" + lastComplaint(active) + lastComplaint(backup)).stripTrailing());
                 }
             }
             System.out.printf(INSTRUCTIONS, active.port(), backup.port(), active.process().pid(), backup.process().pid(), active.files(), backup.files(),

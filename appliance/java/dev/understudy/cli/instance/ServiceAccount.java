@@ -2,6 +2,7 @@ package dev.understudy.cli.instance;
 
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.ProgramRunner;
+import dev.understudy.store.disk.IoErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,8 @@ public final class ServiceAccount {
                 view.setOwner(users().lookupPrincipalByName(USER));
                 view.setGroup(users().lookupPrincipalByGroupName(USER));
             } catch (IOException e) {
-                throw new FatalException(file + ": cannot change the owner to " + USER + ": " + e.getMessage());
+                throw new FatalException("cannot change the owner of " + file + " to " + USER + ": " + IoErrors.reason(e)
+                        + "; the server runs as that user, so check that the file system lets root change owners");
             }
         }
     }

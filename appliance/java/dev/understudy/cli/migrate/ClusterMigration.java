@@ -28,6 +28,7 @@ final class ClusterMigration {
     /** Lines of cluster/status. A member whose removal is not committed could come back. */
     private static final List<String> SETTLED_LEADER = List.of(LEADER, "Entries not yet committed: 0", "Entries not yet applied: 0");
     private static final String SOURCE_SUFFIX = ".migrate-from";
+    private static final String COPY_HINT = "; find the cause in the error above or in the servers' logs, fix it, and run the command again";
 
     private final Target target;
     private final ControlClient source;
@@ -38,6 +39,7 @@ final class ClusterMigration {
     private final String database;
     private final List<String> remotes;
     private final SocketHandover sockets;
+    private boolean hasKicked;
 
     private ClusterMigration(Target target, Path otherControl, boolean isToInstance) {
         this.target = target;
@@ -47,9 +49,11 @@ final class ClusterMigration {
         sourceSocket = (isToInstance ? otherControl : target.socket).resolveSibling(target.name + SOURCE_SUFFIX);
         destinationSocket = (isToInstance ? target.socket : otherControl).resolveSibling(target.name + ".migrate-to");
         database = databases(destination).stream().findFirst()
-                .orElseThrow(() -> new FatalException("the new server has no database; start it as a member of the new cluster first"));
+                .orElseThrow(() -> new FatalException("the new server (" + destination.target() + ") has no database; start it as a member of the new, "
+                        + "empty cluster first; see /usr/share/doc/understudy/migration-cluster.md"));
         if (!databases(source).stream().allMatch(database::equals)) {
-            throw new FatalException("the old server has databases other than " + database + "; move each to a server of its own first");
+            throw new FatalException("the old server (" + source.target() + ") has " + String.join(", ", databases(source)) + ", but the new one has "
+                    + database + "; both must serve only the same database, so check the instance name and the control socket");
         }
         remotes = source.ask("ovsdb-server/list-remotes").stream().filter(remote -> !remote.endsWith(SOURCE_SUFFIX)).toList();
         sockets = isToInstance ? SocketHandover.from(target, other, remotes) : new SocketHandover(target, remotes);
@@ -61,7 +65,7 @@ final class ClusterMigration {
         migration.sockets.link();
         TextFiles.append(target.configuration, migration.sockets.otherRemoteOptions());
         System.out.println(target.unit() + " serves " + migration.database
-                + ". Stop and mask the old server's service (systemctl mask --now UNIT), and continue on the next host.");
+                + ". Stop and mask the old server's service (systemctl mask --now UNIT), and repeat this on any remaining hosts.");
     }
 
     static void fromInstance(Target target, Path control) {
@@ -69,10 +73,12 @@ final class ClusterMigration {
         migration.run();
         migration.sockets.returnTo(migration.destination);
         target.systemctl("disable", "--now", target.unit());
-        System.out.println(target.unit() + " is stopped, and the server at " + control + " serves " + migration.database
-                + ". Continue on the next host. Add these options to that server's command line before it restarts:");
+        System.out.println(target.unit() + " is stopped and disabled, and the server at " + control + " serves " + migration.database
+                + ". Repeat this on any remaining hosts. Before that server restarts, make sure that its command line has its Unix sockets"
+                + (migration.sockets.otherRemotes().isEmpty() ? "." : " and these options:"));
         migration.sockets.otherRemoteOptions().forEach(System.out::println);
-        System.err.println("Running clients reject this cluster as stale until they restart. For OVN: ovn-appctl -t DAEMON sb-cluster-state-reset (or nb-...)");
+        System.err.println("Running clients reject the new cluster as stale, because its log index is lower. Restart them or, for each OVN daemon, run: "
+                + "ovn-appctl -t DAEMON sb-cluster-state-reset (nb-cluster-state-reset for the northbound database)");
     }
 
     private static List<String> databases(ControlClient server) {
@@ -86,7 +92,8 @@ final class ClusterMigration {
             if (isFirstHost) {
                 moveDatabase();
             } else if (isDestinationEmpty()) {
-                throw new FatalException("the database has not moved yet: first run this command on the host that leads Open vSwitch's cluster");
+                throw new FatalException("the old server (" + source.target() + ") has no database, and the new cluster is still empty; check that this is "
+                        + "the right server, and run this command first on the host that leads Open vSwitch's cluster");
             } else {
                 prepareTls(destinationSocket);
                 target.checkpoint();
@@ -99,7 +106,8 @@ final class ClusterMigration {
                 }
                 sockets.otherRemotes().forEach(remote -> destination.ask("ovsdb-server/add-remote", remote));
             }, () -> Target.warn("the database has moved, but the new server may not listen on all of the old server's remotes (" + String.join(" ", remotes)
-                    + "); check with: understudy appctl -t " + FilePaths.shellWord(Path.of(destination.target())) + " ovsdb-server/list-remotes"));
+                    + "). Stop and mask the old server. Add those remotes, except Unix sockets, to the new server's options, and restart it. "
+                    + "Point local clients at the new server's own socket"));
         } finally {
             source.attempt("ovsdb-server/remove-remote", "punix:" + sourceSocket);
             destination.attempt("ovsdb-server/remove-remote", "punix:" + destinationSocket);
@@ -113,7 +121,8 @@ final class ClusterMigration {
             throw new FatalException("the new cluster is not empty. If the database has moved already, stop and mask the old server"
                     + "; otherwise, migrate to a cluster that has no rows yet");
         } else if (!destination.ask("ovsdb-server/list-remotes").stream().allMatch(remote -> remote.startsWith("punix:"))) {
-            throw new FatalException("the new cluster must have no clients yet: on each host, remove all its remotes except Unix sockets");
+            throw new FatalException("the new server (" + destination.target() + ") must not accept clients before the database has moved"
+                    + "; on each host, restart it with no --remote other than Unix sockets");
         }
         source.ask("ovsdb-server/add-remote", "punix:" + sourceSocket);
         prepareTls(sourceSocket);
@@ -128,9 +137,9 @@ final class ClusterMigration {
     /** Writes pause from the removal of the remotes until the destination has them. */
     private void cutOver(Mirror mirror) {
         if (!mirror.awaitCopy()) {
-            throw new FatalException("the database could not be copied to the new cluster; check the logs of both clusters, and run the command again");
+            throw new FatalException("the database could not be copied to the new cluster" + COPY_HINT);
         }
-        System.out.println("the new cluster follows the old one: it has the data, and the clients move next");
+        System.out.println("copied the database to the new cluster; moving the clients");
         target.await(ELECTION_LIMIT, "this host is not the leader of both the old and the new cluster"
                 + "; run the command again on the host that leads Open vSwitch's cluster", () -> leads(source) && leads(destination));
         target.await(KICK_LIMIT, "timed out removing the old cluster's other members; check that they are running and reachable", this::kickNext);
@@ -139,7 +148,7 @@ final class ClusterMigration {
         }
         remotes.forEach(remote -> removeFromSource("remote", remote));
         if (!mirror.finish()) {
-            throw new FatalException("the last writes could not be copied to the new cluster; check the logs of both clusters, and run the command again");
+            throw new FatalException("the last writes could not be copied to the new cluster" + COPY_HINT);
         }
         target.checkpoint();
     }
@@ -150,8 +159,9 @@ final class ClusterMigration {
         if (!clearDestination()) {
             Target.warn("the new cluster has an outdated copy that could not be cleared; recreate the new cluster before you retry");
         }
-        Target.warn("the old cluster continues, with every acknowledged write. The migration may have removed its other members: "
-                + "retry it, or join them to the old cluster again. To list the members, run: understudy appctl -t "
+        Target.warn("the old cluster continues, with every acknowledged write. " + (hasKicked
+                ? "Its other members may have been removed, leaving it without redundancy; retry the migration, or join them to it again. "
+                : "This attempt removed none of its members. ") + "To list the members, run: understudy appctl -t "
                 + FilePaths.shellWord(Path.of(source.target())) + " cluster/status " + database);
     }
 
@@ -159,6 +169,7 @@ final class ClusterMigration {
     private boolean kickNext() {
         List<String> status = source.ask("cluster/status", database);
         Optional<String> other = status.stream().map(OTHER_MEMBER::matcher).filter(Matcher::matches).map(line -> line.group(1)).findFirst();
+        hasKicked |= other.isPresent();
         other.ifPresent(address -> source.attempt("cluster/kick", database, address));
         return other.isEmpty() && status.containsAll(SETTLED_LEADER);
     }

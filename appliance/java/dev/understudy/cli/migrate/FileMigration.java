@@ -26,17 +26,20 @@ final class FileMigration {
             TextFiles.write(target.configuration,
                     List.of("# Instance " + target.name + ", from " + file + ". One option of ovsdb-server(1) a line, without quotes."));
         }, target::discard);
-        System.out.println("Copied " + file + " to " + target.database + ". Add '--remote=ptcp:PORT' to " + target.configuration
+        System.out.println("Copied " + file + " to " + target.database + " as a standalone database. The old server's options were not copied. "
+                + "Add its remotes (such as --remote=ptcp:PORT) and any TLS options to " + target.configuration
                 + ", then run: systemctl enable --now " + target.unit());
     }
 
     static void fromInstance(Target target, Path file) {
-        if (Files.exists(file)) {
+        if (SocketHandover.isSocket(file)) {
+            throw new FatalException(file + " is a socket, but " + target.name + " is not a cluster member; give --back-to the name of a new database file");
+        } else if (Files.exists(file)) {
             throw new FatalException(file + " already exists; move it away or choose another file");
         } else if (!Files.isDirectory(file.getParent())) {
             throw new FatalException("cannot write " + file + ": its directory does not exist; create it first");
         } else if (!Files.exists(target.database)) {
-            throw new FatalException("there is no instance " + target.name + ": " + target.database + " is missing");
+            throw new FatalException(target.database + " does not exist; check the instance name (only a database at this default path can be migrated)");
         }
         boolean wasActive = target.programs.succeeds(List.of("systemctl", "is-active", "--quiet", target.unit()));
         target.attempt(() -> {
@@ -52,6 +55,7 @@ final class FileMigration {
         });
         target.systemctl("disable", target.unit());
         new SocketHandover(target, List.of()).forget();
-        System.out.println(target.unit() + " is stopped. Start Open vSwitch's ovsdb-server on " + file + ". " + target.database + " was kept.");
+        System.out.println(target.unit() + " is stopped and disabled. Start Open vSwitch's ovsdb-server on " + file
+                + "; if its service is masked, unmask it first. " + target.database + " was kept.");
     }
 }

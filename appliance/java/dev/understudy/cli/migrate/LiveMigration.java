@@ -56,7 +56,7 @@ final class LiveMigration {
                 %s serves %s, with every acknowledged write.
                 The old server is still running, without clients, and must not start at the next boot. Stop and mask its service: systemctl mask --now UNIT
                 Disabling it is not enough, because another unit, such as ovn-central, may start it.
-                To go back, run 'understudy migrate %s --back-to=FILE' and start the old server on that file.
+                To go back, run 'understudy migrate %s --back-to=NEW_FILE', unmask the old service, and start it on that file.
                 """, target.unit(), database, target.name);
     }
 
@@ -89,7 +89,7 @@ final class LiveMigration {
         TextFiles.append(target.configuration, remoteOptions);
         new TlsHandover(target, old, source).adopt();
         TextFiles.append(target.configuration, List.of("--sync-from=" + source));
-        System.out.println("replicating from the server at " + old.target());
+        System.out.println("starting " + target.unit() + ", which copies the database from the server at " + old.target());
         target.systemctl("start", target.unit());
         target.await(FOLLOW_LIMIT, "the instance did not start replicating in time; see /var/log/understudy/" + target.name + ".log",
                 () -> target.control.ask("ovsdb-server/sync-status").stream().anyMatch(line -> line.contains("replicating")));
@@ -101,7 +101,8 @@ final class LiveMigration {
         for (int attempts = 1; !digest(privateSocket, database).equals(digest(target.socket, database)); attempts++) {
             target.checkpoint();
             if (attempts == COMPARE_LIMIT_ATTEMPTS) {
-                throw new FatalException("the instance's copy still differs from the old server's; see /var/log/understudy/" + target.name + ".log");
+                throw new FatalException("the instance's copy still differs from the old server's after " + attempts
+                        + " comparisons; look for replication errors in /var/log/understudy/" + target.name + ".log, then run the command again");
             }
         }
         target.checkpoint();
@@ -117,12 +118,14 @@ final class LiveMigration {
                 BigInteger sum = output.lines().map(line -> new BigInteger(1, hash.digest(line.getBytes(StandardCharsets.UTF_8))))
                         .reduce(BigInteger.ZERO, BigInteger::add);
                 if (dump.onExit().join().exitValue() != 0) {
-                    throw new FatalException("cannot read the database at unix:" + socket + " to compare the copies; check that server's log");
+                    throw new FatalException("cannot read the database of " + (socket.equals(privateSocket) ? "the old server" : target.unit())
+                            + " to compare the copies: 'ovsdb-client dump' failed or took over " + Target.CLIENT_LIMIT_SECONDS
+                            + " s; check that server's log, or stop the old server and migrate its file with --from");
                 }
                 return sum;
             }
         } catch (IOException | NoSuchAlgorithmException e) {
-            throw new FatalException("cannot read the database at unix:" + socket + ": " + e.getMessage(), e);
+            throw new FatalException("cannot run ovsdb-client to compare the old and the new database: " + e.getMessage(), e);
         }
     }
 }

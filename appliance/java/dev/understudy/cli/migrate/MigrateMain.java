@@ -34,8 +34,10 @@ public final class MigrateMain {
         Option help = Option.answer("help", 'h',
                 () -> LocalManuals.of("understudy", "understudy", new DefaultDirectories(System.getenv()), "migrate"));
         List<String> names = new OptionParser(List.of(pathOption("from"), pathOption("control"), pathOption("back-to"), help), arguments, true).parse();
-        if (names.size() != 1 || !names.getFirst().matches("[\\w-][\\w.-]*")) {
-            throw new FatalException("'" + String.join(" ", names) + "' is not a valid instance name; use --help for help");
+        if (names.size() != 1) {
+            throw new FatalException("exactly one instance name is required, such as ovn-nb; use --help for help");
+        } else if (!names.getFirst().matches("[\\w-][\\w.-]*")) {
+            throw new FatalException("'" + names.getFirst() + "' is not a valid instance name; use letters, digits, '-', '_' and '.' (not first)");
         } else if (given.size() != 1 || given.containsValue(null)) {
             throw new FatalException("exactly one of --from, --control and --back-to is required; use --help for help");
         }

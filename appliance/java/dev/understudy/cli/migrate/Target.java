@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** The instance that a migration fills or empties, and the tools to work on it. */
 final class Target {
     private static final Duration CONTROL_LIMIT = Duration.ofSeconds(30);
-    private static final int CLIENT_LIMIT_SECONDS = 60;
+    static final int CLIENT_LIMIT_SECONDS = 60;
     private static final Duration POLL_PERIOD = Duration.ofMillis(100);
     /** The service ignores this process's environment, which may describe Open vSwitch's directories. */
     private static final DefaultDirectories DIRECTORIES = new DefaultDirectories(Map.of("OVS_RUNDIR", "/run/understudy"));
@@ -69,8 +69,10 @@ final class Target {
     }
 
     void checkUnused() {
-        if (Files.exists(configuration) || Files.exists(database)) {
+        if (Files.exists(configuration)) {
             throw new FatalException("instance " + name + " already exists; choose another name");
+        } else if (Files.exists(database)) {
+            throw new FatalException(database + " already exists, perhaps from a removed instance; move it away, or choose another instance name");
         }
     }
 

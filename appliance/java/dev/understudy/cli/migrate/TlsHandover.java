@@ -58,13 +58,15 @@ final class TlsHandover {
         }
         Path file = process.tlsFile(given);
         boolean isInDatabase = value.startsWith("db:");
-        String problem = "clients need --" + name + "=" + value + ", but ";
+        String problem = "TLS clients need the old server's --" + name + "=" + value + ", but ";
         if (!given.startsWith("/") && isInDatabase) {
-            throw new FatalException(problem + "that column has the relative name " + given + ": store an absolute path there");
+            throw new FatalException(problem + "that column has the relative name " + given + "; store an absolute path there");
         } else if (!given.startsWith("/") && !process.sees(file) && !name.equals("bootstrap-ca-cert")) {
-            throw new FatalException(problem + "there is no " + file + ": copy the file there, or restart the old server with an absolute path");
+            throw new FatalException(problem + "there is no " + file + "; " + (HIDDEN.matcher(file.toString()).matches() ? "" : "copy the file there, or ")
+                    + "restart the old server with an absolute path");
         } else if (process.sees(file) && !canInstanceRead(file)) {
-            throw new FatalException(problem + "the service cannot read " + file + ": let the user understudy read it, outside /home, /root and /tmp");
+            throw new FatalException(problem + "the service cannot read " + file
+                    + "; let the user understudy read it, outside /home, /root, /tmp and /var/tmp");
         }
         return isInDatabase ? value : file.toString();
     }

@@ -58,7 +58,8 @@ enum DeploymentModel {
     void check(Map<String, String> given) {
         for (String option : given.keySet()) {
             if (!own.contains(option) && !others.contains(option)) {
-                throw new FatalException("--" + option + " does not apply to " + description);
+                throw new FatalException("--" + option + " does not apply to " + description + "; omit it"
+                        + own.stream().filter(given::containsKey).findFirst().map(chosen -> ", or omit --" + chosen + ", which selects that model").orElse(""));
             }
         }
     }

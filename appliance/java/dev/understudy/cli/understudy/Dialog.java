@@ -53,6 +53,7 @@ final class Dialog {
                 }
                 out.println(reason);
                 if (answer.equals(insisted)) {
+                    out.println("Continuing with " + answer + " anyway.");
                     return value;
                 }
                 out.println("Enter the same answer again to use it anyway.");

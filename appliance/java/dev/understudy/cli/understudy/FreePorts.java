@@ -38,7 +38,7 @@ final class FreePorts {
     /** Refuses that of an instance. */
     void check(int port) {
         if (owners.containsKey(port)) {
-            throw new FatalException("port " + port + " is assigned to instance " + owners.get(port) + "; " + free(port) + " is free");
+            throw new FatalException("port " + port + " is assigned to instance " + owners.get(port) + "; choose another, such as " + free(port));
         }
     }
 

@@ -93,8 +93,12 @@ final class InitialDatabase {
         String address = scheme + ":" + own;
         String question = "Address of an existing member to join" + (isReplacement ? "" : ", or Enter to start a new cluster");
         ListenAddress other = dialog.ask(question, given.getOrDefault("join", isGuided || isReplacement ? null : ""), "",
-                text -> text.isEmpty() && !isReplacement ? null : ListenAddress.read(text, own.port()),
-                place -> place == null ? "" : ThisHost.unreachable(place));
+                text -> {
+            if (text.isEmpty() && isReplacement) {
+                throw new FatalException("a member that has lost its database must rejoin its cluster; give another member's address (--join=HOST:PORT)");
+            }
+            return text.isEmpty() ? null : ListenAddress.read(text, own.port());
+        }, place -> place == null ? "" : ThisHost.unreachable(place));
         if (other == null) {
             Path contents = Files.exists(database) ? kept() : schema(instance, true);
             command = programs.own("ovsdb-tool", "create-cluster", database.toString(), contents.toString(), address);
@@ -125,7 +129,8 @@ final class InitialDatabase {
     private Path readSchema(String text, boolean mayBeDatabase) {
         Path file = Files.isRegularFile(Path.of(text)) ? Path.of(text) : schemas.getOrDefault(text, Path.of(text));
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            throw new FatalException("--schema='" + text + "': no such file, or it is not readable; give the path of an .ovsschema file");
+            throw new FatalException((text.isEmpty() ? "--schema is required" : "schema '" + text + "': no such file, or it is not readable")
+                    + "; give the path of an .ovsschema file" + (schemas.isEmpty() ? "" : ", or one of " + String.join(", ", schemas.keySet())));
         }
         if (!mayBeDatabase || !isDatabase(file)) {
             SchemaFile.read(file);
@@ -150,7 +155,8 @@ final class InitialDatabase {
     /** Makes the database, in a place where the account of the server can keep it. */
     void make(ServiceAccount account) {
         if (command.isEmpty()) {
-            System.out.println("keeping the existing database " + database);
+            System.out.println("keeping the existing database " + database
+                    + (given.containsKey("schema") ? "\n--schema is ignored: the database keeps its own schema and its rows" : ""));
         } else {
             Path directory = database.toAbsolutePath().getParent();
             if (!Files.isDirectory(directory)) {
@@ -182,7 +188,7 @@ final class InitialDatabase {
             throw e;
         }
         if (isConverted) {
-            System.out.println("saved the standalone database as " + kept());
+            System.out.println("saved the standalone database as " + kept() + "; the new cluster starts with its schema and its rows");
         }
     }
 

@@ -56,7 +56,7 @@ final class MirrorCommand {
         });
         copyAll(from, to, database);
         copyChanges(from, to, database);
-        out.println("copied; following until standard input ends");
+        out.println("copied the database; copying further changes until standard input ends (Ctrl-D)");
         out.flush();
         for (boolean isLast = false; !isLast;) {
             isLast = input.join(Duration.ofMillis(ROUND_MS));
@@ -77,7 +77,13 @@ final class MirrorCommand {
                     .name("columns").beginArray().value("_uuid").endArray().name("until").value("==").name("rows").beginArray().endArray().endObject();
         }
         translate(result(from, from.call("monitor", monitor.endObject().endArray())), operations);
-        transact(to, operations, "must be empty and have the same schema");
+        try {
+            transact(to, operations, "has the same schema");
+        } catch (FatalException e) {
+            // Only the operations that wait for empty tables can time out.
+            throw !e.getMessage().contains("\"error\":\"timed out\"") ? e
+                    : new FatalException(database + " at " + to.name() + " already has rows; nothing was copied; mirror into an empty database", e);
+        }
     }
 
     /** A server answers a transaction after the updates of all that it has committed before. */
@@ -97,7 +103,7 @@ final class MirrorCommand {
             message = from.receive();
         }
         result(from, message);
-        transact(to, operations, "must not be written by others");
+        transact(to, operations, "has no other writer");
     }
 
     /** Writes the operations that do what the updates of a monitor tell. */
@@ -158,9 +164,10 @@ final class MirrorCommand {
     }
 
     private static void transact(RpcConnection to, JsonWriter operations, String demand) throws IOException {
-        String hint = " (the database at " + to.name() + " " + demand + ")";
+        String hint = "; check that the database at " + to.name() + " accepts writes and " + demand;
         if (TransactResults.missingRows(to.call("transact", operations.endArray()), hint) > 0) {
-            throw new FatalException("cannot mirror a change because a row is missing" + hint);
+            throw new FatalException("cannot copy a change, because its row is missing at " + to.name()
+                    + "; start again with an empty database there, and let no other client write to it");
         }
     }
 }

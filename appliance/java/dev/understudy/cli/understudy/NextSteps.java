@@ -31,7 +31,7 @@ final class NextSteps {
 
     void pair(ListenAddress partner, boolean isActive) {
         lines.addAll(List.of("",
-                "On " + partner.host() + ", run the same setup with --partner=" + ThisHost.name() + (isActive ? "." : " --active."),
+                "On " + partner.host() + ", run the same setup with --partner=" + ThisHost.name() + (isActive ? ", but without --active." : " --active."),
                 "Switch over without data loss:  understudy switchover -t " + instance,
                 "If the active server is dead:   understudy promote -t " + instance + "     (on the backup, once you are sure)",
                 "To use Pacemaker instead, leave the systemd unit disabled and see /usr/share/doc/understudy/pacemaker.md"));
@@ -39,7 +39,8 @@ final class NextSteps {
 
     void group(String members, Path secret) {
         lines.addAll(List.of("",
-                "Copy " + secret + " to the other members, then set up each one. NAME is that member's name in --group.",
+                "Copy " + secret + " to the other members, and let the user understudy read it there.",
+                "Then set up each one. NAME is that member's name in --group.",
                 "On a server, with the same schema as the other servers:",
                 "  understudy setup INSTANCE --schema=FILE --listen=PORT --server-name=NAME --group=" + members
                         + " --group-secret=" + FilePaths.shellWord(secret) + tls,
@@ -52,10 +53,12 @@ final class NextSteps {
     void cluster(ClusterHeader member, Optional<String> secret) {
         if (secret.isEmpty()) {
             lines.addAll(List.of("", "Without --cluster-secret, anyone who can connect to " + member.localAddress()
-                    + (member.localAddress().startsWith("ssl:") ? " with a certificate from the same CA" : "") + " can act as a member."));
+                    + (member.localAddress().startsWith("ssl:") ? " with a certificate from the same CA" : "") + " can act as a member.",
+                    "To prevent that, add --cluster-secret=FILE to each member's .conf file, with the same secret in each FILE."));
         }
         lines.addAll(List.of("",
-                "On each other host, once this member is running, with the same --listen:",
+                "Once this member is running, on each host that has yet to join, " + (secret.isEmpty() ? "" : "put a copy of the secret file and ")
+                        + "run this, adding the same --listen as here:",
                 "  understudy setup " + instance + " --schema=" + member.name() + " --join="
                         + member.localAddress().substring(member.localAddress().indexOf(':') + 1) + secret.map(" "::concat).orElse("") + tls));
     }

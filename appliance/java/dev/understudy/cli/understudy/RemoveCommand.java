@@ -66,7 +66,7 @@ final class RemoveCommand {
             throw new FatalException("cannot write to " + directories.instances() + "; run this command as root");
         }
         if (instances.process(name) != 0 && !stops) {
-            throw new FatalException(name + " is running; to stop and remove it, run: understudy remove " + name + " --stop");
+            throw new FatalException(name + " is running; to stop and remove it, run: understudy remove " + name + " --stop" + (purges ? " --purge" : ""));
         }
         List<Path> data = data(instance);
         List<String> farewell = farewell(instance);
@@ -146,7 +146,7 @@ final class RemoveCommand {
             MemberSummary summary = Instance.summary(database);
             if (summary != null && !summary.hasLeft()) {
                 ClusterHeader member = summary.identity().header();
-                lines.add("Its cluster still counts it as a member. To remove it, run on another member: understudy appctl -t " + instance.name()
+                lines.add("It has not left its cluster. If other members still list it, run on one of them: understudy appctl -t " + instance.name()
                         + " cluster/kick " + member.name() + " " + member.localAddress());
             }
         }

@@ -270,7 +270,8 @@ final class ServerCommands {
 
     private static int status(String server, String word) {
         return switch (Stream.of(Health.values()).filter(health -> health.word().equals(word)).findFirst()
-                .orElseThrow(() -> new FatalException(server + ": reported the unknown health status " + word + "; compare its version with this command's"))) {
+                .orElseThrow(() -> new FatalException(server + " reported the health status '" + word + "', which this command does not know"
+                        + "; use the understudy command of the server's release"))) {
             case GOOD -> 0;
             case DEGRADED -> DEGRADED;
             case BROKEN -> FAILED;
@@ -299,10 +300,14 @@ final class ServerCommands {
         instances.checkStarted(server);
         JsonWriter parameters = new JsonWriter().beginArray();
         arguments.forEach(parameters::value);
+        boolean isConnected = false;
         try (RpcConnection connection = Dialer.connect(controlSocket(server))) {
+            isConnected = true;
             return connection.call(method, parameters.endArray());
         } catch (IOException e) {
-            throw new FatalException(server + ": cannot reach the control socket (" + SystemError.text(e) + "); check that it runs and that you have access");
+            throw new FatalException(server + (isConnected
+                    ? ": no reply on the control socket (" + SystemError.text(e) + "); the command may have been carried out, so check the server's log"
+                    : ": cannot reach the control socket (" + SystemError.text(e) + "); check that the server is running, and that you are root or its user"));
         }
     }
 

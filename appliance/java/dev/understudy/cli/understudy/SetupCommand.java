@@ -82,7 +82,8 @@ final class SetupCommand {
         }
         for (Path directory : List.of(directories.instances(), directories.instancesData())) {
             if (!Files.isWritable(directory)) {
-                throw new FatalException("cannot write to " + directory + "; run this command as root");
+                throw new FatalException("cannot write to " + directory
+                        + (Files.notExists(directory) ? ": it does not exist; create it first" : "; run this command as root"));
             }
         }
         make();
@@ -97,7 +98,8 @@ final class SetupCommand {
 
     private String readName(String text) {
         if (!text.matches("[a-zA-Z0-9_-][a-zA-Z0-9_.-]*")) {
-            throw new FatalException("'" + text + "' is not a valid instance name; use letters, digits, '-', '_' and '.'");
+            throw new FatalException(text.isEmpty() ? "an instance name is required, such as ovn-nb"
+                    : "'" + text + "' is not a valid instance name; use letters, digits, '-', '_' and '.' (not first)");
         }
         if (Files.exists(instances.description(text)) && instances.read(text).missing().isEmpty()) {
             throw new FatalException(instances.description(text) + " already exists; edit it, or choose another name");
@@ -111,7 +113,8 @@ final class SetupCommand {
         List<Path> missing = instance.missing();
         if (missing.size() > 1) {
             throw new FatalException("several databases are missing (" + String.join(" ", missing.stream().map(Path::toString).toList())
-                    + "): as the user understudy, create each with 'understudy tool create FILE SCHEMA'");
+                    + "); put them back or, if they are lost, recreate each as the user understudy: a standalone one with "
+                    + "'understudy tool create FILE SCHEMA', a clustered one with 'understudy tool join-cluster FILE DB_NAME LOCAL REMOTE'");
         }
         boolean isMember = instance.kind().equals(Instance.MEMBER);
         if (!tlsFiles().isEmpty() || !(isMember ? List.of("schema", "cluster", "address", "join") : List.of("schema")).containsAll(given.keySet())) {
@@ -138,9 +141,11 @@ final class SetupCommand {
         DeploymentModel model = model(database);
         model.check(given);
         List<String> lines = new ArrayList<>(List.of(
-                "# Instance " + name + ". One option of ovsdb-server(1) per line. To apply a change, "
+                "# Instance " + name + ". One option of " + (model == DeploymentModel.WITNESS ? "understudy-witness(8)" : "ovsdb-server(1)")
+                        + " per line. To apply a change, "
                         + (instances.haveUnits() ? "run: " + instances.startCommand(name, "restart") : "restart the instance."),
-                "# Memory: at most 35 % of the machine. For another limit: -J-Xmx4g"));
+                model == DeploymentModel.WITNESS ? "# Java heap: at most 64 MB."
+                        : "# Java heap: at most 35 % of the machine's memory, or 70 % of its own cgroup limit. For another limit, add a line: -J-Xmx4g"));
         NextSteps steps = new NextSteps(name, instances.startCommand(name, "enable --now"), tlsFiles().keySet());
         if (model == DeploymentModel.WITNESS) {
             lines.add(Instance.WITNESS);
@@ -157,15 +162,15 @@ final class SetupCommand {
         if (model != DeploymentModel.CLUSTER) {
             plan.single(name);
         }
-        Integer port = dialog.ask("TCP port for clients" + (model == DeploymentModel.PAIR ? " and for the other server" : "")
-                + "; 'none' for this machine only",
+        boolean needsPort = model == DeploymentModel.PAIR || model == DeploymentModel.GROUP;
+        Integer port = dialog.ask("TCP port for clients" + (needsPort ? " and for replication" : "; 'none' for this machine only"),
                 given.get("listen"), Integer.toString(ports.free(FIRST_PORT)), text -> text.isEmpty() || text.equals("none") ? null : ports.read(text),
                 value -> value == null ? "" : ports.use(value));
         if (port != null) {
             lines.add("--remote=p" + scheme + ":" + port);
             ports.reserve(port, name);
-        } else if (model == DeploymentModel.PAIR || model == DeploymentModel.GROUP) {
-            throw new FatalException("a pair needs --listen: the TCP port on which its servers connect to each other");
+        } else if (needsPort) {
+            throw new FatalException("a " + model.word() + " needs --listen: the TCP port for clients and for replication, such as --listen=" + FIRST_PORT);
         }
         switch (model) {
             case ALONE -> {
@@ -288,7 +293,8 @@ final class SetupCommand {
         String own = dialog.ask("Name of this member", given.getOrDefault("server-name", isGuided || offered.isEmpty() ? null : offered),
                 offered, text -> {
             if (!names.contains(text)) {
-                throw new FatalException("--server-name='" + text + "' is not one of " + String.join(", ", names));
+                throw new FatalException((text.isEmpty() ? "cannot tell which member of the group this host is" : "the group has no member '" + text + "'")
+                        + "; give its name (--server-name), one of " + String.join(", ", names));
             }
             return text;
         });
@@ -299,8 +305,12 @@ final class SetupCommand {
         steps.group(group, secret);
         List<String> lines = new ArrayList<>(List.of("--server-name=" + own, "--group=" + group, "--group-secret=" + secret));
         int port = members.get(names.indexOf(own)).port();
-        ports.check(port);
-        ports.check(port + VoteSettings.PORT_OFFSET);
+        try {
+            ports.check(port);
+            ports.check(port + VoteSettings.PORT_OFFSET);
+        } catch (FatalException e) {
+            throw new FatalException(e.getMessage() + " (a member needs two free ports: the one in --group, here " + port + ", and the next)", e);
+        }
         // The other instance may not have marked its directory yet.
         if (instances.others(name).stream().anyMatch(other -> other.member().filter(member -> member.name().equals(own)).isPresent())) {
             lines.add(votesPrefix + directories.instancesData().resolve(own + "@" + port + ".vote"));
@@ -324,8 +334,11 @@ final class SetupCommand {
         try {
             return readable(text);
         } catch (FatalException e) {
-            throw new FatalException(e.getMessage() + ". All members need a copy of the same file. If none has it yet, run: openssl rand -hex 32 > " + text
-                    + "; chown understudy " + text + "; chmod 600 " + text);
+            String file = FilePaths.shellWord(Path.of(text));
+            throw new FatalException(Files.notExists(Path.of(text))
+                    ? text + " does not exist. All members need the same secret, so copy it from another member. If none has it yet, run: "
+                            + "openssl rand -hex 32 > " + file + "; chown understudy " + file + "; chmod 600 " + file
+                    : "the user understudy cannot read " + text + "; check the permissions of its directory, and run: chown understudy " + file);
         }
     }
 

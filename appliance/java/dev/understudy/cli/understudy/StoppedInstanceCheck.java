@@ -97,14 +97,16 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
 
     private void checkFiles() {
         ServiceAccount account = new ServiceAccount(new ProgramRunner());
+        String user = account.isRoot() ? "the server's user (understudy)" : "the current user";
+        String caveat = account.isRoot() ? "" : "if the server runs as another user, repeat this check as root; otherwise ";
         FILE_OPTIONS.stream().map(instance::option).filter(name -> isFile(name) && !account.mayRead(Path.of(name))).forEach(name -> findings.add(
-                new Finding(FindingCode.FILE_INACCESSIBLE, name, Health.BROKEN, "the server's user cannot read " + name,
-                        "check the file: ls -l " + FilePaths.shellWord(Path.of(name)))));
+                new Finding(FindingCode.FILE_INACCESSIBLE, name, Health.BROKEN, user + " cannot read " + name,
+                        caveat + "check that the file exists and is readable: ls -l " + FilePaths.shellWord(Path.of(name)))));
         Stream.concat(instance.databases().stream(), instance.votes(directories).stream()).map(Path::toAbsolutePath)
                 .flatMap(file -> Files.isDirectory(file) ? Stream.of(file) : Stream.of(file, file.getParent())).distinct()
                 .filter(file -> Files.exists(file) && !account.mayWrite(file)).forEach(file -> findings.add(
-                        new Finding(FindingCode.FILE_INACCESSIBLE, file.toString(), Health.BROKEN, "the server's user cannot write to " + file,
-                                "check its owner: ls -ld " + FilePaths.shellWord(file))));
+                        new Finding(FindingCode.FILE_INACCESSIBLE, file.toString(), Health.BROKEN, user + " cannot write to " + file,
+                                caveat + "check its owner: ls -ld " + FilePaths.shellWord(file))));
     }
 
     private static boolean isFile(String name) {
@@ -183,7 +185,8 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
     }
 
     private void probeOwn(String address) {
-        probes.add(Probe.local(Probe.ALL, FindingCode.LISTEN_PROBE, address, "compare it with: ip address", () -> {
+        probes.add(Probe.local(Probe.ALL, FindingCode.LISTEN_PROBE, address,
+                "check that the port is free and that this host has the address: ss -ltnp; ip address", () -> {
             try {
                 Port.requirePossible(address);
             } catch (IOException e) {
@@ -203,7 +206,8 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
                 if (!e.getMessage().endsWith("Connection refused")) {
                     throw e;
                 }
-                findings.add(new Finding(FindingCode.PEER_NOT_RUNNING, peer, Health.GOOD, peer + " is not running, or a firewall rejects the connection", ""));
+                findings.add(new Finding(FindingCode.PEER_NOT_RUNNING, peer, Health.GOOD, peer + " is not running, or a firewall rejects the connection",
+                        "start that server too; if it is already running, check the firewall"));
                 return null;
             }
         }));

@@ -118,7 +118,7 @@ final class TimelineCommands {
             ProgressBar.enable();
             Source source = source();
             if (source.lag != null && request.option("to").equals("now")) {
-                throw new ArchiveException("nothing was written: the archive lacks the latest writes; retry later, or restore without them by adding "
+                throw new ArchiveException("nothing was written: the archive may lack the latest writes; retry later, or restore what it has by adding "
                         + "--archive=" + FilePaths.shellWord(source.directory));
             }
             Timeline timeline = archive != null ? Timeline.of(source.directory) : Timeline.of(source.directory, source.lag);
@@ -156,7 +156,7 @@ final class TimelineCommands {
             if (plan.endsWith("-- " + Timeline.NOTHING_TO_CHANGE + "\n")) {
                 return 0;
             } else if (arguments.contains("--json") || !confirms()) {
-                throw new FatalException("nothing was changed; answer yes, or add --yes");
+                throw new FatalException("nothing was changed, because the plan was not confirmed; to confirm it in advance, add --yes");
             }
             // A server of an earlier release prints no fingerprint.
             Stream<String> fingerprint = plan.lines().filter(line -> line.startsWith("-- " + Timeline.CONFIRMATION))
@@ -167,7 +167,8 @@ final class TimelineCommands {
                 if (!e.getMessage().equals(Timeline.PLAN_CHANGED)) {
                     throw e;
                 }
-                warn("clients have changed the database, so here is the new plan; if that repeats, stop them, or use --row or --keep-later");
+                warn("nothing was changed yet: clients wrote to the database after the plan was shown, so here is the new plan"
+                        + "; if this repeats, pause those clients, or narrow the change with --row or --keep-later");
             }
         }
         return print(ask(kind.word(), confirmed));
@@ -175,7 +176,7 @@ final class TimelineCommands {
 
     private int backUp(String directory) {
         if (directory.isEmpty()) {
-            throw new FatalException("backup: the directory name is empty");
+            throw new FatalException("backup: the directory name is empty; give the directory to back up to");
         }
         Source source = source();
         ArchiveBackup.Result result = ArchiveBackup.run(source.directory, Path.of(directory), prunes);
@@ -184,6 +185,8 @@ final class TimelineCommands {
                 + "to the previous backup; that backup was moved to " + earlier
                 + "; to avoid such gaps, back up more often, or raise the server's --archive-max-age and --archive-max-size"));
         if (!result.faults().isEmpty()) {
+            warn("the intact files were copied" + (prunes ? ", and nothing was pruned" : "") + "; keep your earlier backups, and check this one with: "
+                    + "understudy verify --archive=" + FilePaths.shellWord(Path.of(directory)));
             return ServerCommands.FAILED;
         }
         print("copied " + result.copiedBytes() + " bytes; " + directory + " holds " + describeEnd(Path.of(directory)) + "\n");
@@ -199,7 +202,7 @@ final class TimelineCommands {
         ProgressBar.enable();
         try {
             Archive archive = Archive.open(directory);
-            faults.addAll(archive.check().values());
+            archive.check().values().forEach(fault -> faults.add(fault + "; if this is a backup, move any damaged file away and back up again"));
             if (faults.isEmpty()) {
                 return List.of(new Check("archive", Check.Outcome.SAME, "restores " + ArchiveReplay.run(archive) + " rows: " + describeEnd(directory)));
             }

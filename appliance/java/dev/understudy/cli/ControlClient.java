@@ -43,11 +43,13 @@ public record ControlClient(String target, DefaultDirectories directories, Durat
             }
             return reply.result().readString().lines().toList();
         } catch (ExecutionException e) {
-            throw new FatalException(target + ": cannot reach the control socket ("
-                    + (e.getCause() instanceof IOException io ? SystemError.text(io) : e.getCause()) + "); check that the server is running", e);
+            throw new FatalException(target + ": " + command + ": no reply from the control socket ("
+                    + (e.getCause() instanceof IOException io ? SystemError.text(io) : e.getCause())
+                    + "); check that the server is running and that you have access", e);
         } catch (TimeoutException | InterruptedException e) {
             call.cancel(true);
-            throw new FatalException(target + ": " + command + ": no reply within " + limit.toSeconds() + " s; check the server's log", e);
+            throw new FatalException(target + ": " + command + ": no reply within " + limit.toSeconds()
+                    + " s; the server may still carry out the command; check its log", e);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.understudy.cli;
 
 import dev.understudy.base.replay.Tape;
 import dev.understudy.base.vlog.Vlog;
+import dev.understudy.net.client.SystemError;
 import dev.understudy.net.socket.HostNames;
 import dev.understudy.server.control.CommandTable;
 import dev.understudy.server.control.ControlServer;
@@ -69,7 +70,7 @@ public final class DaemonLifecycle {
         try {
             teardown.add(ControlServer.listen(socket, commands, tape));
         } catch (IOException | RuntimeException e) {
-            String reason = e instanceof FileSystemException ofFile ? ofFile.getReason() : e.getMessage();
+            String reason = e instanceof FileSystemException ofFile ? SystemError.text(ofFile) : e.getMessage();
             throw new FatalException(socket + ": could not initialize control socket (" + reason + ")", e);
         }
     }

@@ -28,7 +28,7 @@ public final class Detachment {
         Posix.releaseStandardStreams(printing);
         // After a crash the launcher has most likely been told by the first process, and is gone.
         if (!Posix.writeNewline(Integer.parseInt(descriptor)) && !CrashRestarts.isRestart()) {
-            throw new FatalException("--detach: cannot report readiness to the launcher script, which may have exited; start the server again");
+            throw new FatalException("--detach: cannot report readiness to the launcher script, which may have exited; run the command again");
         }
     }
 }

@@ -39,8 +39,10 @@ public final class HttpOptions {
         HttpSettings settings = new HttpSettings(parse(), token == null ? null : Path.of(lasting.apply(token)), Set.copyOf(readers));
         if (token != null && (!Files.isReadable(settings.token()) || Files.isDirectory(settings.token()))) {
             throw new FatalException("--http-token=" + token + ": not a readable file");
-        } else if (readers.contains("") || !readers.isEmpty() && settings.isLocal()) {
-            throw new FatalException("--http-reader needs the name of a certificate, and a non-loopback --http address (loopback does not use TLS)");
+        } else if (readers.contains("")) {
+            throw new FatalException("--http-reader needs the name of a certificate");
+        } else if (!readers.isEmpty() && settings.isLocal()) {
+            throw new FatalException("--http-reader needs TLS, which a loopback --http address does not use; use --http-token, or another address");
         } else if (!settings.isLocal() && (tls.privateKey() == null || tls.certificate() == null || tls.caCert() == null)) {
             throw new FatalException("--http=" + address + ": a non-loopback address uses TLS, which needs --private-key, --certificate and --ca-cert");
         }

@@ -187,7 +187,8 @@ public final class Posix {
 
     private static void require(int result, String what, String spec) {
         if (result != 0) {
-            throw new FatalException("cannot set the " + what + " for --user=" + spec + "; start the program as root");
+            throw new FatalException("cannot set the " + what + " for --user=" + spec + (call("geteuid") != 0 ? "; start the program as root"
+                    : "; check that the process has CAP_CHOWN, CAP_SETGID and CAP_SETUID, and that root may change any log file"));
         }
     }
 

@@ -36,7 +36,9 @@ public final class ProgramExit {
             return FAILURE;
         } catch (RuntimeException | Error bug) {
             LoggerFactory.getLogger("util").debug("internal error", bug);
-            System.err.println(program + ": internal error: " + bug + "; please report this bug");
+            boolean isHeapFull = bug instanceof OutOfMemoryError && String.valueOf(bug.getMessage()).startsWith("Java heap space");
+            System.err.println(program + (isHeapFull ? ": out of memory; provide more memory, or raise the heap limit with -Xmx in UNDERSTUDY_JVM_OPTIONS"
+                    : ": internal error: " + bug + "; please report this bug"));
             return FAILURE;
         } finally {
             System.out.flush();

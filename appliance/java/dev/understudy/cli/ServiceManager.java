@@ -118,7 +118,7 @@ public final class ServiceManager implements AutoCloseable {
     private synchronized boolean send(String message) {
         boolean arrives = socket == null || Posix.sendDatagram(socket, message.getBytes(StandardCharsets.UTF_8));
         if (isHeard && !arrives) {
-            LOG.warn("{}: cannot notify systemd of {}; systemd may restart this server; check that this socket exists and is writable",
+            LOG.warn("{}: cannot notify systemd of {}; if this lasts, systemd may restart this server; check that this socket exists and is writable",
                     socket, message.lines().findFirst().orElse(""));
         } else if (arrives && !isHeard) {
             LOG.info("{}: systemd is receiving notifications again", socket);

@@ -39,7 +39,7 @@ public final class TlsOptions {
 
     private void setCrl(String name) {
         if (name.isEmpty() || name.startsWith("db:")) {
-            throw new FatalException("--crl needs the name of a file");
+            throw new FatalException("--crl needs the name of a file" + (name.isEmpty() ? "" : "; it cannot be read from the database (db:)"));
         }
         crl = name;
     }

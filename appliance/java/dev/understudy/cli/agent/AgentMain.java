@@ -120,7 +120,8 @@ public final class AgentMain {
     private void publishScores(String ranking) {
         String successor = new PromotionScores(pacemaker, node, directory, parameters.isAsync()).publish(ranking);
         if (successor != null) {
-            System.out.println("asking Pacemaker to promote " + successor + " instead of this server: " + String.join(" ", server.ask("understudy/health")));
+            System.out.println("asking Pacemaker to promote " + successor + " instead of this server, whose health is "
+                    + String.join(" ", server.ask("understudy/health")));
         }
         // A server knows only the nodes that existed when it started.
         List<String> known = TextFiles.read(directory.resolve("group"));

@@ -78,7 +78,7 @@ final class Parameters {
         CONFIGURED.unless(get("address").isEmpty() || isAddressWithPrefix(get("address")),
                 "address: " + get("address") + " is not ADDRESS/PREFIX, such as 192.0.2.1/24");
         CONFIGURED.unless(get("commit_policy").matches("sync(-strict)?(:[1-9])?|async"),
-                "commit_policy: " + get("commit_policy") + " is not sync, sync-strict or async");
+                "commit_policy: " + get("commit_policy") + " is not sync, sync-strict or async, nor sync:N or sync-strict:N with N from 1 to 9");
         if (isAsync()) {
             number("maximum_lag", get("maximum_lag"), LAG_MAX_RECORDS, "number of records");
         }
@@ -96,7 +96,8 @@ final class Parameters {
 
     private static long number(String parameter, String text, int most, String what) {
         long number = text.matches("\\d{1,9}") ? Long.parseLong(text) : 0;
-        CONFIGURED.unless(number >= 1 && number <= most, parameter + ": " + text + " is not a " + what + " from 1 to " + most);
+        CONFIGURED.unless(number >= 1 && number <= most,
+                parameter + ": " + (text.isEmpty() ? "an empty value" : text) + " is not a " + what + " from 1 to " + most);
         return number;
     }
 
@@ -112,7 +113,9 @@ final class Parameters {
     /** @throws OcfException for a fault that rules out only this node */
     void validateNode(String node, Map<String, String> members) {
         words("databases").forEach(database -> ARGS.unless(!Files.isDirectory(Path.of(database)), "databases: " + database + " is a directory"));
-        ARGS.unless(members.containsKey(node), "members: this node, " + node + ", is not among the members: " + String.join(" ", members.keySet()));
+        ARGS.unless(members.containsKey(node), "members: this node, " + node + ", is not among the members"
+                + (words("members").isEmpty() ? " in corosync's nodelist; set members to NAME=ADDRESS for each node"
+                        : " (" + String.join(" ", members.keySet()) + "); add it as " + node + "=ADDRESS"));
         ARGS.unless(get("interface").isEmpty() || Files.exists(Path.of("/sys/class/net", get("interface"))),
                 "interface: there is no interface " + get("interface") + " on this node");
         for (Path program : List.of(Path.of(get("bin"), "ovsdb-server"), Path.of(get("bin"), "ovsdb-tool"))) {
@@ -121,8 +124,9 @@ final class Parameters {
         Path secret = Path.of(get("group_secret"));
         INSTALLED.unless(Files.exists(secret), "group_secret: there is no file " + secret + "; it must be the same on all nodes");
         PERM.unless(Files.isReadable(secret), "group_secret: " + secret + " cannot be read");
-        words("schemas").forEach(schema -> INSTALLED.unless(Files.isReadable(Path.of(schema)), "schemas: " + schema + " cannot be read"));
-        words("databases").stream().skip(words("schemas").size()).forEach(database ->
-                INSTALLED.unless(Files.exists(Path.of(database)), "databases: " + database + " is missing, and schemas has no entry to create it from"));
+        words("schemas").forEach(schema ->
+                INSTALLED.unless(Files.isReadable(Path.of(schema)), "schemas: " + schema + " cannot be read; check that it is installed on this node"));
+        words("databases").stream().skip(words("schemas").size()).forEach(database -> INSTALLED.unless(Files.exists(Path.of(database)),
+                "databases: " + database + " is missing, and schemas has no entry to create it from; list one schema per database, in the same order"));
     }
 }

@@ -102,7 +102,8 @@ final class BackupRecord implements AutoCloseable {
                 out.bytes(part.array(), 0, part.position());
             }
         } catch (IOException e) {
-            throw new FatalException("cannot read the backup's temporary file (" + SystemError.text(e) + "); check the disks for errors: dmesg");
+            throw new FatalException("cannot read the backup's temporary file (" + SystemError.text(e)
+                    + "), so the output is incomplete; check the disks for errors (dmesg), then repeat the backup");
         }
     }
 

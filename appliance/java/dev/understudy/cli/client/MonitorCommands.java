@@ -131,7 +131,8 @@ final class MonitorCommands {
                 if (RpcConnection.answers(message, request)) {
                     throw ServerRequests.refused(message);
                 }
-                ClientProgram.LOG.warn("{}: the server rejected a request: {}", server.name(), ServerRequests.text(message.error()));
+                ClientProgram.LOG.warn("{}: the server rejected the new condition, so the previous one still applies: {}",
+                        server.name(), ServerRequests.text(message.error()));
             }
             case NOTIFICATION -> {
                 printNotification(server, message, printer);

@@ -48,8 +48,8 @@ final class ArchiveOptions {
         Matcher size = SIZE.matcher(value.toUpperCase(Locale.ROOT));
         long bytes = size.matches() ? Long.parseLong(size.group(1)) << UNIT_BITS * (1 + "KMGT".indexOf(size.group(2))) : 0;
         if (bytes < ArchiveLimits.SIZE_MIN_BYTES) {
-            throw new FatalException("--archive-max-size=" + value + ": must be a size of at least " + (ArchiveLimits.SIZE_MIN_BYTES >> UNIT_BITS)
-                    + "K, such as 500M or 10G");
+            throw new FatalException("--archive-max-size=" + value + ": must be a whole number of up to 6 digits with K, M, G or T, at least "
+                    + (ArchiveLimits.SIZE_MIN_BYTES >> UNIT_BITS) + "K, such as 500M or 10G");
         }
         limits = new ArchiveLimits(limits.ageMs(), bytes);
         hasLimits = true;

@@ -191,9 +191,9 @@ final class PairOptionsReader {
         }
         String option = "--ssl-server-certificates";
         if (tls.privateKey() == null) {
-            throw wrong(option, serverCertificates, "has no effect: TLS is off without --private-key");
+            throw wrong(option, serverCertificates, "requires TLS, which is off without --private-key");
         } else if ("none".equals(tls.caCert())) {
-            throw wrong(option, serverCertificates, "has no effect: --ca-cert=none disables certificate verification");
+            throw wrong(option, serverCertificates, "requires certificate verification, which --ca-cert=none disables");
         }
         try {
             ServerCertificates.parse(serverCertificates);
@@ -298,7 +298,8 @@ final class PairOptionsReader {
         }
         if (names.size() < FailoverSettings.LEAST_VOTERS) {
             throw wrong(voters == null ? "--group" : "--voters", voters == null ? members : voters, "--failover=vote needs "
-                    + FailoverSettings.LEAST_VOTERS + " voters or more, so that a majority remains if one fails; add a server or a witness");
+                    + FailoverSettings.LEAST_VOTERS + " voters or more, so that a majority remains if one fails; "
+                    + (group.members().size() < FailoverSettings.LEAST_VOTERS ? "add a server or a witness" : "list more members of --group"));
         }
         checkVotePorts(group, names);
         return names;
@@ -320,7 +321,8 @@ final class PairOptionsReader {
         for (MemberAddress voter : group.members()) {
             for (MemberAddress other : group.members()) {
                 if (names.contains(voter.name()) && voter.host().equals(other.host()) && voter.port() + FailoverSettings.VOTE_PORT_OFFSET == other.port()) {
-                    throw wrong("--group", members, "voter " + voter.name() + " also uses the port after its own; give " + other.name() + " another port");
+                    throw wrong("--group", members, "voter " + voter.name() + " also uses port " + other.port() + ", the one after its own; give "
+                            + other.name() + " another port");
                 }
             }
         }

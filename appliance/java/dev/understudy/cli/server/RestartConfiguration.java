@@ -5,6 +5,7 @@ import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.Configuration;
 import dev.understudy.serve.configuration.ConfigurationReader;
 import dev.understudy.serve.configuration.ConfigurationWriter;
+import dev.understudy.store.disk.IoErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -42,8 +43,8 @@ final class RestartConfiguration implements AutoCloseable {
         try {
             return new RestartConfiguration(FileChannel.open(Path.of("/dev/fd", descriptor), StandardOpenOption.READ, StandardOpenOption.WRITE));
         } catch (IOException e) {
-            throw new FatalException("--monitor: cannot open the temporary file that preserves the configuration across crashes: " + e.getMessage()
-                    + "; check the free space in TMPDIR");
+            throw new FatalException("--monitor: cannot open /dev/fd/" + descriptor + ", which preserves the configuration across crashes ("
+                    + IoErrors.reason(e) + "); check that /proc is mounted and /dev/fd exists, or omit --monitor");
         }
     }
 

@@ -122,7 +122,8 @@ final class ServerCommandLine {
         return switch (word) {
             case "peer" -> Durability.PEER;
             case "always" -> Durability.ALWAYS;
-            default -> throw new FatalException("--durability=" + word + ": must be \"peer\" or \"always\"");
+            default -> throw new FatalException("--durability=" + word + ": must be \"always\" (sync every write to disk)"
+                    + " or \"peer\" (sync if the transaction requests it, as Open vSwitch does)");
         };
     }
 
@@ -153,7 +154,8 @@ final class ServerCommandLine {
             throw new FatalException(tape.given() + " is mutually exclusive with --archive");
         }
         if (configurationFile != null || configuration.sync().backup()) {
-            throw new FatalException(tape.given() + " is mutually exclusive with " + (configurationFile != null ? "--config-file" : "--sync-from"));
+            throw new FatalException(tape.given() + " is mutually exclusive with " + (configurationFile != null ? "--config-file"
+                    : configuration.sync().source() == null ? "this --failover mode" : "--sync-from"));
         }
         configuration.databases().forEach((name, settings) -> {
             if (!(settings instanceof InFile)) {

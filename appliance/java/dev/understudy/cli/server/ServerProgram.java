@@ -176,11 +176,13 @@ final class ServerProgram {
         for (ClusterState cluster : server.clustering().states()) {
             if (!cluster.address().startsWith("ssl:")) {
                 LOG.warn("--ssl-server-certificates has no effect on the cluster of {}: its address {} does not use TLS"
-                        + "; move the member to an ssl: address, or remove the option", cluster.name(), cluster.address());
+                        + ", so members are not checked by certificate; move the member to an ssl: address, or remove the option",
+                        cluster.name(), cluster.address());
             }
         }
         if (source != null && !source.equals(PairSettings.GROUP) && !source.startsWith("ssl:")) {
-            LOG.warn("--ssl-server-certificates has no effect on --sync-from={}, which does not use TLS; use an ssl: address, or remove the option", source);
+            LOG.warn("--ssl-server-certificates has no effect on --sync-from={}, which does not use TLS"
+                    + ", so that server is not checked by certificate; use an ssl: address, or remove the option", source);
         }
     }
 

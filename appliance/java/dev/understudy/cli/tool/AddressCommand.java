@@ -28,14 +28,14 @@ record AddressCommand(ToolEnvironment surroundings) {
         return new Command("change-cluster-address", "db server address...", 3, Command.ANY, arguments -> {
             String name = arguments.getFirst();
             if (arguments.size() % 2 == 0) {
-                throw new FatalException(arguments.getLast() + ": the new address of this server is missing"
+                throw new FatalException("the arguments after the file must come in pairs, but " + arguments.getLast() + " is left over"
                         + "; give each member's id or old address, then its new address");
             }
             ClusterCommands.headerOf(name);
             try (ClusterFile file = ClusterFile.open(Path.of(name), surroundings.locks(), surroundings.disk())) {
                 change(file, arguments.subList(1, arguments.size()));
             } catch (IOException e) {
-                throw IoErrors.of(name + ": cannot change the addresses", e);
+                throw IoErrors.of(name + ": cannot finish changing the addresses", e);
             }
             return 0;
         });
@@ -66,7 +66,8 @@ record AddressCommand(ToolEnvironment surroundings) {
 
     private static Map<UuidAtom, String> resolve(ClusterFile file, List<String> pairs) {
         if (!(file.header().origin() instanceof ClusterHeader.Member member)) {
-            throw new FatalException(file.path() + ": the server has not joined its cluster yet (use \"join-cluster\" with the new addresses)");
+            throw new FatalException(file.path() + ": the server has not joined its cluster yet (move the file away, then use"
+                    + " \"join-cluster\" with the new addresses)");
         }
         Map<UuidAtom, String> servers = new TreeMap<>(member.servers());
         servers.put(file.header().serverId(), file.header().localAddress());
@@ -75,7 +76,8 @@ record AddressCommand(ToolEnvironment surroundings) {
             // If a member has the new address already, the command is being repeated.
             List<UuidAtom> found = find(servers, pairs.get(pairs.get(i).contains(":") && find(servers, pairs.get(i)).isEmpty() ? i + 1 : i));
             if (found.size() != 1) {
-                throw new FatalException(pairs.get(i) + ": does not match exactly one member; the members are " + String.join(", ", servers.values()));
+                throw new FatalException(pairs.get(i) + ": does not match exactly one member; give an address, or at least " + ID_MIN_CHARACTERS
+                        + " characters of an id; the members are " + list(servers));
             } else if (addresses.put(found.getFirst(), pairs.get(i + 1)) != null) {
                 throw new FatalException(pairs.get(i) + ": this member is named twice");
             }
@@ -83,10 +85,15 @@ record AddressCommand(ToolEnvironment surroundings) {
         for (int i = 0; i < pairs.size(); i += 2) {
             String name = pairs.get(i);
             if (addresses.containsValue(name) && !name.equals(pairs.get(i + 1))) {
-                throw new FatalException(name + ": is ambiguous, because it is one member's old address and another's new one; name the members by id");
+                throw new FatalException(name + ": is ambiguous, because it is one member's old address and another's new one; name the members by id: "
+                        + list(servers));
             }
         }
         return addresses;
+    }
+
+    private static String list(Map<UuidAtom, String> servers) {
+        return String.join(", ", servers.entrySet().stream().map(server -> server.getKey() + " at " + server.getValue()).toList());
     }
 
     private static List<UuidAtom> find(Map<UuidAtom, String> servers, String name) {

@@ -43,6 +43,7 @@ import org.slf4j.LoggerFactory;
 
 /** The commands about clusters: the files with which servers begin and join one, the ids in them, and the way back to a standalone file. */
 final class ClusterCommands {
+    private static final String HEADER_HINT = "; give a file with the output of \"ovsdb-tool db-raft-header DB\" for this member's old database file";
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb");
     private static final int ELECTION_TIMER_MIN_MS = 100;
     private static final int ELECTION_TIMER_MAX_MS = 600_000;
@@ -127,7 +128,8 @@ final class ClusterCommands {
             LoggedDatabase log = LoggedDatabase.read(standalone, surroundings.uuids(), null);
             create(arguments, log.database().schema(), log.ephemeral(), log.database().snapshot(), reachedIndex + INDEX_LEAP);
         } catch (IOException e) {
-            throw IoErrors.of(clustered + ": cannot copy the database into the new cluster", e);
+            throw IoErrors.of(directory == null ? System.getProperty("java.io.tmpdir") + ": cannot create a temporary directory in TMPDIR"
+                    : clustered + ": cannot copy the database into the new cluster", e);
         } finally {
             delete(directory);
         }
@@ -230,7 +232,7 @@ final class ClusterCommands {
         return new Command("rejoin-cluster", "db header local remote...", 4, Command.ANY, arguments -> {
             Map<String, String> header = readHeader(arguments.get(1));
             if (!header.containsKey("server_id") || !Identifier.isValid(header.getOrDefault("name", ""))) {
-                throw new FatalException(arguments.get(1) + ": the header lacks a server id or database name; create it with: ovsdb-tool db-raft-header");
+                throw new FatalException(arguments.get(1) + ": the header lacks a server id or database name" + HEADER_HINT);
             }
             creator().join(Path.of(arguments.getFirst()), header.get("name"), arguments.get(2), arguments.subList(3, arguments.size()),
                     header.containsKey("cluster_id") ? parseId(header.get("cluster_id")) : null, parseId(header.get("server_id")));
@@ -255,7 +257,7 @@ final class ClusterCommands {
         } catch (IOException e) {
             throw IoErrors.of(file + ": open failed", e);
         } catch (JsonException e) {
-            throw new FatalException(file + ": the header is not a JSON object (" + e.getMessage() + "); create it with: ovsdb-tool db-raft-header");
+            throw new FatalException(file + ": the header is not a JSON object (" + e.getMessage() + ")" + HEADER_HINT);
         }
         return strings;
     }
@@ -340,7 +342,7 @@ final class ClusterCommands {
             ClusterLog log = ClusterLog.read(file);
             if (log.failure() != null && mayBeDamaged) {
                 LOG.warn("{}; ignoring the rest of the file, so the recovered database may lack recent writes"
-                        + "; if another member has an intact file, recover from that one", log.failure().getMessage());
+                        + "; if another member has an intact file, do not start this one, and run recover-cluster there instead", log.failure().getMessage());
             } else if (log.failure() != null && !(log.isTorn() && log.ownTerm() >= 0)) {
                 throw log.failure();
             }

@@ -42,7 +42,8 @@ record ReadableLog(Path path, boolean isCopy) implements AutoCloseable {
             return new ReadableLog(copy, true);
         } catch (IOException | RuntimeException e) {
             delete(copy);
-            throw e instanceof IOException io ? IoErrors.of(file + ": cannot read this cluster member's data", io) : (RuntimeException) e;
+            throw e instanceof IOException io ? IoErrors.of(file + ": cannot copy this cluster member's data to a temporary file in TMPDIR", io)
+                    : (RuntimeException) e;
         }
     }
 
@@ -55,7 +56,7 @@ record ReadableLog(Path path, boolean isCopy) implements AutoCloseable {
             } catch (DamagedFileException e) {
                 throw IoErrors.of(file + ": a server cannot start from this database", new IOException(e.withAdvice(), e));
             } catch (IOException e) {
-                throw IoErrors.of(file + ": a server cannot start from this database", e);
+                throw IoErrors.of(file + ": cannot check whether a server can start from this database", e);
             }
         }
         return of(file);

@@ -66,7 +66,8 @@ final class WitnessReadiness implements ReadinessWatch.Plan {
         List<Finding> warnings = new ArrayList<>(HostProbes.certificates(tls, Instant.now()));
         warnings.addAll(HostProbes.rotation(group.secretFiles()));
         deaf.forEach(port -> warnings.add(new Finding(FindingCode.REMOTE_UNAVAILABLE, port.remote(), Health.DEGRADED,
-                "cannot listen on " + port.remote() + ": " + port.reason(), "see which process has the port: ss -ltnp")));
+                "cannot listen on " + port.remote() + ": " + port.reason(),
+                "the witness keeps retrying; check that the port is free and that this host has the address: ss -ltnp; ip address")));
         return warnings;
     }
 }

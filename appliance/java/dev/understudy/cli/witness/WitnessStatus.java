@@ -152,9 +152,9 @@ final class WitnessStatus {
         return switch (vote.state()) {
             case LEADING -> "leads the voters, term " + vote.term();
             case VOTING -> "votes, " + vote.leader() + " leads, term " + vote.term();
-            case SEEKING -> "not possible: too few voters reach each other; start the others, or check the network";
-            case JOINING -> "not yet: the vote directory is empty; waiting to copy the state from the other voters";
-            case FAILED -> "not possible: the voter here has stopped, and restarts automatically";
+            case SEEKING -> "not possible: the voters have no leader; if this lasts, start the other voters, or check the network";
+            case JOINING -> "not yet: this witness is joining the other voters; if this lasts, check that they all run and are reachable";
+            case FAILED -> "not possible: the voter here has stopped, and restarts automatically; if this lasts, check the witness's log and disk";
             case ASKING -> "none";
         };
     }

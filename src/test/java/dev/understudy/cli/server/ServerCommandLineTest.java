@@ -159,7 +159,8 @@ class ServerCommandLineTest {
         assertError("processing \"foo\": no destination, level, or module \"foo\"", "-vfoo");
         assertError("processing \"PATTERN:x:y\": unknown destination \"x\"", "--verbose=PATTERN:x:y");
         assertError("unsupported syslog method 'foo'", "--syslog-method=foo");
-        assertError("--durability=x: must be \"peer\" or \"always\"", "--durability=x");
+        assertError("--durability=x: must be \"always\" (sync every write to disk) or \"peer\" (sync if the transaction requests it, as Open vSwitch does)",
+                "--durability=x");
         environment.put("OVS_SYSLOG_METHOD", "bar");
         assertError("unsupported syslog method 'bar'");
     }
@@ -241,8 +242,8 @@ class ServerCommandLineTest {
         assertWrong("--group=a: \"a\" is not NAME=HOST:PORT", "--group=a", "--server-name=a", secret);
         assertWrong("--group-remote=tcp:h:1: requires --group", "--group-remote=tcp:h:1");
         assertWrong("--group-remote=ptcp:1: must be a remote to connect to", "--group-remote=ptcp:1", three, "--server-name=a", secret);
-        assertWrong("--ssl-server-certificates=a: has no effect: TLS is off without --private-key", "--ssl-server-certificates=a");
-        assertWrong("--ssl-server-certificates=a: has no effect: --ca-cert=none", "--ssl-server-certificates=a", "-pk", "-cc", "-Cnone");
+        assertWrong("--ssl-server-certificates=a: requires TLS, which is off without --private-key", "--ssl-server-certificates=a");
+        assertWrong("--ssl-server-certificates=a: requires certificate verification", "--ssl-server-certificates=a", "-pk", "-cc", "-Cnone");
         assertWrong("--ssl-server-certificates=a,a: \"a\" is named twice", "--ssl-server-certificates=a,a", "-pk", "-cc", "-Ca");
         assertWrong("--vote-directory=d: requires --failover=vote", "--vote-directory=d");
         assertWrong("--voters=a,b,c: requires --failover=vote", "--voters=a,b,c", three, "--server-name=a", secret);
@@ -250,7 +251,7 @@ class ServerCommandLineTest {
         assertWrong("--voters=a,b,x: \"x\" is not a member", "--voters=a,b,x", three, "--server-name=a", secret, "--failover=vote");
         assertWrong("--voters=a,b,b: \"b\" is named twice", "--voters=a,b,b", three, "--server-name=a", secret, "--failover=vote");
         assertWrong("--group=a=h:1,b=h:3: --failover=vote needs 3 voters or more", "--group=a=h:1,b=h:3", "--server-name=a", secret, "--failover=vote");
-        assertWrong("--group=a=h:1,b=h:2,c=h:9: voter a also uses the port after its own; give b another port", "--group=a=h:1,b=h:2,c=h:9",
+        assertWrong("--group=a=h:1,b=h:2,c=h:9: voter a also uses port 2, the one after its own; give b another port", "--group=a=h:1,b=h:2,c=h:9",
                 "--server-name=a", secret, "--failover=vote");
         assertWrong("--config-file is mutually exclusive with --sync-from", "--config-file=x", "--replica", "--sync-from=tcp:h:1");
     }

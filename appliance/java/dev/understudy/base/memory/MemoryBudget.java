@@ -190,8 +190,8 @@ public final class MemoryBudget {
                     return;
                 }
                 evictions.incrementAndGet();
-                heaviest.evict("the memory budget of " + limitBytes() + " bytes is exhausted, and this client holds most (" + heaviest.bytes()
-                        + " bytes; if this repeats, check the client, or raise the server's heap limit with -Xmx)");
+                heaviest.evict("the memory budget of " + limitBytes() + " bytes is exhausted, and this client holds most ("
+                        + heaviest.bytes() + " bytes)");
             } finally {
                 isEvicting.set(false);
             }

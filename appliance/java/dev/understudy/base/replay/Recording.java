@@ -140,7 +140,8 @@ public final class Recording extends Tape {
     private void fail(Path file, IOException problem) {
         if (!failed) {
             failed = true;
-            LOG.error("cannot record to {}: {}; recording has stopped; check the disk and its free space", file, problem);
+            LOG.error("cannot record to {} ({}); the program continues without --record; check the directory's permissions and free space",
+                    file, problem.toString());
         }
     }
 

@@ -236,7 +236,7 @@ public final class Replay extends Tape {
 
     private void begin(int number, Acceptor acceptor, String name, String commonName) {
         if (acceptor == null) {
-            LOG.error("{}: cannot replay this connection because its listener is not open; use the same --remote options as for the recording", name);
+            LOG.error("{}: cannot replay this connection because this run has not opened its remote; use the same options as for the recording", name);
         } else {
             streams.put(number, acceptor.accept(name, commonName));
         }

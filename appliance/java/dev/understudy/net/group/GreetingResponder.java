@@ -47,7 +47,7 @@ final class GreetingResponder {
             return name + " is not in the --group of " + settings.name() + "; give all members the same --group";
         }
         if (!greeting.incarnation().isOf(name)) {
-            return "its incarnation ID does not match the member name " + name;
+            return "member " + name + " sent an internal ID that belongs to another name; please report this bug";
         }
         if (greeting.purpose() != Greeting.Purpose.CHANNEL) {
             return "";
@@ -55,7 +55,7 @@ final class GreetingResponder {
         boolean isOwnName = name.equals(settings.name());
         Incarnation present = isOwnName ? self : links.linked(name);
         boolean isTaken = !present.equals(Incarnation.NONE) && !present.equals(greeting.incarnation());
-        return isTaken ? "another process is already running as member " + name + "; give each member its own --server-name" : "";
+        return isTaken ? "another process is already running as member " + name + "; if this persists, give each member its own --server-name" : "";
     }
 
     private void compareLists(Greeting greeting) {

@@ -1,9 +1,11 @@
 package dev.understudy.net.group;
 
 import dev.understudy.net.socket.HostNames;
+import dev.understudy.net.socket.SystemErrors;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsContext;
 import dev.understudy.net.tls.TlsEngines;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -157,7 +159,7 @@ public final class Group implements GroupView, AutoCloseable {
             try {
                 listen();
             } catch (IOException e) {
-                complaints.about("address", obstacle + "; retrying automatically");
+                complaints.about("address", obstacle + "; retrying automatically; if this persists, check this server's address in --group");
                 Thread.sleep(RESOLVE_EVERY_MS);
             }
         }
@@ -204,9 +206,8 @@ public final class Group implements GroupView, AutoCloseable {
             }
         } catch (Exception problem) {
             if (!isClosed.get()) {
-                obstacle = "this server cannot join its group: " + problem.getMessage();
-                LOG.error("{}; it does not retry, so correct the cause and restart it", obstacle);
-                LOG.debug("stack trace of the failure to join the group", problem);
+                obstacle = "this server cannot join its group: " + SystemErrors.text(problem);
+                LOG.error("{}; it does not retry, so restart it; if this repeats, please report it as a bug", obstacle, problem);
             }
         }
     }
@@ -259,8 +260,9 @@ public final class Group implements GroupView, AutoCloseable {
         try {
             roster.told(from, PublicationCodec.decode(bytes, 0, bytes.length));
         } catch (IOException malformed) {
-            LOG.warn("ignoring a malformed message from a group member: {}"
-                    + "; if this repeats, compare the members with: understudy check", malformed.getMessage());
+            LOG.warn("ignoring a status report from member {} that this server cannot read ({}); if this repeats, run the same release on both",
+                    settings.members().stream().map(MemberAddress::name).filter(from::isOf).findFirst().orElse("(unknown)"),
+                    malformed instanceof EOFException ? "the message is truncated" : malformed.getMessage());
         }
     }
 

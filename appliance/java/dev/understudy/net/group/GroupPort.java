@@ -87,7 +87,8 @@ final class GroupPort extends ServerSocket {
                 });
             } catch (IOException problem) {
                 if (!isClosed()) {
-                    complaints.about("door", "cannot accept connections from group members: " + problem.getMessage() + "; retrying");
+                    complaints.about("door", "cannot accept connections from group members: " + problem.getMessage()
+                            + "; retrying; if this persists, check the server's limit on open files");
                     pause();
                 }
             }
@@ -149,7 +150,7 @@ final class GroupPort extends ServerSocket {
                 }
             }
         } catch (Handshake.StrangerException stranger) {
-            complaints.aboutStranger("connection from " + Links.text(from) + " refused: it " + stranger.getMessage());
+            complaints.aboutStranger("connection from " + Links.text(from) + " refused: " + stranger.getMessage());
         } catch (IOException | RuntimeException problem) {
             LOG.debug("group handshake with {} failed: {}", from, problem.toString());
         } finally {

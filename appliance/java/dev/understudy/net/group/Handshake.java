@@ -56,7 +56,7 @@ final class Handshake {
         try {
             text = read(new DataInputStream(secured.getInputStream()), GreetingAnswer.LIMIT_BYTES, ANSWERS, binding);
         } catch (EOFException closed) {
-            throw new IOException("closed the connection without an answer; if this repeats, compare the releases of both members", closed);
+            throw new IOException("it closed the connection without an answer; if this repeats, compare the releases of both members", closed);
         }
         return new Opened(secured, GreetingAnswer.decode(text));
     }
@@ -80,7 +80,7 @@ final class Handshake {
 
     private TlsEngines engines() throws IOException {
         return Optional.ofNullable(tls.get()).orElseThrow(
-                () -> new IOException("cannot be authenticated: this server's TLS files are unusable; check the private key and certificates here"));
+                () -> new IOException("this server's own TLS files are unusable; correct its private key and certificates"));
     }
 
     private static byte[] binding(SSLSocket socket) throws IOException {
@@ -101,13 +101,13 @@ final class Handshake {
     private byte[] read(DataInputStream in, int limit, String label, byte[] binding) throws IOException {
         int length = in.readUnsignedShort();
         if (length > limit) {
-            throw new StrangerException("does not use Understudy's group protocol; check the addresses and ports");
+            throw new StrangerException("it does not use Understudy's group protocol; only members may use the ports in --group");
         }
         byte[] text = in.readNBytes(length);
         byte[] proof = new byte[Secret.PROOF_BYTES];
         in.readFully(proof);
         if (!secret.accepts(proof, label, binding, text)) {
-            throw new StrangerException((length == 0 ? "does not accept this server's secret" : "does not know the secret")
+            throw new StrangerException((length == 0 ? "it does not accept this server's secret" : "it does not know the secret")
                     + "; give all members the same --group-secret");
         }
         return text;

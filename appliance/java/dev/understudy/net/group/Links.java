@@ -1,5 +1,6 @@
 package dev.understudy.net.group;
 
+import dev.understudy.net.socket.SystemErrors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -14,6 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
 /** All connections of this member that carry messages of JGroups, and how such connections are made. Any thread may call. */
@@ -75,10 +77,10 @@ final class Links {
             } else if (problem instanceof SSLHandshakeException
                     && !(problem.getCause() instanceof EOFException || problem.getCause() instanceof SocketException)) {
                 complaints.about(to.toString(), "the server at " + text(to) + " fails the TLS handshake (" + problem.getMessage()
-                        + "); either all members and witnesses need certificates from the same CA, or none may have a certificate");
+                        + "); either all members need valid certificates from the same CA, or none may have one; on both, run: understudy check");
             } else if (!wasClosed) {
-                complaints.about(to.toString(), "the server at " + text(to) + (problem instanceof SocketException ? " ended the connection: " : " ")
-                        + problem.getMessage());
+                complaints.about(to.toString(), "a connection to the group member at " + text(to) + " failed: " + SystemErrors.text(problem)
+                        + (problem instanceof SocketException || problem instanceof SSLException ? "; if this repeats, run there: understudy check" : ""));
             }
             throw problem;
         } finally {

@@ -58,6 +58,8 @@ public record MemberAddress(String name, String host, int port) {
         String host = part.substring(equals + 1, colon);
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
+        } else if (host.matches("p?(tcp|ssl):.*")) {
+            throw new GroupException("\"" + part + "\" is not NAME=HOST:PORT; leave out \"" + host.substring(0, host.indexOf(':') + 1) + "\"");
         } else if (host.indexOf(':') >= 0) {
             throw new GroupException("\"" + part + "\": an IPv6 address must be in brackets, as in NAME=[ADDRESS]:PORT");
         }

@@ -89,7 +89,7 @@ final class Roster {
             Entry entry = entryOf(run);
             if (entry == null) {
                 if (foreigners.size() < MemberAddress.MEMBERS_LIMIT && foreigners.add(run)) {
-                    LOG.warn("a server that is not in this server's --group has joined the group; give all members the same --group");
+                    LOG.warn("ignoring a server that another member has admitted, but that is not in this server's --group; give all members the same --group");
                 }
             } else if (entry.isNews(run)) {
                 begin(entry, run);
@@ -183,7 +183,8 @@ final class Roster {
         if (!isNew && !(wasSilent && suspicion.cause() == Suspicion.Cause.CLOSED)) {
             return;
         }
-        LOG.warn("member {} {} (noticed {} ms ago); see \"understudy status\"", entry.member.name(), suspicion.cause().text(), suspicion.afterMs());
+        LOG.warn("member {} {}{}; see \"understudy status\"", entry.member.name(), suspicion.cause().text(),
+                suspicion.cause() == Suspicion.Cause.RESTARTED ? "" : " (noticed " + suspicion.afterMs() + " ms ago)");
         entry.cause = suspicion.cause();
         if (isNew) {
             change(entry, Presence.SUSPECTED);

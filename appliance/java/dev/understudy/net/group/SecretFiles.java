@@ -92,7 +92,8 @@ public final class SecretFiles implements AutoCloseable {
         String fingerprint = texts.stream().map(text -> UUID.nameUUIDFromBytes(plain(text)).toString().substring(0, FINGERPRINT_CHARACTERS))
                 .collect(Collectors.joining(" and "));
         if (state != null && !fingerprint.equals(state.fingerprint)) {
-            LOG.info("reread secret file {}; additional secret files accepted for a rotation: {}", file, extras);
+            LOG.info("reread the secret files; this server uses the secret in {}, and {}", file, extras.isEmpty() ? "accepts no other"
+                    : extras.stream().map(Path::toString).collect(Collectors.joining(" and ", "during the rotation also accepts ", "")));
         }
         state = new State(Stream.concat(texts.stream(), texts.stream().flatMap(SecretFiles::encodings)).map(SecretFiles::trim).toList(),
                 fingerprint, extras, fault);
@@ -108,8 +109,8 @@ public final class SecretFiles implements AutoCloseable {
             }
             byte[] text = Files.readAllBytes(path);
             if (trim(text).length < LENGTH_MIN_BYTES) {
-                throw new GroupException("secret file " + path + " holds " + trim(text).length + " bytes, at least " + LENGTH_MIN_BYTES
-                        + " are needed (generate a secret with: openssl rand -hex 32)");
+                throw new GroupException("secret file " + path + " holds " + trim(text).length + " bytes, but at least " + LENGTH_MIN_BYTES
+                        + " are needed; copy it from another member or, if none has a secret yet, generate one with: openssl rand -hex 32");
             }
             if (!Collections.disjoint(Files.getPosixFilePermissions(path), Set.of(PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE))) {
                 LOG.warn("secret file {} is accessible to all users of this host; run: chmod o-rw {}", path, FilePaths.shellWord(path));

@@ -135,8 +135,9 @@ public final class Caller implements Network.Peer {
             }
         } catch (SSLHandshakeException e) {
             if (REFUSING.add(address)) {
-                LOG.warn("{} and this server do not accept each other as members: {}; check that their secrets or certificates match",
-                        address.text(), TlsErrors.text(e));
+                LOG.warn("{} and this server do not accept each other as members: {}; {}", address.text(), TlsErrors.text(e),
+                        credentials == null || credentials.isSecret() ? "give all members the same secret file, from which they derive their certificates"
+                                : "both need valid certificates from the same CA, with names in --ssl-server-certificates if that is set");
             }
             throw giveUp(link, e);
         } catch (IOException e) {

@@ -154,7 +154,8 @@ final class Link implements Closeable {
         int kind = in.readUnsignedByte();
         int length = in.readInt();
         if (length < 0 || length > Call.LIMIT_BYTES) {
-            throw new ProtocolException("a message of " + Integer.toUnsignedString(length) + " bytes is too long");
+            throw new ProtocolException("the other side announced a message of " + Integer.toUnsignedString(length) + " bytes, but the limit is "
+                    + Call.LIMIT_BYTES + "; check that it is an Understudy server of the same release");
         }
         byte[] body = new byte[Math.min(length, PART_BYTES)];
         for (int done = 0; done < length; done += PART_BYTES) {

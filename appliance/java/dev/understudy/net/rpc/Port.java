@@ -4,6 +4,7 @@ import dev.understudy.net.socket.HostNames;
 import dev.understudy.net.socket.SocketFile;
 import dev.understudy.net.socket.UnixAddress;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -75,7 +76,7 @@ public final class Port implements Network.Listener {
         Address next = new Address(address);
         Address last = new Address(present);
         if (next.isUnix() && (Files.exists(next.file(runDirectory)) || !Files.isWritable(next.file(runDirectory).toAbsolutePath().getParent()))) {
-            throw new IOException("the socket file already exists, or its directory is missing or not writable");
+            throw new IOException(Files.exists(next.file(runDirectory)) ? "the file already exists" : "its directory is missing or not writable");
         }
         boolean keepsPort = !next.isUnix() && !last.isUnix() && next.port() == last.port();
         probe(keepsPort ? new Address(address.substring(0, address.lastIndexOf(':')) + ":0") : next);
@@ -108,8 +109,10 @@ public final class Port implements Network.Listener {
     private static void persist(String address, Attempt attempt) throws InterruptedException {
         IOException failure = failure(attempt);
         if (failure != null && !Thread.currentThread().isInterrupted()) {
-            LOG.warn("{}: listen failed ({}); retrying automatically; check that this host has the address and that no other process uses it",
-                    address, failure.getMessage());
+            String hint = address.startsWith("unix:") ? "the socket's directory is writable"
+                    : failure instanceof BindException || HostNames.isNotUp(failure) ? "this host has the address and that no other process uses it"
+                    : "the server is below its limit on open files";
+            LOG.warn("{}: listen failed ({}); retrying automatically; check that {}", address, failure.getMessage(), hint);
         }
         while (failure != null) {
             Thread.sleep(RETRY_MS);

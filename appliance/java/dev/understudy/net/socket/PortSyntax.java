@@ -44,8 +44,8 @@ final class PortSyntax {
         String port = colon < 0 ? text : text.substring(0, colon);
         String host = colon < 0 ? "" : text.substring(colon + 1);
         if (host.startsWith("[")) {
-            if (closingBracket(text, colon + 1) != text.length() - 1) {
-                throw bad(text, "trailing garbage after address");
+            if (host.indexOf(']') >= 0 && !host.endsWith("]") || closingBracket(text, colon + 1) != text.length() - 1) {
+                throw bad(text, "unexpected text after ']'; a listening remote ends with PORT:[ADDRESS]");
             }
         } else if (host.indexOf(':') >= 0 && !IpText.isAddress(host)) {
             throw bad(text, "bad IP address \"" + host + "\"");

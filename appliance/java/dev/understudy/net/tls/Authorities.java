@@ -42,7 +42,7 @@ record Authorities(List<X509Certificate> trusted, SecurityLevel level, List<X509
         List<X509Certificate> path = path(List.of(chain));
         X509Certificate root = path.getLast();
         if (!trusted.contains(root) || !isSelfIssued(root)) {
-            throw Refusal.UNKNOWN_CA.of(chain[0], "needs the CA " + root.getIssuerX500Principal().getName() + ", which is not in --ca-cert");
+            throw Refusal.UNKNOWN_CA.of(chain[0], "needs the CA " + root.getIssuerX500Principal().getName() + ", which is not in the local --ca-cert file");
         }
         for (int i = 0; i < path.size(); i++) {
             X509Certificate certificate = path.get(i);
@@ -94,9 +94,9 @@ record Authorities(List<X509Certificate> trusted, SecurityLevel level, List<X509
     private static void checkValidity(X509Certificate certificate) throws CertificateException {
         Instant now = Instant.now();
         if (now.isAfter(certificate.getNotAfter().toInstant())) {
-            throw Refusal.EXPIRED.of(certificate, "expired at " + certificate.getNotAfter().toInstant());
+            throw Refusal.EXPIRED.of(certificate, "expired at " + certificate.getNotAfter().toInstant() + "; renew it");
         } else if (now.isBefore(certificate.getNotBefore().toInstant())) {
-            throw Refusal.NOT_YET_VALID.of(certificate, "is not valid before " + certificate.getNotBefore().toInstant());
+            throw Refusal.NOT_YET_VALID.of(certificate, "is not valid before " + certificate.getNotBefore().toInstant() + "; check this host's clock");
         }
     }
 
@@ -125,7 +125,7 @@ record Authorities(List<X509Certificate> trusted, SecurityLevel level, List<X509
             CertPathValidator.getInstance("PKIX").validate(
                     CertificateFactory.getInstance("X.509").generateCertPath(isUnconstrained ? path.subList(0, path.size() - 1) : path), parameters);
         } catch (GeneralSecurityException e) {
-            throw Refusal.REJECTED.of(path.getFirst(), "has an invalid chain: " + e.getMessage());
+            throw Refusal.REJECTED.of(path.getFirst(), "has an invalid chain: " + e.getMessage() + "; inspect it with openssl verify");
         }
     }
 

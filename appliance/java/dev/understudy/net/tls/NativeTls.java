@@ -51,7 +51,7 @@ final class NativeTls {
      */
     static String obstacle(List<X509Certificate> certificates, List<String> suites) {
         if (!OpenSsl.isAvailable()) {
-            return "BoringSSL is not available: " + OpenSsl.unavailabilityCause().getMessage();
+            return "BoringSSL is not available (" + OpenSsl.unavailabilityCause().getMessage() + ")";
         }
         for (X509Certificate certificate : certificates) {
             if (!supports(certificate.getPublicKey())) {

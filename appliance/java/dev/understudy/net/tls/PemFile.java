@@ -101,7 +101,7 @@ final class PemFile {
 
     private static List<Block> blocks(Path path) throws IOException, InvalidKeySpecException {
         if (Files.size(path) > SIZE_LIMIT_BYTES) {
-            throw new InvalidKeySpecException("not a PEM file: longer than " + SIZE_LIMIT_BYTES + " bytes");
+            throw new InvalidKeySpecException("the file exceeds the limit of " + SIZE_LIMIT_BYTES + " bytes; check that it is the right file");
         }
         String text = Files.readString(path, StandardCharsets.ISO_8859_1);
         List<Block> blocks = new ArrayList<>();

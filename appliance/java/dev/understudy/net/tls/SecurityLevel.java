@@ -21,6 +21,7 @@ record SecurityLevel(int level) {
     private static final int DEFAULT_LEVEL = 2;
     private static final List<Integer> LEAST_BITS = List.of(0, 80, 112, 128, 192, 256);
     private static final Pattern COMMAND = Pattern.compile(".*@SECLEVEL=([0-5])");
+    private static final String HINT = "; replace it with a stronger one, or set a lower @SECLEVEL in --ssl-ciphers";
 
     /** The first name that an algorithm's name contains gives its strength. Broken hashes such as SHA-1 count for nothing. */
     private static final List<Map.Entry<String, Integer>> NAME_BITS = List.of(Map.entry("224", 112), Map.entry("256", 128), Map.entry("384", 192),
@@ -39,9 +40,9 @@ record SecurityLevel(int level) {
     /** @param isRoot whether the certificate is trusted as it is, so that its own signature proves nothing */
     void check(X509Certificate certificate, boolean isRoot) throws CertificateException {
         if (bits(certificate.getPublicKey()) < leastBits()) {
-            throw Refusal.REJECTED.of(certificate, "has a key that is too small for @SECLEVEL=" + level);
+            throw Refusal.REJECTED.of(certificate, "has a key that is too small for @SECLEVEL=" + level + HINT);
         } else if (!isRoot && bits(hash(certificate)) < leastBits()) {
-            throw Refusal.REJECTED.of(certificate, "is signed with " + hash(certificate) + ", which is too weak for @SECLEVEL=" + level);
+            throw Refusal.REJECTED.of(certificate, "is signed with " + hash(certificate) + ", which is too weak for @SECLEVEL=" + level + HINT);
         }
     }
 

@@ -31,7 +31,7 @@ final class StrangerFilter implements ChainTrust.Check {
         if (!proof.isStranger()) {
             return;
         }
-        String why = proof + ": not in --ssl-server-certificates=" + String.join(",", proof.servers());
+        String why = proof + ": it has no name in --ssl-server-certificates=" + String.join(",", proof.servers());
         if (told.size() >= REMEMBERED_LIMIT) {
             told.clear();
         }
@@ -39,6 +39,6 @@ final class StrangerFilter implements ChainTrust.Check {
             LOG.warn("{} {}; if it is a legitimate member, add its name to that list",
                     connects ? "refused a server that connected to the cluster with" : "refused to connect to a cluster member with", why);
         }
-        throw Refusal.REJECTED.of(chain[0], "is refused as " + why);
+        throw Refusal.REJECTED.of(chain[0], "has no name that is in --ssl-server-certificates=" + String.join(",", proof.servers()));
     }
 }

@@ -90,7 +90,12 @@ public final class Tls {
 
     /** Why no handshake can be made, as far as is known; or null. Nothing waits. */
     public String obstacle() {
-        return !settings.isComplete() ? "a private key, a certificate and a CA certificate must be configured" : context != null ? null : trouble;
+        TlsSettings now = settings;
+        if (!now.isComplete()) {
+            return "TLS lacks a value for" + (now.privateKey() == null ? " --private-key" : "") + (now.certificate() == null ? " --certificate" : "")
+                    + (now.trust() == null ? " --ca-cert" : "") + " (adding an option needs a restart; filling its database column does not)";
+        }
+        return context != null ? null : trouble;
     }
 
     /** Why the files cannot be used although earlier ones are still loaded, so that a restart would lose TLS; or null. */
@@ -135,7 +140,7 @@ public final class Tls {
             context = loaded;
             trouble = null;
             if (loaded.nativeObstacle() != null) {
-                LOG.info("using the JDK's TLS, which takes more CPU time than the BoringSSL library: {}; no action is needed", loaded.nativeObstacle());
+                LOG.info("using the JDK's TLS, which takes more CPU time, because {}; no action is needed", loaded.nativeObstacle());
             }
             if (loaded.isStranger()) {
                 LOG.warn("certificate {} matches no name in --ssl-server-certificates={}, so servers with this list refuse it; add its name on all servers",
@@ -143,8 +148,8 @@ public final class Tls {
             }
         } catch (TlsContext.UnusableException problem) {
             if (!problem.getMessage().equals(trouble)) {
-                LOG.error("{}{}; corrected files are read again without a restart", problem.getMessage(),
-                        context == null ? "" : "; still using the previously loaded TLS files");
+                LOG.error("{}; {} until this is corrected (a running server rereads changed files)", problem.getMessage(),
+                        context == null ? "TLS connections fail" : "still using the previously loaded TLS files");
             }
             trouble = problem.getMessage();
         }

@@ -45,7 +45,7 @@ final class TlsCiphers {
         List<String> tls13 = settings.cipherSuites() == null ? List.of() : tls13(settings.cipherSuites(), supported);
         List<String> tls12 = settings.ciphers() == null ? List.of() : tls12(settings.ciphers(), supported);
         if (settings.ciphers() != null && tls12.isEmpty()) {
-            LOG.error("SSL_CTX_set_cipher_list: no cipher match in \"{}\"", settings.ciphers());
+            LOG.error("SSL_CTX_set_cipher_list: no cipher match in \"{}\", so the default TLS 1.2 ciphers are used; correct --ssl-ciphers", settings.ciphers());
         }
         boolean allowsAes128 = SecurityLevel.of(settings.ciphers()).leastBits() <= 128;
         return Stream.concat(tls13.isEmpty() ? available.stream().filter(TlsCiphers::isTls13) : tls13.stream(),
@@ -97,7 +97,8 @@ final class TlsCiphers {
             if (isTls13(name) && supported.contains(name)) {
                 chosen.add(name);
             } else if (!name.isEmpty()) {
-                LOG.error("{}: TLSv1.3 ciphersuite not recognized", name);
+                LOG.error("ignoring the unknown TLS 1.3 suite {} in --ssl-ciphersuites; if none is left, the default suites are used; "
+                        + "for the names, run: openssl ciphers -s -tls1_3", name);
             }
         }
         return chosen;

@@ -108,8 +108,7 @@ public final class TlsContext {
             throw new UnusableException("CA certificate " + file + " cannot verify peers, because it lacks the root CA; add the certificate of "
                     + trusted.getLast().getIssuerX500Principal().getName());
         } else if (settings.crl() != null && settings.trust() instanceof TrustAnyone) {
-            throw new UnusableException("--crl needs a CA certificate, because --ca-cert=none accepts every peer"
-                    + " (change one of these options, and restart)");
+            throw new UnusableException("--crl needs a CA certificate, but --ca-cert is none; change one of these options, and restart");
         }
         List<X509CRL> lists = settings.crl() == null || file == null ? List.of() : read("revocation list", settings.crl(), PemFile::revocationLists);
         // One known signer shows that this is the right file. The list of a CA that was just removed may still be in it.
@@ -124,14 +123,13 @@ public final class TlsContext {
         try {
             authorities.level().check(own, Authorities.isSelfIssued(own));
         } catch (CertificateException weak) {
-            throw new UnusableException("cannot use " + settings.certificate() + ": " + weak.getMessage()
-                    + "; replace it, or lower the level in --ssl-ciphers");
+            throw new UnusableException("cannot use " + settings.certificate() + ": " + weak.getMessage());
         }
     }
 
     private static void refuseClients(X509Certificate[] chain, boolean isClient) throws CertificateException {
         if (isClient) {
-            throw Refusal.UNKNOWN_CA.of(chain[0], "cannot be verified until the --bootstrap-ca-cert file exists: there is no CA certificate yet");
+            throw Refusal.UNKNOWN_CA.of(chain[0], "cannot be verified because there is no CA certificate yet; copy one to the --bootstrap-ca-cert file");
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /** Why a handshake failed. Where operators and their tools search logs for an error of OpenSSL, the text begins with that error as OpenSSL 3.0 prints it. */
 public final class TlsErrors {
-    private static final int TEXT_LIMIT_CHARACTERS = 200;
+    private static final int TEXT_LIMIT_CHARACTERS = 500;
 
     /** What Netty throws for bytes that are not TLS; by name, so that programs without Netty have these words too. */
     private static final String FOREIGN_RECORD = "NotSslRecordException";
@@ -35,7 +35,7 @@ public final class TlsErrors {
             deepest = at.getMessage() == null && !(at instanceof ClosedChannelException) ? deepest : at;
         }
         if (deepest instanceof ClosedChannelException) {
-            return "the other side closed the connection during the handshake";
+            return "the other side closed the connection during the handshake; if this repeats, look for the reason in its log";
         }
         String message = deepest.getMessage() == null ? deepest.getClass().getSimpleName() : deepest.getMessage();
         if (message.contains("Empty client certificate chain") || message.endsWith("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {

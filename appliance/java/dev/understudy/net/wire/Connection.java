@@ -72,7 +72,8 @@ public final class Connection {
         this.name = name;
         this.reconnect = reconnect;
         this.owner = owner;
-        this.account = loops.limits().budget().open(reason -> loop.execute(() -> overLimit(reason)));
+        this.account = loops.limits().budget().open(reason -> loop.execute(
+                () -> overLimit(reason, "if this repeats, check that client, or " + WireLimits.LARGER_HEAP)));
         account.add(Use.CONNECTIONS, IDLE_BYTES);
         this.inbox = new Inbox(this, loops, new PendingEchoes(this, loop, tape.isLive()));
         this.probes = new ProbeTimer(this, loop, reconnect, tape.isLive());
@@ -234,12 +235,12 @@ public final class Connection {
     }
 
     /** The other side made us hold too much: says so and closes. From any thread. */
-    void overLimit(String what) {
+    void overLimit(String what, String hint) {
         onLoop(() -> {
             if (!closed) {
                 if (LOG_LIMIT.allows(LOG, Level.WARN)) {
                     String client = clientName == null ? "" : clientName();
-                    LOG.warn("{}: {}, disconnecting{}", name, what, client.isEmpty() ? "" : " " + client);
+                    LOG.warn("{}: {}, disconnecting{}; {}", name, what, client.isEmpty() ? "" : " " + client, hint);
                 }
                 close(new CloseReason(CloseReason.Kind.FAILURE, "No buffer space available"));
             }

@@ -195,7 +195,9 @@ final class Inbox implements MessageAssembler.Sink {
 
     @Override
     public void tooLong() {
-        connection.overLimit("message is longer than " + loops.limits().longestMessageBytes() + " bytes");
+        int limitBytes = loops.limits().longestMessageBytes();
+        connection.overLimit("message is longer than " + limitBytes + " bytes", limitBytes < loops.limits().messageBytes()
+                ? "to accept longer ones, " + WireLimits.LARGER_HEAP : "this limit is fixed, so the sender must send less at once");
     }
 
     @Override

@@ -356,8 +356,11 @@ public final class Listener implements AutoCloseable {
 
     private void logRefusal() {
         if (REFUSED_LIMIT.allows(SERVER_LOG, Level.WARN)) {
-            SERVER_LOG.warn("{}: connection refused: the limit of {} connections is reached; to list them, run: understudy clients; "
-                    + "a larger heap or open-file limit allows more, up to {}", remote.text(), loops.acceptedConnections(), WireLimits.CONNECTION_LIMIT);
+            int limit = loops.limits().connections();
+            String reason = loops.lacksMemory() ? "the open connections use all the memory allowed for them; to allow more, " + WireLimits.LARGER_HEAP
+                    : "the limit of " + limit + " connections is reached; " + (limit < WireLimits.CONNECTION_LIMIT
+                            ? "to allow more, restart this server with a higher limit on open files" : "to serve more clients, add relays");
+            SERVER_LOG.warn("{}: connection refused: {}; to list the connections, run: understudy clients", remote.text(), reason);
         }
     }
 

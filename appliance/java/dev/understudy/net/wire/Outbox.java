@@ -87,7 +87,7 @@ final class Outbox implements SendQueue.Owner {
     private void watch(StallWatch stall) {
         if (stall.isStalled(IoLoop.nowMs(), queue.sentBytes(), queue.bytes() > 0)) {
             connection.overLimit("the other side seems hung or unreachable: it has read nothing for " + WireLimits.STALL_LIMIT_MS / 1000
-                    + " s in the middle of a message");
+                    + " s in the middle of a message", "if this repeats, check that host and the network");
         } else {
             nextLook = loop.eventLoop().schedule(() -> watch(stall), STALL_LOOK_MS, TimeUnit.MILLISECONDS);
         }

@@ -37,6 +37,9 @@ public record WireLimits(int messageBytes, MemoryBudget budget, int connections)
     /** Connections that the kernel may hold ready before they are accepted. It lowers this to net.core.somaxconn. */
     public static final int BACKLOG_LIMIT = 65_535;
 
+    /** The advice for a limit that follows from the size of the heap. */
+    static final String LARGER_HEAP = "give this server a larger heap: -J-Xmx in its instance file, or -Xmx in UNDERSTUDY_JVM_OPTIONS";
+
     /** The longest message that is accepted now. */
     int longestMessageBytes() {
         return (int) Math.min(messageBytes, budget.singleLimitBytes());

@@ -112,6 +112,7 @@ class PublicationCodecTest {
         refused("a=h", "\"a=h\" is not NAME=HOST:PORT");
         refused("", "\"\" is not NAME=HOST:PORT");
         refused("a=h:0", "\"a=h:0\": \"0\" is not a port");
+        refused("a=tcp:h:1", "\"a=tcp:h:1\" is not NAME=HOST:PORT; leave out \"tcp:\"");
         refused("a=::1:2", "\"a=::1:2\": an IPv6 address must be in brackets, as in NAME=[ADDRESS]:PORT");
         refused("a b=h:1", "\"a b\" cannot be a member's name: use at most 64 letters, digits, dots, hyphens and underscores");
         refused("group=h:1", "\"group\" cannot be a member's name: it is a reserved word in --sync-from");

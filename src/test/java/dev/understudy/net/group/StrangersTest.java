@@ -93,7 +93,7 @@ class StrangersTest {
         Path other = Files.writeString(directory.resolve("other"), "some other secret, long enough");
         Group c = Group.open(GroupSettings.of("c", lab.list, other), null, () -> Lab.publication("c", 9, "c", 9));
         open.add(c);
-        lab.awaitRefusal("a", "does not accept this server's secret");
+        lab.awaitRefusal("a", "failed: it does not accept this server's secret");
         lab.awaitRefusal("b", "");
         assertUndisturbed();
         assertEquals(Presence.UNSEEN, c.member("a").presence());
@@ -182,7 +182,7 @@ class StrangersTest {
                     return socket.getInputStream().read(new byte[Greeting.LIMIT_BYTES]);
                 }
             }));
-            assertEquals("closed the connection without an answer; if this repeats, compare the releases of both members",
+            assertEquals("it closed the connection without an answer; if this repeats, compare the releases of both members",
                     assertThrows(IOException.class, () -> a.inquire(new MemberAddress("c", "127.0.0.1", port.getLocalPort()))).getMessage());
         }
     }

@@ -237,7 +237,7 @@ class TlsTest {
     void aServerThatHasNoAuthorityYetRefusesClients() {
         try (Listener listener = listen(files.settings("server", new TrustBootstrap(directory.resolve("boot.pem"))))) {
             assertNotEquals(0, files.client(listener.boundPort(), "client", caOption("ca")).status());
-            wire.awaitLog("SSL_accept: .*::certificate verify failed \\(.*there is no CA certificate yet\\)");
+            wire.awaitLog("SSL_accept: .*::certificate verify failed \\(.*there is no CA certificate yet; .*\\)");
         }
     }
 
@@ -252,7 +252,7 @@ class TlsTest {
             files.signed("renewed", "ca");
             Files.copy(files.path("renewed.key"), key, StandardCopyOption.REPLACE_EXISTING);
             expectServed(files.client(listener.boundPort(), "client", caOption("ca")));
-            wire.awaitLog("stream_ssl\\|ERR\\|private key .*/k does not match certificate .*/c; still using the previously loaded TLS files; correct");
+            wire.awaitLog("stream_ssl\\|ERR\\|private key .*/k does not match certificate .*/c; still using the previously loaded TLS files until");
             Files.copy(files.path("renewed.pem"), certificate, StandardCopyOption.REPLACE_EXISTING);
             String shown = Processes.run(directory, "openssl", "s_client", "-connect", "127.0.0.1:" + listener.boundPort()).output();
             assertTrue(shown.contains("CN = renewed"), shown);
@@ -267,11 +267,11 @@ class TlsTest {
         Path garbage = Files.writeString(directory.resolve("garbage"), "not PEM");
         TrustFile trust = new TrustFile(files.path("ca.pem"));
         try (Listener listener = listen(TlsSettings.of(directory.resolve("none"), files.path("server.pem"), trust))) {
-            wire.awaitLog("stream_ssl\\|ERR\\|cannot read private key .*/none: No such file or directory; correct");
+            wire.awaitLog("stream_ssl\\|ERR\\|cannot read private key .*/none: No such file or directory; TLS connections fail");
             wire.tls.configure(TlsSettings.of(files.path("server.key"), garbage, trust));
-            wire.awaitLog("stream_ssl\\|ERR\\|cannot read certificate .*/garbage: the file contains no PEM certificate; correct");
+            wire.awaitLog("stream_ssl\\|ERR\\|cannot read certificate .*/garbage: the file contains no PEM certificate; TLS connections fail");
             wire.tls.configure(files.settings("server", new TrustFile(garbage)));
-            wire.awaitLog("stream_ssl\\|ERR\\|cannot read CA certificate .*/garbage: the file contains no PEM certificate; correct");
+            wire.awaitLog("stream_ssl\\|ERR\\|cannot read CA certificate .*/garbage: the file contains no PEM certificate; TLS connections fail");
             try (RawClient client = RawClient.tcp(listener.boundPort())) {
                 assertNull(client.receive());
             }
@@ -312,7 +312,7 @@ class TlsTest {
         try (Listener listener = listen(chacha)) {
             String shown = Processes.run(directory, "openssl", "s_client", "-connect", "127.0.0.1:" + listener.boundPort()).output();
             assertTrue(shown.contains("TLSv1.3, Cipher is TLS_CHACHA20_POLY1305_SHA256"), shown);
-            wire.awaitLog("stream_ssl\\|ERR\\|TLS_NONSENSE: TLSv1.3 ciphersuite not recognized$");
+            wire.awaitLog("stream_ssl\\|ERR\\|ignoring the unknown TLS 1.3 suite TLS_NONSENSE in --ssl-ciphersuites; ");
             wire.awaitLog("stream_ssl\\|DBG\\|Enabled protocol range: TLSv1.2 or later$");
         }
     }

@@ -212,7 +212,8 @@ public final class ClusterFile implements AutoCloseable {
                 : "is incomplete or an older copy: it ends with entry " + lastIndex + " in term " + lastVote.term())
                 + ", but this server had already synced entry " + hint.index(header()) + " in term " + hint.term(header());
         if (isTorn || !hint.identity().isAlone()) {
-            throw new DamagedFileException(path, loss + " (if the files of all servers were replaced by older copies on purpose, remove " + hint.path() + ")");
+            throw new DamagedFileException(path, loss + " (if you restored older copies on all members on purpose, stop them all, and remove "
+                    + hint.path() + " on each)");
         }
         LOG.warn("{}: {}; continuing, because this server is the only member"
                 + "; recent writes may be missing, so check the data or restore a backup", path, loss);

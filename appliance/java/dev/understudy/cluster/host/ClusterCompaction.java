@@ -259,7 +259,8 @@ final class ClusterCompaction {
                     .log("{}: Database compaction took {}ms", writer.served().name(), tookMs);
             onCompacted.run();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{}: cannot compact the Raft log: {}; check the disk and its free space", writer.served().name(), e.getMessage());
+            LOG.warn("{}: cannot compact the Raft log: {}{}", writer.served().name(), Member.rootMessage(e),
+                    supervisor.member() == null ? "" : "; check the disk and its free space");
             failure = e;
         }
         Throwable reason = failure;

@@ -1,5 +1,6 @@
 package dev.understudy.cluster.host;
 
+import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.cluster.raft.Obstacles;
 import dev.understudy.data.value.UuidAtom;
@@ -45,7 +46,7 @@ final class ClusterJoin {
                         obstacles.clear(SUBJECT);
                         return found;
                     }
-                    reasons.add(address + " is in another cluster");
+                    reasons.add(address + (found == null ? " is not a cluster member" : " belongs to cluster " + found + " instead of " + wanted));
                 } catch (IOException e) {
                     LOG.debug("cannot get the cluster id from {}: {}", address, e.getMessage());
                     reasons.add(address + ": " + e.getMessage());
@@ -64,9 +65,10 @@ final class ClusterJoin {
                 if (repair.ensureUnusedId()) {
                     return;
                 }
-                obstacles.failed(SUBJECT, self.database() + ": cannot join the cluster: it has no leader with a majority; start its stopped members");
+                obstacles.failed(SUBJECT, self.database() + ": cannot join the cluster: no leader with a majority has answered"
+                        + "; retrying; check that its members are running and reachable");
             } catch (IOException e) {
-                obstacles.failed(SUBJECT, self.database() + ": cannot save a new server id for joining the cluster: " + e.getMessage()
+                obstacles.failed(SUBJECT, self.database() + ": cannot save a new server id for joining the cluster: " + Member.rootMessage(e)
                         + "; retrying; check the disk and its free space");
             }
             Thread.sleep(RETRY_MS);
@@ -99,7 +101,7 @@ final class ClusterJoin {
                 } else if (refusal != null) {
                     return address + " refused to add this server to the cluster: " + refusal;
                 }
-                reasons.add(address + " knows of no leader");
+                reasons.add(address + " has no working leader");
             } catch (IOException e) {
                 reasons.add(address + ": " + e.getMessage());
             }

@@ -182,7 +182,7 @@ final class ClusterMembership implements AutoCloseable {
             } catch (InterruptedException ended) {
                 LOG.debug("{}: stopped trying to join or leave the cluster", self.database());
             } catch (RuntimeException e) {
-                supervisor.failed("cannot join or leave the cluster: " + e + "; restart the server to try again", false);
+                supervisor.failed("internal error while joining or leaving the cluster (" + e + "); restart the server, and report it as a bug", false);
             }
         });
     }

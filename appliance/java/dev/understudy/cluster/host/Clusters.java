@@ -239,7 +239,8 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         } else if (peer.id().equals(host.supervisor().leader())) {
             throw new AdministrationException("server is the leader; first run on it: understudy appctl -t INSTANCE cluster/transfer-leadership " + database);
         } else if (!host.membership().change(new MemberChange(ClusterMessage.LISTEN, peer.id(), peer.address()))) {
-            throw new AdministrationException("no cluster leader confirmed the change; check with: understudy appctl -t INSTANCE cluster/status " + database);
+            throw new AdministrationException("no cluster leader confirmed the change, but it may still take effect"
+                    + "; check with: understudy appctl -t INSTANCE cluster/status " + database);
         }
     }
 
@@ -247,7 +248,8 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
     public void changeAddress(String database, String address) {
         ClusterHost host = find(database);
         if (!host.membership().hasJoined() || host.membership().isLeaving() || host.supervisor().failure() != null) {
-            throw new AdministrationException("only a working cluster member can change its address; this server's status is: " + host.state().condition());
+            throw new AdministrationException("only a working cluster member can change its address; this server's status is: " + host.state().condition()
+                    + "; for advice, run: understudy status");
         }
         host.membership().move(address);
     }
@@ -292,7 +294,10 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         } catch (IOException e) {
             // Where nobody was named, whoever leads now is right.
             if (server != null || member.leads()) {
-                throw new AdministrationException("cannot transfer leadership (" + e.getMessage() + "); retry when no member is joining, leaving or behind");
+                LOG.debug("{}: the leadership transfer failed: {}", database, e.getMessage());
+                throw new AdministrationException("cannot transfer leadership to " + next.address() + (next.votes()
+                        ? ": it did not take over; retry when \"understudy status\" shows it in sync, and no member is joining or leaving"
+                        : ": it is a non-voting member; name one that votes"));
             }
         }
     }

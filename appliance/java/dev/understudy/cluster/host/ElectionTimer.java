@@ -77,7 +77,8 @@ final class ElectionTimer {
             try {
                 file.saveElectionTimer(timerMs);
             } catch (OvsdbException e) {
-                LOG.warn("cannot save the new election timer, so this server keeps the old value: {}; check the disk and its free space", e.getMessage());
+                LOG.warn("{}: cannot save the new election timer, so this server keeps the old value: {}; check the disk and its free space",
+                        file.header().name(), e.getMessage());
             }
             apply();
             endChange();

@@ -56,6 +56,10 @@ record MemberChange(ClusterMessage message, String server, String address) {
         }
         String missing = (present.isMajority(confirmed) ? next : present).voters().entrySet().stream().filter(voter -> !confirmed.contains(voter.getKey()))
                 .map(Map.Entry::getValue).filter(other -> message != ClusterMessage.JOIN || !other.equals(address)).collect(Collectors.joining(", "));
+        if (!present.isMajority(confirmed) && !missing.isEmpty()) {
+            // A kick needs a majority too.
+            return "the cluster has no majority: first start " + missing + ", or check the network and the disks there";
+        }
         return (message == ClusterMessage.JOIN ? "with " : "without ") + address + " the cluster would have no majority"
                 + (missing.isEmpty() ? "" : ": first start or kick " + missing + " (see ovs-appctl cluster/kick)");
     }

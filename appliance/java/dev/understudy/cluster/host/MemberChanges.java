@@ -67,10 +67,16 @@ final class MemberChanges {
                     carryOutInTurn(change);
                 }
             } catch (IOException | IllegalStateException e) {
+                String action = switch (change.message()) {
+                    case JOIN -> "add the member";
+                    case REMOVE -> "remove the member";
+                    case LISTEN -> "take the vote from the member";
+                    default -> "record the new member address";
+                };
                 // Once the request has been accepted, only the log can report that it came to nothing.
                 LOG.atLevel(answer.complete(ClusterMessage.NO) ? Level.DEBUG : Level.INFO)
-                        .log("{}: cluster membership change ({} request for {}) failed: {}; to list the members, run: understudy status",
-                                database, change.message().word(), change.address(), e.getMessage());
+                        .log("{}: the request to {} {} failed: {}; repeat it unless \"understudy status\" soon shows the change",
+                                database, action, change.address(), e.getMessage());
             }
         });
         return answer;

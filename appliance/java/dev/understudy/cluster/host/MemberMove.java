@@ -13,11 +13,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
@@ -121,8 +121,9 @@ final class MemberMove {
         }
         isAwaited = false;
         if (!isCommitted()) {
-            throw new AdministrationException("this server listens at " + address + " now, but the cluster has not reached it there; check the network and "
-                    + "that all members run this release, or change the address back (to move several at once, use \"ovsdb-tool change-cluster-address\")");
+            throw new AdministrationException("this server has moved to " + address + ", but the cluster has not reached it there; check the network and "
+                    + "that all members run this release, or change the address back"
+                    + " (to move several at once, stop all members and use \"ovsdb-tool change-cluster-address\")");
         }
     }
 
@@ -138,7 +139,8 @@ final class MemberMove {
         } catch (OvsdbException e) {
             throw new AdministrationException(e.getMessage(), e);
         } catch (IOException e) {
-            throw new AdministrationException("cannot listen at " + address + ": " + e.getMessage() + "; choose a free port on an address of this host", e);
+            throw new AdministrationException("cannot listen at " + address + ": " + e.getMessage()
+                    + (address.startsWith("unix:") ? "; choose another path" : "; choose a free port on an address of this host"), e);
         }
     }
 
@@ -149,8 +151,9 @@ final class MemberMove {
         try {
             request.written.orTimeout(RESTART_LIMIT_SECONDS, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
-            throw new AdministrationException("cannot save the new address: " + Objects.requireNonNullElse(e.getCause().getMessage(), "timed out")
-                    + "; check the disk and its free space", e);
+            throw new AdministrationException("cannot save the new address: " + (e.getCause() instanceof TimeoutException
+                    ? "timed out after " + RESTART_LIMIT_SECONDS + " s; check the server's log for the cause"
+                    : Member.rootMessage(e) + "; check the disk and its free space"), e);
         } finally {
             pending.set(null);
         }

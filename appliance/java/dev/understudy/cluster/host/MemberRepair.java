@@ -114,7 +114,7 @@ final class MemberRepair {
         if (standing.listing() == Standing.Listing.LISTED && (isContradicted || wrongContents != null)) {
             DamagedFileException damage = new DamagedFileException(file.path(), isContradicted ? "its log contradicts that of the majority" : wrongContents);
             condemnation = new Condemnation(damage, !isContradicted);
-            supervisor.failed(damage.getMessage(), true);
+            supervisor.failed(damage.getMessage() + (isAllowed ? "; this server will try to repair itself from the other members" : ""), true);
         } else if (standing.listing() == Standing.Listing.UNLISTED && hasJoined) {
             // One old file makes a majority of one, so a sole voter must show that its log continues this one, unless the removal is known here too.
             boolean isCredible = standing.history() == Standing.History.CONTAINED || standing.voters() > 1 || owner.isLeaving()
@@ -129,7 +129,7 @@ final class MemberRepair {
 
     private String doubt(Standing standing) {
         return "the leader at " + standing.addresses().getFirst() + " does not list this server as a member, but may be running on an old file"
-                + ", such as a restored copy of its database. If it is, stop that leader. If this server was removed on purpose, run: "
+                + ", such as a restored copy of its database. If it is, stop that leader. If this server was removed on purpose, make it leave for good: "
                 + "understudy appctl -t INSTANCE cluster/leave --force " + self.database();
     }
 
@@ -151,8 +151,8 @@ final class MemberRepair {
     }
 
     String awaiting(DamagedFileException damage) {
-        return damage.getMessage() + "; this server repairs itself as soon as the other members have a leader (it contacts "
-                + String.join(", ", file.identity().otherAddresses()) + "; if none of them is still a member, use \"ovsdb-tool join-cluster\")";
+        return damage.getMessage() + "; this server repairs itself as soon as the other members (" + String.join(", ", file.identity().otherAddresses())
+                + ") have a leader, so keep them running; if they are gone for good, see join-cluster and recover-cluster in ovsdb-tool(1)";
     }
 
     /** Replaces a stopped member, or throws why it cannot yet. Blocks. */

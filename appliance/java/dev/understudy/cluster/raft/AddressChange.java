@@ -66,8 +66,9 @@ public final class AddressChange {
         Set<String> targets = new HashSet<>();
         for (String address : servers.values()) {
             if (!keepsMethods && !address.startsWith(new Address(own).method())) {
-                throw new OvsdbException(ErrorTag.OVSDB_ERROR, own + " and " + address + " use different connection methods; switch all members "
-                        + "at once with \"ovsdb-tool change-cluster-address\", or have each member leave and join again");
+                throw new OvsdbException(ErrorTag.OVSDB_ERROR, own + " and " + address + " use different connection methods; stop all members and "
+                        + "name every member's new address in one \"ovsdb-tool change-cluster-address\" command on each file"
+                        + ", or have each member leave and join again");
             } else if (!targets.add(new Address(address).target())) {
                 throw new OvsdbException(ErrorTag.OVSDB_ERROR, "two members would have the address " + address + "; give each member its own");
             }

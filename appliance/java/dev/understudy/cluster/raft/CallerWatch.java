@@ -38,7 +38,7 @@ public final class CallerWatch implements Responder {
         if (envelope != null && !envelope.sender().isEmpty()) {
             caller.offer(envelope.address());
         }
-        throw new IOException("this server is waiting to repair its file");
+        throw new IOException("that server is waiting to repair its file");
     }
 
     @Override

@@ -35,7 +35,7 @@ public final class EmptyMember implements AutoCloseable {
                         yield GroupListReplyProto.newBuilder().setRpcReply(MemberResponder.success(header)).build();
                     }
                     case INFO -> GroupInfoReplyProto.newBuilder().setGroup(group).setRpcReply(MemberResponder.success(header)).build();
-                    default -> throw new IOException("this voter has no log, and has not joined the failover group yet");
+                    default -> throw new IOException("that voter has no log, and has not joined the failover group yet");
                 });
             }
 

@@ -257,7 +257,8 @@ final class LeaderAppender extends LogAppenderBase {
         told = log.getLastCommittedIndex();
         AppendEntriesReplyProto reply = call(() -> send(entries, previous));
         if (reply.getFollowerCommit() >= log.getNextIndex()) {
-            throw new RefusedCallException("it has committed entry " + reply.getFollowerCommit() + ", which the leader's log lacks");
+            throw new RefusedCallException("it has committed entry " + reply.getFollowerCommit() + ", which the leader's log lacks"
+                    + ", so one of the two may be running on an old copy of its data");
         }
         boolean wasMismatched = isMismatched;
         isMismatched = reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY;
@@ -393,7 +394,9 @@ final class LeaderAppender extends LogAppenderBase {
     /** This server steps down if the member's term is a later one. */
     private IOException refusal(Object result, long term) {
         onFollowerTerm(term);
-        return new IOException("the follower rejected the request with " + result + " in term " + term);
+        return new IOException(result == AppendEntriesReplyProto.AppendResult.NOT_LEADER || result == InstallSnapshotResult.NOT_LEADER
+                ? "it no longer accepts this server as the leader, in election term " + term
+                : "the follower rejected the request with " + result + " in term " + term);
     }
 
     private <T> T call(CheckedSupplier<T, IOException> call) throws IOException {

@@ -6,10 +6,13 @@ import dev.understudy.net.rpc.Address;
 import dev.understudy.net.rpc.QuietGrpc;
 import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.DiskWatch;
+import dev.understudy.store.disk.IoErrors;
 import dev.understudy.store.record.Pace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.AccessibleObject;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
@@ -165,10 +168,14 @@ public final class Member implements AutoCloseable {
     }
 
     /** What happened in the first place, in the system's words. */
-    static String rootMessage(Throwable thrown) {
+    public static String rootMessage(Throwable thrown) {
         Throwable root = thrown;
         while (root.getCause() != null) {
             root = root.getCause();
+        }
+        if (root instanceof AccessDeniedException || root instanceof NoSuchFileException) {
+            // Their message is only the path.
+            return root.getMessage() + ": " + IoErrors.reason((IOException) root);
         }
         return root.getMessage() == null ? root.toString() : root.getMessage();
     }
@@ -185,7 +192,7 @@ public final class Member implements AutoCloseable {
     RaftServer.Division division() throws IOException {
         RaftServer.Division started = division;
         if (started == null) {
-            throw new IOException("this server is starting");
+            throw new IOException("server " + shortName(settings.self()) + " is still starting");
         }
         return started;
     }
@@ -473,7 +480,8 @@ public final class Member implements AutoCloseable {
     /** Another member could not take the latest snapshot; has that replaced if it is damaged. */
     void checkSnapshot() {
         if (catchUps.compaction().isDone() && !snapshots.isWhole()) {
-            LOG.warn("{}: is damaged; writing a new snapshot to replace it; check the disk", snapshots.latest().getFile().getPath());
+            LOG.warn("{}: is damaged; writing a new snapshot to replace it; unless you moved or replaced the file, check the disk",
+                    snapshots.latest().getFile().getPath());
             listener.needsCompaction();
         }
     }

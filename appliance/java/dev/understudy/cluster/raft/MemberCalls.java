@@ -56,7 +56,8 @@ final class MemberCalls implements AutoCloseable {
                 }
                 tickets.put(target, ticket.getAsLong());
             }
-            throw new RefusedCallException("another process uses the id of server " + Member.shortName(sender) + "; look for a cloned database file or host");
+            throw new RefusedCallException("another process uses this server's own id, " + Member.shortName(sender)
+                    + "; look for a cloned database file or host");
         } catch (RefusedCallException e) {
             // The address may have led to another server when the connections were made.
             long nowNs = System.nanoTime();

@@ -100,7 +100,7 @@ final class MemberMessages {
                 return List.of();
             }
             LOG.warn("server {} is not keeping up: send backlog limit exceeded, dropping {} messages ({} bytes); check that member and the network",
-                    target, waiting.size(), bytes);
+                    Member.shortName(target), waiting.size(), bytes);
             return takeAll();
         }
 

@@ -171,7 +171,7 @@ final class MemberResponder implements Responder {
     private CompletableFuture<byte[]> message(RaftServer.Division division, RaftClientRequestProto request) throws IOException {
         RaftRpcRequestProto header = request.getRpcRequest();
         if (!division.getInfo().getLifeCycleState().isRunning()) {
-            throw new IOException("this server has not joined its cluster yet, or is leaving it");
+            throw new IOException("that server has not joined its cluster yet, or is leaving it");
         } else if (request.hasWrite() && !division.getInfo().isLeader()) {
             NotLeaderExceptionProto.Builder hint = NotLeaderExceptionProto.newBuilder();
             Optional.ofNullable(division.getRaftConf().getPeer(division.getInfo().getLeaderId()))

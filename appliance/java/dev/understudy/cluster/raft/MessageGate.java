@@ -90,7 +90,7 @@ final class MessageGate implements Responder {
         String recipient = envelope != null ? envelope.subject().recipient()
                 : call == Call.MESSAGE || call == Call.CLUSTER ? "" : header.getReplyId().toStringUtf8();
         if (!recipient.isEmpty() && !recipient.equals(self.self())) {
-            throw new IOException("the request reached the wrong server: this is server " + self.self() + ", not " + recipient
+            throw new IOException("the request reached the wrong server, " + Member.shortName(self.self()) + " instead of " + Member.shortName(recipient)
                     + "; that member has been replaced, or its address is wrong");
         } else if (call != Call.CLUSTER && !header.getRaftGroupId().getId().asReadOnlyByteBuffer()
                 .equals(ByteBuffer.allocate(2 * Long.BYTES).putLong(self.cluster().high()).putLong(self.cluster().low()).flip())) {
@@ -144,7 +144,7 @@ final class MessageGate implements Responder {
     private IOException reportContradiction(Envelope envelope) {
         String reason = "the logs of servers " + Member.shortName(member.settings().self()) + " and " + Member.shortName(envelope.sender())
                 + " contradict each other: one of them ran on an old copy of its file, or on one that Open vSwitch has rewritten"
-                + "; keep a majority running, so that the server that differs from it can repair itself";
+                + "; keep a majority running, so that the server that differs from it can repair itself (unless it has --no-self-repair)";
         member.obstacles().failed(member.settings().self(), reason);
         listener.contradictedBy(envelope.address());
         return new IOException(reason);

@@ -135,7 +135,7 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
     private String target(RaftPeerId server) throws IOException {
         String target = targets.get(server);
         if (target == null) {
-            throw new IOException("cannot contact server " + server + ": it is not a member");
+            throw new IOException("server " + Member.shortName(server.toString()) + " is not in this server's list of members");
         }
         return target;
     }

@@ -182,12 +182,13 @@ public final class SourceLink {
             try {
                 remotes.add(Remote.parse(text.strip(), network.runDirectory()));
             } catch (MalformedRemoteException e) {
-                LOG.error("{}: ignoring an invalid {} source: {}; correct the remote", database, kind, e.getMessage());
+                LOG.error("{}: ignoring an invalid {} source: {}; nothing is replicated from it; use a remote such as tcp:HOST:PORT",
+                        database, kind, e.getMessage());
             }
         }
         if (remotes.size() > 1 && remotes.removeIf(remote -> remote.direction() == Remote.Direction.PASSIVE)) {
-            LOG.error("{}: ignoring the listening {} sources (ptcp:, pssl:, punix:), which cannot be combined with other sources"
-                    + "; remove them, or give one of them as the only source", database, kind);
+            LOG.error("{}: ignoring the listening {} sources (ptcp:, pssl:, punix:), which cannot be combined with other sources{}"
+                    + "; remove them, or give one of them as the only source", database, kind, remotes.isEmpty() ? ", so nothing is replicated" : "");
         }
         Collections.shuffle(remotes, network.random());
         return remotes;

@@ -89,7 +89,7 @@ public final class Follower {
         try {
             handle(event);
         } catch (JsonException | OvsdbException e) {
-            LOG.warn("{}: received unexpected message: {}", source, e.getMessage());
+            LOG.warn("{}: received unexpected message: {}; reconnecting; if this repeats, check the log of the source", source, e.getMessage());
             giveUp("unexpected message");
         }
         if (grace.changes(nowMs, followed, phase == Phase.FOLLOWING)) {
@@ -366,8 +366,8 @@ public final class Follower {
 
     private void installFailed(String why) {
         installing = null;
-        LOG.warn("{}: cannot load database {} from this source: {}; retrying; if this repeats, check the source's log and this server's memory",
-                source, database, why);
+        LOG.warn("{}: cannot load database {} from this source: {}; retrying; if this repeats, {}",
+                source, database, why, hint(why, "check the logs of both servers"));
         effects.add(new Effect.Resume());
         if (phase == Phase.INSTALLING) {
             giveUp("cannot load the source's contents: " + why);
@@ -375,10 +375,16 @@ public final class Follower {
     }
 
     private void applyFailed(String why) {
-        LOG.warn("{}: cannot apply an update to the local copy of {} ({}); downloading the whole database again"
-                + "; if this repeats, report it as a bug", source, database, why);
+        LOG.warn("{}: cannot keep the local copy of {} equal to this source ({}); downloading the whole database again; if this repeats, {}",
+                source, database, why, hint(why, "report it as a bug"));
         lastId = UuidAtom.ZERO;
         giveUp("cannot apply an update from the source: " + why);
+    }
+
+    /** The advice for a failure, if its cause is a lack of resources on this server. */
+    private static String hint(String why, String otherwise) {
+        return why.contains("Java heap space") ? "give this server more memory"
+                : why.startsWith("I/O error") ? "check this server's disk and its free space" : otherwise;
     }
 
     private void notified(JsonRpcMessage message) {

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 public final class Archive {
     /** How often the directory is listed if the server closes the open segment just then. */
     private static final int LISTINGS_LIMIT = 5;
+    private static final String FAULT_HINT = "; for the affected transactions, try another server's archive or a backup";
 
     private final ArchiveFiles files;
     private final List<Segment> segments = new ArrayList<>();
@@ -318,7 +319,7 @@ public final class Archive {
 
     public void requireIntact(int index) {
         if (faults.containsKey(index)) {
-            throw new ArchiveException(faults.get(index) + afterFault(index));
+            throw new ArchiveException(faults.get(index) + afterFault(index) + FAULT_HINT);
         }
     }
 
@@ -405,7 +406,7 @@ public final class Archive {
     ArchiveException missingSnapshot(int segment) {
         int index = lastBoundary(segment);
         requireIntact(index);
-        return new ArchiveException(files.path(segments.get(index).number(), ArchiveFiles.Kind.SNAPSHOT) + " is missing");
+        return new ArchiveException(files.path(segments.get(index).number(), ArchiveFiles.Kind.SNAPSHOT) + " is missing" + FAULT_HINT);
     }
 
     void readSnapshot(int index, SnapshotFile.Visitor visitor) {
@@ -419,9 +420,9 @@ public final class Archive {
         try {
             return reading.call();
         } catch (IOException e) {
-            throw new ArchiveException(file + " cannot be used: " + IoErrors.reason(e), e);
+            throw new ArchiveException(file + " cannot be used: " + IoErrors.reason(e) + FAULT_HINT, e);
         } catch (JsonException e) {
-            throw new ArchiveException(file + " is damaged: " + e.getMessage(), e);
+            throw new ArchiveException(file + " is damaged: " + e.getMessage() + FAULT_HINT, e);
         }
     }
 }

@@ -104,7 +104,7 @@ public final class ArchiveWriter implements Closeable {
             textBytes = lastClosed.textBytes();
             note(lastClosed);
         } catch (IOException e) {
-            LOG.warn("archive segment {} cannot be used: {}; archiving continues without it"
+            LOG.warn("archive segment {} cannot be used: {}; archiving continues, but the transactions in it cannot be listed or undone"
                     + "; check the archive with: understudy verify", file, IoErrors.reason(e));
         }
         retention.addSegment(number, textBytes);
@@ -116,11 +116,13 @@ public final class ArchiveWriter implements Closeable {
             OpenSegment.Stored stored = OpenSegment.read(file);
             if (stored.isDamaged()) {
                 Path copy = Files.copy(file, file.resolveSibling(file.getFileName() + ".damaged"), StandardCopyOption.REPLACE_EXISTING);
-                LOG.warn("{} is damaged after byte {}; archiving resumes there, and a copy is in {}; run: understudy verify", file, stored.lengthBytes(), copy);
+                LOG.warn("{} is damaged after byte {}; archiving continues, but the transactions after that byte may be missing from the archive"
+                        + "; the damaged file is saved as {}; check the archive with: understudy verify", file, stored.lengthBytes(), copy);
             }
             use(OpenSegment.resume(files, stored));
         } catch (DamagedFileException e) {
-            LOG.warn("{}; archiving continues without this segment; check the archive with: understudy verify", e.getMessage());
+            LOG.warn("{}; archiving continues, but the transactions in this file may be missing from the archive"
+                    + "; check the archive with: understudy verify", e.getMessage());
         }
     }
 
@@ -130,7 +132,7 @@ public final class ArchiveWriter implements Closeable {
         try {
             schema = SchemaReader.read(new SegmentText(0, ClosedSegment.text(file, lastClosed)).schemaText());
         } catch (IOException e) {
-            LOG.warn("archive segment {} cannot be used: {}; archiving continues without it"
+            LOG.warn("archive segment {} cannot be used: {}; archiving continues, but the transactions in it cannot be listed or undone"
                     + "; check the archive with: understudy verify", file, IoErrors.reason(e));
             return;
         }

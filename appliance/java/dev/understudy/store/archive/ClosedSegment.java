@@ -93,7 +93,7 @@ final class ClosedSegment {
     static byte[] text(Path file, Segment segment) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         if (!hash(segment, bytes, Math.min(bodyStart(bytes), bytes.length)).equals(segment.hash())) {
-            throw new IOException("it is damaged: its contents do not match its checksum");
+            throw new IOException("it is damaged (wrong checksum)");
         }
         int from = bodyStart(bytes) + (int) summaryLine(bytes).number("filter_bytes");
         InputStream body = new ByteArrayInputStream(bytes, from, bytes.length - from);

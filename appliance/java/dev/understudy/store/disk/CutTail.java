@@ -13,6 +13,11 @@ import java.nio.file.Path;
  * @param isDamage whether it ends as a whole record does. Then it is no torn write, and may have been acknowledged
  */
 public record CutTail(long offset, long lengthBytes, long records, OvsdbException reason, boolean isDamage) {
+    /** Names it in a log message. */
+    public String describe() {
+        return isDamage ? "damaged end of the file, which may hold acknowledged transactions" : "incomplete end of the file, probably an interrupted write";
+    }
+
     /** Where it is kept when it has been cut off a file, unless that name is taken. */
     public Path copyOf(Path file) {
         return file.resolveSibling(file.getFileName() + ".cut-" + offset);

@@ -118,8 +118,8 @@ public final class LogFile implements AutoCloseable {
             return;
         }
         Path copy = copyTail();
-        LOG.info("{}: removing the incomplete or damaged end of the file ({} bytes at offset {}); it is saved in {}",
-                path, tail.lengthBytes(), tail.offset(), copy);
+        LOG.info("{}: removing the {} ({} bytes at offset {}); it is saved in {}",
+                path, tail.describe(), tail.lengthBytes(), tail.offset(), copy);
         tail = null;
         dirty = true;
     }

@@ -82,8 +82,8 @@ public final class LogWriter {
         if (!position.equals(record.position())) {
             chain.reset(before);
             buffer.truncate(start);
-            throw new OvsdbException(ErrorTag.OVSDB_ERROR, file.path() + ": cannot append a record after " + before.text() + ": it yields position "
-                    + position.text() + " instead of " + record.position().text() + "; run: understudy verify");
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, file.path() + ": a replicated record does not match this server's history after " + before.text()
+                    + ": it yields position " + position.text() + " instead of " + record.position().text());
         }
         added(position);
     }

@@ -5,7 +5,6 @@ import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.schema.DatabaseSchema;
-import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.store.disk.CutTail;
 import dev.understudy.store.disk.IoErrors;
@@ -263,8 +262,7 @@ public final class DatabaseFile implements AutoCloseable {
     public Database stateAt(Position position) {
         LogView view = log.index().view();
         if (!view.holds(position)) {
-            throw new OvsdbException(ErrorTag.OVSDB_ERROR, name() + ": cannot roll back to position " + position.text()
-                    + ", which is not among the file's records; resynchronize this server with: understudy rejoin --replace");
+            throw Truncation.unknown(name(), position, view);
         }
         return open.stateAt(position, view.end(position.index()), log.file().channel(), memory.database().schema());
     }

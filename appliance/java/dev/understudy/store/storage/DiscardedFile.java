@@ -27,7 +27,7 @@ public final class DiscardedFile implements AutoCloseable {
         this.path = path;
         this.file = file;
         if (!file.next()) {
-            throw none();
+            throw none(false);
         }
         this.schema = file.schema();
         this.rows = new FollowedRows(schema);
@@ -35,7 +35,7 @@ public final class DiscardedFile implements AutoCloseable {
         this.start = remark.position;
         this.comment = remark.comment;
         if (start == null) {
-            throw none();
+            throw none(comment.contains(Truncation.DISCARDED));
         } else if (!comment.contains(Truncation.DISCARDED)) {
             throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": is a whole database, not a file of discarded writes; read it with ovsdb-tool show-log");
         }
@@ -56,8 +56,9 @@ public final class DiscardedFile implements AutoCloseable {
         }
     }
 
-    private OvsdbException none() {
-        return new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": holds no discarded records that can be replayed; check the file name, or read it as text");
+    private OvsdbException none(boolean isUndecoded) {
+        return new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": holds no discarded records that can be replayed; " + (isUndecoded
+                ? "the server could not decode them when it saved them, so read the file as text" : "give a file named like DATABASE.discarded-*.json"));
     }
 
     /** How many records were put aside, from where, and why, for people. */
@@ -113,7 +114,7 @@ public final class DiscardedFile implements AutoCloseable {
             remark.changes = rows.follow(text, null);
             return remark;
         } catch (JsonException e) {
-            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, path + ": a record is malformed (" + e.getMessage() + "); this damaged file cannot be replayed");
+            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, path + ": a record is malformed (" + e.getMessage() + "); replay cannot continue past it");
         } catch (OvsdbException e) {
             throw new OvsdbException(ErrorTag.OVSDB_ERROR, path + ": " + e.getMessage());
         }

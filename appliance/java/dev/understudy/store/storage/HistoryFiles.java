@@ -7,6 +7,7 @@ import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.monitor.HistoryStore;
 import dev.understudy.data.value.Interner;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.disk.IoErrors;
 import dev.understudy.store.record.UndoRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -166,7 +167,8 @@ public final class HistoryFiles implements HistoryStore {
 
     private void report(Exception e) {
         if (FAILURES.allows(LOG, Level.WARN)) {
-            LOG.warn("cannot use the transaction history in {}: {}; clients that reconnect after a long time need a full download", location, e.toString());
+            LOG.warn("cannot use the transaction history in {}: {}; clients that reconnect after a long time need a full download", location,
+                    e instanceof IOException io ? IoErrors.reason(io) : e.toString());
         }
     }
 

@@ -97,11 +97,12 @@ final class KeptFiles {
                 boolean isOld = dateMs - kept.keptMs() > TimeUnit.DAYS.toMillis(LEAST_AGE_DAYS);
                 if (isOld && (files > FILES_LIMIT || bytes > SIZE_LIMIT_BYTES)) {
                     disk.delete(kept.path());
-                    LOG.info("removed the discarded data in {}: it is over {} days old, and {} newer files exist", kept.path(), LEAST_AGE_DAYS, files - 1);
+                    LOG.info("removed {}, a saved copy of discarded or replaced data: it is over {} days old, and such files exceed the limit of {}",
+                            kept.path(), LEAST_AGE_DAYS, files > FILES_LIMIT ? FILES_LIMIT + " files" : (SIZE_LIMIT_BYTES >> 30) + " GiB");
                 }
             }
         } catch (IOException e) {
-            LOG.warn("{}: cannot remove the expired files of discarded data in its directory: {}"
+            LOG.warn("{}: cannot remove the expired .discarded-* and .replaced-* files beside it: {}"
                     + "; check the disk and the directory's permissions", database, IoErrors.reason(e));
         }
     }

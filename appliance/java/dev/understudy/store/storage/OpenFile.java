@@ -99,8 +99,9 @@ record OpenFile(String name, Path path, Disk disk, UuidSource uuids, FileLocks.H
     void report(CutTail tail) {
         if (tail != null && lock != null) {
             LOG.error("{}", tail.reason().getMessage());
-            LOG.info("{}: using the {} records before offset {} and ignoring the {} bytes after it; the first write will move those bytes to {}",
-                    path, tail.records(), tail.offset(), tail.lengthBytes(), tail.copyOf(path));
+            LOG.info("{}: using the {} records before offset {} and ignoring the {} ({} bytes); the first write will move those bytes to {}{}",
+                    path, tail.records(), tail.offset(), tail.describe(), tail.lengthBytes(), tail.copyOf(path),
+                    tail.isDamage() ? "; for advice, run while the server is up: understudy status" : "");
         }
     }
 

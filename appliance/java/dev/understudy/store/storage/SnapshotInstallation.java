@@ -82,7 +82,8 @@ public final class SnapshotInstallation implements AutoCloseable {
         }
         for (TableSchema table : staged.schema().tables()) {
             if (!replay.applied().equals(at) || !hasSameRows(table, staged, replay.database())) {
-                throw new OvsdbException(ErrorTag.OVSDB_ERROR, temporary + ": the snapshot read back differs from the one written; check the disk");
+                throw new OvsdbException(ErrorTag.OVSDB_ERROR, temporary + ": the new copy of the database reads back differently than it was written, "
+                        + "so the old file stays in use; please report this bug");
             }
         }
     }
@@ -123,11 +124,11 @@ public final class SnapshotInstallation implements AutoCloseable {
             file.disk().rename(temporary, file.path());
             swapped = true;
             file.switchTo(new LogFile(file.disk(), file.path(), out, length, null), staged, at);
-            LOG.info("{}: installed a snapshot at position {} and kept the old file as {}", file.name(), at.text(), kept);
+            LOG.info("{}: replaced the file with a full copy of the database (position {}), and kept the old file as {}", file.name(), at.text(), kept);
             file.disk().syncDirectory(directory);
             return kept;
         } catch (IOException e) {
-            OvsdbException failure = IoErrors.of(file.name() + ": cannot install the downloaded snapshot", e);
+            OvsdbException failure = IoErrors.of(file.name() + ": cannot replace the file with the new copy of the database", e);
             if (swapped) {
                 file.failSync(e);
             }

@@ -60,15 +60,17 @@ public final class Syncer implements AutoCloseable {
             synced.done(failureOfSync());
             return;
         }
+        String reason;
         synchronized (this) {
             if (!closed && (waiting.size() < WAITING_LIMIT || synced.isSingle())) {
                 waiting.add(synced);
                 notify();
                 return;
             }
+            reason = closed ? "the database is being closed" : "too many transactions are waiting for the disk";
         }
         synced.done(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED,
-                file.name() + ": too many transactions are waiting for the disk; this one may have taken effect, so check before you retry it"));
+                file.name() + ": " + reason + "; this transaction may have taken effect, so check before you retry it"));
     }
 
     private void run() {

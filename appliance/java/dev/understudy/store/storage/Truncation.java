@@ -226,6 +226,7 @@ public final class Truncation implements AutoCloseable {
 
     static OvsdbException unknown(String name, Position end, LogView log) {
         return new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": cannot roll back to position " + end.text() + ", which is not among the file's records ("
-                + log.first().text() + " to " + log.last().text() + "); resynchronize this server with: understudy rejoin --replace");
+                + log.first().text() + " to " + log.last().text() + "); to copy the active server's database and discard all writes that it lacks, "
+                + "even acknowledged ones, run: understudy rejoin --replace");
     }
 }

@@ -108,7 +108,7 @@ public final class ConfigurationReader {
     private int integer(String member) {
         long value = reader.readLong();
         if (value != (int) value) {
-            throw new AdministrationException("\"" + member + "\" is out of range; the maximum is " + Integer.MAX_VALUE);
+            throw new AdministrationException("\"" + member + "\" is out of range; use a number from 0 to " + Integer.MAX_VALUE);
         }
         return (int) value;
     }

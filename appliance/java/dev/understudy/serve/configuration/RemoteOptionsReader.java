@@ -34,7 +34,8 @@ final class RemoteOptionsReader {
         if (reader.peek() == JsonToken.NULL) {
             reader.readNull();
         } else if (reader.peek() != JsonToken.OBJECT) {
-            LOG.warn("configuration of {}: must be an object or null; using the default options", owner);
+            LOG.warn("configuration of {}: must be an object or null; using the default options{}", owner,
+                    forClients ? ", so the remote is not read-only and has no RBAC role" : "");
             reader.skipValue();
         } else {
             reader.beginObject();
@@ -55,29 +56,30 @@ final class RemoteOptionsReader {
             if (reader.peek() == JsonToken.BOOLEAN) {
                 readOnly = reader.readBoolean();
             } else {
-                passOver(reader, name, "must be true or false");
+                passOver(reader, name, "must be true or false; ignoring it, so the remote is not read-only");
             }
         } else if (forClients && name.equals("role")) {
             if (reader.peek() == JsonToken.STRING) {
                 role = reader.readString();
             } else {
-                passOver(reader, name, "must be a string");
+                passOver(reader, name, "must be a string; ignoring it, so RBAC does not restrict the remote's clients");
             }
         } else {
-            passOver(reader, name, "is not a known option");
+            passOver(reader, name, "is not a known option; ignoring it; the options are " + (forClients ? "read-only, role, " : "")
+                    + "max-backoff, inactivity-probe and dscp");
         }
     }
 
     private Integer integer(JsonReader reader, String name, int limit, Integer otherwise) {
         if (reader.peek() != JsonToken.NUMBER) {
-            passOver(reader, name, "must be an integer");
+            passOver(reader, name, "must be an integer; using the default");
             return otherwise;
         }
         boolean isInteger = reader.readNumber();
         if (isInteger && reader.longValue() >= 0 && reader.longValue() <= limit) {
             return (int) reader.longValue();
         }
-        complain(name, "must be an integer in the range 0 to " + limit);
+        complain(name, "must be an integer in the range 0 to " + limit + "; using the default");
         return otherwise;
     }
 
@@ -87,7 +89,7 @@ final class RemoteOptionsReader {
     }
 
     private void complain(String name, String problem) {
-        LOG.warn("configuration of {}: \"{}\" {}; ignoring it", owner, name, problem);
+        LOG.warn("configuration of {}: \"{}\" {}", owner, name, problem);
     }
 
     ConnectionSettings connection() {

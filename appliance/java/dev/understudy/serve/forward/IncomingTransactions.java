@@ -271,7 +271,8 @@ public final class IncomingTransactions {
         lane.account().add(Use.REQUESTS, transaction.heldBytes());
         // This server cannot disconnect the client. Its member limits all of its transactions but those that block.
         if (budget.spareBytes() < 0 && lane.account().bytes() > WireLimits.THROTTLED_BYTES && OperationSurvey.mayBlock(request.params())) {
-            transaction.refuse(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the leader has too little memory for more waiting transactions; retry later"));
+            transaction.refuse(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED,
+                    "the active server or leader has too little memory for more waiting transactions; retry later"));
         } else {
             self.transact(transaction);
         }

@@ -65,7 +65,8 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
         boolean writes = !transaction.client().isReadOnly() && !OperationSurvey.changesNothing(transaction.params());
         boolean fits = transaction.request().text().length <= self.limitBytes();
         if (writes && !fits && LOG_LIMIT.allows(LOG, Level.WARN)) {
-            LOG.warn("{}: cannot forward a transaction of {} bytes, because the limit is {}; the client must send it to the active server",
+            LOG.warn("{}: cannot forward a transaction of {} bytes, because the limit is {} bytes, so it fails; "
+                    + "the client must split it, or send it to the active server",
                     transaction.client().description(), transaction.request().text().length, self.limitBytes());
         }
         return writes && fits;

@@ -103,6 +103,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         private static final String APPCTL = "understudy appctl -t INSTANCE ";
         private static final String COMPACT = APPCTL + "ovsdb-server/compact ";
         private static final String CLUSTER_STATUS = APPCTL + "cluster/status ";
+        private static final String WAIT = "no action is needed unless this persists; if it does, check this server's log";
 
         private final String database;
         private final List<Finding> findings = new ArrayList<>();
@@ -163,8 +164,10 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     .map(peer -> peer.id().name()).filter(copy.voters()::contains).toList();
             if (!missing.isEmpty()) {
                 String names = String.join(", ", missing);
-                add(FindingCode.VOTER_UNREACHABLE, Health.DEGRADED, "no response from " + names + ", and a failover needs a majority of the voters",
-                        "start " + names);
+                add(FindingCode.VOTER_UNREACHABLE, Health.DEGRADED,
+                        "no response from " + names + ", and a failover needs " + (copy.voters().size() / 2 + 1) + " of the "
+                                + copy.voters().size() + " voters",
+                        "start " + names + " if stopped; otherwise test the connections: understudy check");
             }
             if (copy.voter() != null) {
                 add(FindingCode.VOTER_FAULT, Health.DEGRADED, copy.voter().reason(), copy.voter().remedy());
@@ -207,15 +210,16 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
             String missing = ready >= wanted ? "" : ready + " of " + wanted + " backups in sync: " + missing(copy, backups);
             String remedy = ready >= wanted ? "" : remedy(copy, backups);
+            String catchUp = "wait for the backup to catch up; if it does not, run on its host: understudy status " + database;
             switch (roleStatus.condition()) {
                 case WORKING -> {
                     if (ready < wanted) {
-                        add(FindingCode.TOO_FEW_BACKUPS, Health.DEGRADED, missing, remedy);
+                        add(FindingCode.TOO_FEW_BACKUPS, Health.DEGRADED, missing, remedy.isEmpty() ? catchUp : remedy);
                     }
                 }
-                case WAITING -> add(FindingCode.ROLE_CHANGING, Health.DEGRADED, roleStatus.state(), "");
+                case WAITING -> add(FindingCode.ROLE_CHANGING, Health.DEGRADED, roleStatus.state(), WAIT);
                 case REFUSING, BROKEN -> add(FindingCode.WRITES_REFUSED, Health.BROKEN, roleStatus.state() + (missing.isEmpty() ? "" : "; " + missing),
-                        remedy.isEmpty() ? decider(copy.mode()) : remedy);
+                        !remedy.isEmpty() ? remedy : roleStatus.state().contains("sync-strict") ? catchUp : decider(copy.mode()));
             }
         }
 
@@ -256,9 +260,10 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
             // A listening remote (ptcp:, pssl:, punix:) is this server's own address.
             boolean isTestable = copy.partner() != null && !copy.partner().startsWith("p");
-            return late.stream().anyMatch(peer -> peer.trouble() != null) ? "on that server, " + rejoin()
+            PeerStatus apart = late.stream().filter(peer -> peer.trouble() != null).findFirst().orElse(null);
+            return apart != null ? share(apart, apart.id().name())
                     : isTestable && copy.obstacle() != null ? "start the backup if it is stopped, then " + connectionTest(copy.partner())
-                    : "start the backup, then run on its host: understudy status " + database;
+                    : "start the backup if it is stopped, then run on its host: understudy status " + database;
         }
 
         private static String decider(FailoverMode mode) {
@@ -280,17 +285,18 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     : copy.partner() == null ? "the active server" : "the other server (--sync-from=" + copy.partner() + ")";
             switch (roleStatus.condition()) {
                 case BROKEN, REFUSING -> {
+                    String reason = roleStatus.state().replaceFirst("^broken: ", "replication has stopped: ");
                     if (copy.storage().awaitsRetry()) {
-                        add(FindingCode.REPLICATION_IO_ERROR, Health.BROKEN, roleStatus.state(),
+                        add(FindingCode.REPLICATION_IO_ERROR, Health.BROKEN, reason,
                                 "the server retries automatically; check whether the disk is full or read-only: df -h "
                                         + FilePaths.shellWord(FilePaths.directory(copy.storage().path())));
                     } else {
-                        add(FindingCode.REPLICATION_STOPPED, Health.BROKEN, roleStatus.state(), rejoin());
+                        add(FindingCode.REPLICATION_STOPPED, Health.BROKEN, reason, rejoin(reason));
                     }
                 }
                 case WORKING -> {
                     if (isBackup && roleStatus.register().version() > 0 && !isInSync) {
-                        add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state() + ", and not in sync yet", "");
+                        add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state() + ", and not in sync yet", WAIT);
                     }
                     if (source != null && source.refusal() != null) {
                         boolean isHeir = copy.mode() == FailoverMode.MANUAL && isBackup && isInSync;
@@ -305,7 +311,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                                 ? "promote this server: understudy promote " + database
                                 : "promote the most up-to-date server; on its host, run: understudy promote " + database);
                     } else if (source != null || roleStatus.role() == RoleStatus.Role.PROMOTING) {
-                        add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state(), "");
+                        add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state(), WAIT);
                     } else {
                         add(FindingCode.SOURCE_UNREACHABLE, Health.DEGRADED, roleStatus.state() + (copy.obstacle() == null ? "" : " (" + copy.obstacle() + ")")
                                 + (isInSync ? "; this server had every acknowledged write at the last contact" : ""),
@@ -314,17 +320,34 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 }
             }
             copy.status().peers().stream().filter(peer -> peer.trouble() != null && !roleStatus.isBroken())
-                    .forEach(peer -> add(FindingCode.DATABASE_NOT_SHARED, peer.id().name(), Health.DEGRADED, why(peer), rejoin()));
+                    .forEach(peer -> add(FindingCode.DATABASE_NOT_SHARED, peer.id().name(), Health.DEGRADED, why(peer),
+                            share(peer, "the server that differs")));
         }
 
-        private String rejoin() {
-            return "preview the writes that a rejoin would discard, then repeat without --dry-run: understudy rejoin --dry-run " + database;
+        private String rejoin(String reason) {
+            if (reason.contains("understudy promote") || reason.contains("understudy rejoin")) {
+                return ""; // The reason has its own advice, and this server may have the only copy of some writes.
+            }
+            return reason.contains("unrelated history") || reason.contains("contents differ") ? replace("this server")
+                    : reason.contains("cannot be followed") ? "fix the cause; the server retries automatically"
+                    : "fix the cause, preview the writes that a rejoin would discard, then repeat without --dry-run: understudy rejoin --dry-run " + database;
+        }
+
+        private String share(PeerStatus peer, String differing) {
+            return peer.trouble().contains("unrelated history") ? replace(differing)
+                    : "compare the configuration of both servers; on " + peer.id() + ", run: understudy status";
+        }
+
+        private String replace(String server) {
+            return "if the active server has the right data, download it to " + server + ", which keeps its old file; on that host, run: "
+                    + "understudy rejoin --replace " + database;
         }
 
         private String succession(FailoverMode mode, String active, boolean isHeir) {
             return mode != FailoverMode.MANUAL ? decider(mode)
                     : isHeir ? "if " + active + " is dead, promote this server: understudy promote " + database
-                    : "start " + active + ", which may have writes that this server lacks, then run on its host: understudy status " + database;
+                    : "start " + active + ", which may have writes that this server lacks, or repair the connection to it; then run on its host: "
+                            + "understudy status " + database;
         }
 
         // ---- a member of a cluster ----
@@ -333,15 +356,15 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             RoleStatus roleStatus = member.status().roleStatus();
             List<PeerStatus> peers = member.status().peers();
             List<String> silent = peers.stream().filter(peer -> peer.address() == null).map(peer -> peer.id().name()).toList();
-            String look = "start any stopped members, and check the network between the members; to list them, run: " + CLUSTER_STATUS + database;
+            String look = "start any stopped members, and check the network between the members; to list all members, run: " + CLUSTER_STATUS + database;
             switch (member.condition()) {
-                case FAILED -> add(FindingCode.MEMBER_STOPPED, Health.BROKEN, "this server cannot continue as a member: " + member.failure(),
+                case FAILED -> add(FindingCode.MEMBER_STOPPED, Health.BROKEN, "this member is out of service: " + member.failure(),
                         "check the server's log and its cluster state: " + CLUSTER_STATUS + database);
                 case JOINING -> add(FindingCode.MEMBER_JOINING, Health.BROKEN,
                         "this server has not finished joining the cluster of " + String.join(" ", member.remotes()),
                         "if this persists, check on one of those members that the cluster has a leader: " + CLUSTER_STATUS + database);
                 case LEAVING -> add(FindingCode.MEMBER_LEAVING, Health.DEGRADED,
-                        "leaving the cluster" + (silent.isEmpty() ? "" : ": no response from " + String.join(", ", silent)), silent.isEmpty() ? "" : look);
+                        "leaving the cluster" + (silent.isEmpty() ? "" : ": no response from " + String.join(", ", silent)), silent.isEmpty() ? WAIT : look);
                 case DISCONNECTED -> {
                     if (!member.isAvailable() && roleStatus.source() != null && !silent.contains(roleStatus.source().name())) {
                         add(FindingCode.CATCHING_UP, Health.BROKEN,
@@ -359,12 +382,12 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     if (!member.isAvailable()) {
                         add(FindingCode.NO_LEADER, Health.BROKEN, "clients are refused until a leader confirms which transactions are committed", look);
                     } else if (roleStatus.condition() != RoleStatus.Condition.WORKING) {
-                        add(FindingCode.ROLE_CHANGING, Health.DEGRADED, roleStatus.state(), "");
+                        add(FindingCode.ROLE_CHANGING, Health.DEGRADED, roleStatus.state(), WAIT);
                     } else if (!late.isEmpty()) {
                         add(FindingCode.MEMBER_UNRESPONSIVE, Health.DEGRADED,
                                 String.join(", ", late) + (late.size() == 1 ? " is" : " are") + " lagging or unreachable", look);
                     } else if (!roleStatus.register().inSync().contains(member.status().self(null))) {
-                        add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state() + ", and not up to date yet", "");
+                        add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state() + ", and not up to date yet", WAIT);
                     } else if (!silent.isEmpty()) {
                         // Of a link between two followers the leader knows nothing, and they need it when the leader fails.
                         add(FindingCode.MEMBER_UNRESPONSIVE, Health.DEGRADED, "no response from " + String.join(", ", silent), look);
@@ -373,7 +396,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
             if (member.obstacle() != null) {
                 add(FindingCode.CATCH_UP_STALLED, Health.DEGRADED, member.obstacle(),
-                        "check the network and the disks of both servers: " + CLUSTER_STATUS + database);
+                        "fix the reported cause; to see the state of the cluster, run: " + CLUSTER_STATUS + database);
             }
             if (member.gone() != null) {
                 add(FindingCode.FILE_REMOVED, Health.DEGRADED, member.gone() + " was removed or replaced, so this member cannot restart if it stops",
@@ -401,7 +424,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             Verifier.Findings found = audit.findings();
             if (audit.archive() != null) {
                 add(FindingCode.ARCHIVE_LAGGING, Health.DEGRADED, audit.archive(),
-                        "writes continue; check the archive directory's permissions and free space: df -h");
+                        "writes continue, but cannot be undone until they are archived, and a long delay leaves a gap; "
+                        + "check the archive's directory and disk: df -h; dmesg");
             }
             if (!audit.damage().isEmpty()) {
                 add(FindingCode.ARCHIVE_DAMAGED, Health.DEGRADED, "the archive is damaged: " + audit.damage().getLast(),
@@ -410,7 +434,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
             if (audit.window() != null && audit.window().isCramped()) {
                 add(FindingCode.ARCHIVE_FULL, Health.DEGRADED, "the archive has reached --archive-max-size, and goes back only to "
-                        + Instant.ofEpochMilli(audit.window().fromMs()), "raise --archive-max-size, or lower --archive-max-age");
+                        + Instant.ofEpochMilli(audit.window().fromMs()),
+                        "raise --archive-max-size so that undo and restore reach further back, or lower --archive-max-age to accept this");
             }
             if (audit.window() != null && audit.window().isAhead()) {
                 add(FindingCode.ARCHIVE_FUTURE_DATES, Health.GOOD,
@@ -425,11 +450,11 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             for (Check other : found.copies()) {
                 String reason = other.subject() + " " + other.text() + (found.isOutvoted() ? ", and this server has the incorrect copy" : "");
                 add(FindingCode.COPY_DIFFERS, other.subject(), Health.DEGRADED, reason, switch (part) {
-                    case HealthFacts.Copy _ -> "on the server with the incorrect copy (switch over first if it is active), run: understudy rejoin --replace "
-                            + database;
+                    case HealthFacts.Copy _ -> (found.isOutvoted() ? "on this server" : "compare those rows to find the incorrect copy; on its server")
+                            + " (switch over first if it is active), run: understudy rejoin --replace " + database;
                     case HealthFacts.Member _ -> "a member that differs from the majority repairs itself; otherwise remove the faulty member and join it "
                             + "again: " + APPCTL + "cluster/kick " + database + " SERVER";
-                    case HealthFacts.Relay _ -> "";
+                    case HealthFacts.Relay _ -> "the relay downloads the database again automatically; if this repeats, report it as a bug";
                 });
             }
         }
@@ -462,13 +487,16 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 add(FindingCode.REMOTE_UNAVAILABLE, remote.remote(), isReachable ? Health.DEGRADED : Health.BROKEN,
                         "clients cannot connect to " + remote.remote() + ": " + remote.reason(), switch (remote.cause()) {
                             case ADDRESS -> "check that the port is free and that this host has the address: ss -ltnp; ip address";
-                            case SOCKET -> "create the directory, or let the server's user write to it: ls -ld " + place(remote.remote());
-                            case REMOVED -> "recreate the socket: " + APPCTL + "ovsdb-server/remove-remote " + remote.remote() + " && " + APPCTL
-                                    + "ovsdb-server/add-remote " + remote.remote();
-                            case KEYS -> "install valid TLS files (no restart is needed); to inspect one: openssl x509 -noout -text -in CERTIFICATE";
+                            case SOCKET -> remote.reason().contains("already in use") ? "find the process that listens on the socket: ss -xlp"
+                                    : "check that the directory exists, and that the server's user can write to it: ls -ld " + place(remote.remote());
+                            case REMOVED -> "restart the server or, if the remote is from a --remote option, recreate the socket: "
+                                    + APPCTL + "ovsdb-server/remove-remote " + remote.remote() + " && " + APPCTL + "ovsdb-server/add-remote " + remote.remote();
+                            case KEYS -> "check that --private-key, --certificate and --ca-cert name valid files, which are reread without a restart; "
+                                    + "to inspect a certificate: openssl x509 -noout -text -in CERTIFICATE";
                             case EXPIRED -> "renew the certificate; the server rereads it without a restart";
                             case FULL -> "check the connections, the heap limit and the limit on open files: ss -p; prlimit --nofile --pid PID";
-                            case NAME -> "remove the remote: " + APPCTL + "ovsdb-server/remove-remote " + remote.remote();
+                            case NAME -> "correct the remote in the options, configuration file or database row that sets it; to remove a --remote option now: "
+                                    + APPCTL + "ovsdb-server/remove-remote " + remote.remote();
                         });
             }
         }

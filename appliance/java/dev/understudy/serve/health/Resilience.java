@@ -44,7 +44,7 @@ public record Resilience(boolean isReady, String text) {
         } else if (policy instanceof CommitPolicy.SyncStrict(int backups) && register.backups() <= backups) {
             return new Resilience(false, "writes stop if a server is lost: commit policy sync-strict needs every backup that is now in sync");
         } else if (mode == FailoverMode.MANUAL) {
-            return new Resilience(false, "failover is manual: if " + register.epoch().active() + " is lost, promote a backup");
+            return new Resilience(false, "failover is manual: if " + register.epoch().active() + " is lost, run on a backup: understudy promote");
         }
         return new Resilience(true, survives(Stream.concat(register.inSync().stream().map(ServerId::name), voters.stream()).toList()));
     }

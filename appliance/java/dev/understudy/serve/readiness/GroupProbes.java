@@ -19,10 +19,11 @@ public final class GroupProbes {
 
     public static List<Probe> local(Group group) {
         return List.of(HostProbes.secret(SECRET, group.secretFiles()), Probe.local(Probe.ALL, FindingCode.ADDRESS_PROBE, "",
-                "compare --group with: getent hosts " + group.settings().own().host() + "; ip address", () -> {
+                "check this server's address and port in --group: getent hosts " + group.settings().own().host() + "; ip address; ss -ltnp", () -> {
                     String obstacle = group.obstacle();
                     if (obstacle != null) {
-                        throw new IOException(obstacle);
+                        throw obstacle.contains("cannot join") ? new Probe.Failure(obstacle, "fix the cause, then restart this server")
+                                : new IOException(obstacle);
                     }
                     HostProbes.requireOwnName(group.settings().own().host(), group.settings().others().stream().map(MemberAddress::host).toList(), true);
                 }));

@@ -91,9 +91,11 @@ public final class HostProbes {
     public static List<Finding> certificates(Tls tls, Instant now) {
         List<Finding> findings = new ArrayList<>();
         Optional.ofNullable(tls.staleFiles()).ifPresent(fault -> findings.add(new Finding(FindingCode.TLS_FILES_UNUSABLE, Health.DEGRADED,
-                fault + "; the earlier files stay in use until this server restarts", "correct the file, and let the server's user read it")));
+                fault + "; the earlier files stay in use until this server restarts, and then TLS will fail",
+                "correct the file, and let the server's user read it")));
         Optional.ofNullable(tls.loaded()).map(TlsContext::chainFault).ifPresent(fault -> findings.add(new Finding(FindingCode.CERTIFICATE_CHAIN,
-                Health.DEGRADED, "peers will refuse this server: " + fault, "replace the certificate; the server rereads the files without a restart")));
+                Health.DEGRADED, "peers may refuse this server's certificate: " + fault,
+                "replace the certificate, or the CA certificate if that is at fault; the server rereads the files without a restart")));
         List<X509Certificate> vital = Optional.ofNullable(tls.loaded()).map(TlsContext::vitalCertificates).orElse(List.of());
         Stream<X509Certificate> authorities = Stream.ofNullable(tls.loaded()).flatMap(context -> context.currentAuthorities().stream());
         for (X509Certificate certificate : Stream.concat(vital.stream(), authorities).distinct().toList()) {

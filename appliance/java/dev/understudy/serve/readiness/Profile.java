@@ -71,6 +71,8 @@ public record Profile(SortedMap<String, String> settings, String fault) {
         String own = settings.get(setting);
         return Optional.ofNullable(other.settings.get(setting)).filter(theirs -> own != null && !own.equals(theirs)).map(theirs -> new Finding(
                 FindingCode.SETTING_DIFFERS, peer, Health.DEGRADED, setting + " is " + own + " here, and " + theirs + " on " + peer,
-                "use the same value on all members"));
+                setting.equals(VERSION) ? "finish the upgrade, so that all members run the same version"
+                        : setting.endsWith("-secret") || setting.contains("fingerprint") ? "these are fingerprints of files; give all members the same files"
+                        : "use the same value on all members"));
     }
 }

@@ -69,7 +69,7 @@ public final class ReadinessWatch implements AutoCloseable {
     public void start() {
         for (Probe probe : plan.probes()) {
             schedule(probe).finding = new Finding(probe.code(), probe.name(), Health.DEGRADED,
-                    "the server has just started, and its first \"" + probe.subject() + "\" check is pending", "");
+                    "the server has just started, and its first \"" + probe.subject() + "\" check is pending", "check again in a few seconds");
         }
         timer.scheduleWithFixedDelay(() -> Writer.guarded(() -> {
             run(false);
@@ -216,7 +216,7 @@ public final class ReadinessWatch implements AutoCloseable {
 
         private Finding judge(Profile other) {
             return other.fault().isEmpty() ? profile(probe.database()).conflict(probe.peer(), other).orElse(null)
-                    : degraded(probe.peer() + " reports: " + other.fault(), "on " + probe.peer() + " run: understudy check");
+                    : degraded(probe.peer() + " reports: " + other.fault(), "for advice, run on that server: understudy check");
         }
 
         private Finding degraded(String reason, String remedy) {

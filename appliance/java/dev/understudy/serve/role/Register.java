@@ -23,7 +23,7 @@ public record Register(long version, Epoch epoch, SortedSet<ServerId> inSync, Po
     public Register {
         inSync = Collections.unmodifiableSortedSet(new TreeSet<>(inSync));
         if (version > 0 && !inSync.contains(epoch.active())) {
-            throw new IllegalArgumentException("the active server of epoch " + epoch + " is not in sync: " + inSync);
+            throw new IllegalArgumentException("the active server of epoch " + epoch + " is missing from the recorded list of in-sync servers, " + inSync);
         }
     }
 

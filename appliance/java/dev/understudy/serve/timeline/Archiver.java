@@ -155,7 +155,7 @@ public final class Archiver implements AutoCloseable {
                 .completeOnTimeout(false, FLUSH_LIMIT_MS, TimeUnit.MILLISECONDS).join();
         String trouble = trouble();
         return trouble != null ? trouble : !isDone ? "the archive is busy, and lacks the latest transactions"
-                : isLinked && wasCurrent ? null : "this server is disconnected or catching up, so its archive may lack the latest transactions";
+                : isLinked && wasCurrent ? null : "this server is disconnected, catching up or busy, so its archive may lack the latest transactions";
     }
 
     /** The archive with all that is committed, and the database. It waits for the disk. */

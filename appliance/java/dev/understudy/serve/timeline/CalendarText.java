@@ -58,7 +58,7 @@ final class CalendarText {
         LocalDateTime local = time == null ? day.atStartOfDay(zone).toLocalDateTime() : Objects.requireNonNullElse(day, today).atTime(time);
         List<ZoneOffset> offsets = zone.getRules().getValidOffsets(local);
         if (offsets.size() != 1) {
-            throw refusal(offsets.isEmpty() ? "does not exist in " + zone + ", because the clocks skipped it"
+            throw refusal(offsets.isEmpty() ? "does not exist in " + zone + ", because daylight saving time skipped it; give an earlier or later time"
                     : "occurs twice in " + zone + "; add the offset, " + offsets.getFirst() + " or " + offsets.getLast());
         }
         long dateMs = local.toInstant(offsets.getFirst()).toEpochMilli();

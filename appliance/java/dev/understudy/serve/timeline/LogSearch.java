@@ -76,7 +76,8 @@ final class LogSearch implements Archive.Visitor {
         }));
         if (rows.isEmpty()) {
             throw new ArchiveException("no row of " + pattern.table() + " has the name or index value '" + pattern.label()
-                    + "', and none in the archive had it; check the spelling, or give the UUID");
+                    + "', and none in the archive had it" + (request.option("since") == null ? "" : " after the --since time")
+                    + "; check the spelling, or give the UUID");
         }
     }
 

@@ -28,7 +28,7 @@ record Moments(Archive archive, TimeText times, String lag) {
 
     ArchivedTransaction transaction(String text) {
         if (TransactionId.parse(text) == null) {
-            throw new ArchiveException("'" + text + "' is not a transaction id; \"understudy log\" shows the ids");
+            throw new ArchiveException("'" + text + "' is not a transaction id (6 or more hexadecimal digits); \"understudy log\" shows the ids");
         }
         return archive.find(TransactionId.parse(text));
     }

@@ -60,8 +60,8 @@ record RemarkText(Archive archive, Request request, Plan plan, Names names) {
         if (conflicts.size() > NAMED_ROWS) {
             lines.add("  and " + (conflicts.size() - NAMED_ROWS) + " more");
         }
-        lines.add("Add --keep-later to leave out these parts, or "
-                + (request.kind() == Request.Kind.UNDO ? "add those ids to undo them too." : "select more with --table or --row."));
+        lines.add(request.kind() == Request.Kind.UNDO ? "Add --keep-later to leave out these parts, or add those ids to undo them too."
+                : "Select the related rows too with --table or --row, or add --keep-later to bring back only deleted rows.");
         return new ArchiveException(lines.stream().map(ClientIdentity::printable).collect(Collectors.joining("\n")));
     }
 
@@ -75,7 +75,7 @@ record RemarkText(Archive archive, Request request, Plan plan, Names names) {
             }
             return found.size() < NAMED_TRANSACTIONS;
         }));
-        return found.isEmpty() ? List.of("the conflicting transaction is not in this archive") : found.reversed();
+        return found.isEmpty() ? List.of("no conflicting transaction was found in this archive") : found.reversed();
     }
 
     private boolean touches(RowDelta row, Plan.Remark conflict) {

@@ -90,8 +90,10 @@ public final class Request {
             return;
         }
         String[] parts = argument.substring(2).split("=", 2);
-        if (!COMMON.contains(parts[0]) && !kind.options().contains(parts[0]) || FLAGS.contains(parts[0]) == (parts.length == 2)) {
+        if (!COMMON.contains(parts[0]) && !kind.options().contains(parts[0])) {
             throw new ArchiveException(kind.word() + " does not accept " + argument + "; usage: " + kind.word() + " " + kind.usage());
+        } else if (FLAGS.contains(parts[0]) == (parts.length == 2)) {
+            throw new ArchiveException("--" + parts[0] + (parts.length == 2 ? " takes no value" : " needs a value; write " + argument + "=VALUE"));
         }
         options.computeIfAbsent(parts[0], _ -> new ArrayList<>()).add(parts[parts.length - 1]);
     }

@@ -151,7 +151,7 @@ final class Revision {
                 plan.remark(request.excluded().isEmpty() ? Plan.Kind.CONFLICT : Plan.Kind.CONSEQUENCE, row, null,
                         "cannot be restored without a parent row: no row has a strong reference to it", null);
             } else {
-                plan.remark(Plan.Kind.WARNING, row, null, effect != null && effect.isDelete() ? "is deleted too, because it loses its last strong reference"
+                plan.remark(Plan.Kind.WARNING, row, null, effect != null && effect.isDelete() ? "is deleted too, because no remaining row keeps it"
                         : "loses its references to rows that are deleted because nothing else keeps them", null);
             }
         });

@@ -58,8 +58,8 @@ record Selection(Plan plan, Request request, Names names) {
             if (pattern.label() != null) {
                 found.addAll(pattern.find(plan.present()));
                 if (found.isEmpty()) {
-                    throw new ArchiveException("nothing was changed: there is no row called '" + pattern.label() + "', and none would be restored"
-                            + "; check the name and the time with: understudy log");
+                    throw new ArchiveException("nothing was changed: there is no row called '" + pattern.label() + "', now or among the rows to bring back"
+                            + "; check the table and the name with: understudy log");
                 }
             }
             rows.addAll(pattern.label() == null ? found : Reference.withOwned(plan.present(), found));

@@ -57,7 +57,8 @@ public record TimeText(ZoneId zone, long nowMs) {
         try {
             return epoch.matches() ? new BigDecimal(epoch.group(1)).movePointRight(3).longValue() : new CalendarText(text).resolve(zone, nowMs);
         } catch (DateTimeException e) {
-            throw new ArchiveException("'" + typed + "' is not a valid time: " + e.getMessage(), e);
+            // A parser's own message quotes a rewritten text, not the typed one.
+            throw new ArchiveException("'" + typed + "' is not a valid time: " + (e.getCause() instanceof DateTimeException cause ? cause : e).getMessage(), e);
         }
     }
 }

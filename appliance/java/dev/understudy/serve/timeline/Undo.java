@@ -72,8 +72,8 @@ final class Undo implements Revision.Target {
             @Override
             public void boundary(int segment) {
                 if (moments.archive().segments().get(segment).start() == Segment.Start.GAP) {
-                    throw new ArchiveException(operand + " spans a gap in the archive; choose a range on one side of it: "
-                            + moments.chronology().describe(segment).text());
+                    throw new ArchiveException(operand + " spans a gap: " + moments.chronology().describe(segment).text()
+                            + "; here, choose a range on one side of the gap");
                 }
             }
         });

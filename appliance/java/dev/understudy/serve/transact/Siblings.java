@@ -8,7 +8,8 @@ import java.util.Set;
 public interface Siblings {
     /** The first member of the message that {@link DatabaseOwner#answerLoad} answers. */
     String LOAD = "load";
-    String NO_SUCCESSOR = "no other server accepts writes; start all servers of the pair with --forward-writes, or first run: understudy switchover";
+    String NO_SUCCESSOR = "no other server accepts writes; check that one is running and not drained, "
+            + "and that all servers of a pair have --forward-writes, or first run: understudy switchover";
 
     /** For that message, by the servers' names. */
     Map<String, Copies.Channel> channels();

@@ -332,7 +332,8 @@ public final class Transactor {
                     batch.add(new TransactOutcome.Committed(changes, comment, false), append(changes, comment, ""));
                 }
             } catch (RuntimeException | Error e) {
-                LOG.warn("{}: an internal transaction of the server failed: {}; if this repeats, report it as a bug", database.schema().name(), e.getMessage());
+                LOG.warn("{}: the server's own update, such as of a connection's status, failed and was dropped: {}; if this repeats, report it as a bug",
+                        database.schema().name(), e.getMessage());
             }
         }
     }
@@ -431,7 +432,8 @@ public final class Transactor {
     private boolean repeat(Batch.Executed executed) {
         PendingTransaction transaction = executed.transaction();
         if (transaction == null) {
-            LOG.warn("{}: cannot write an internal transaction of the server to the database file; check the disk", database.schema().name());
+            LOG.warn("{}: cannot write the server's own update, such as of a connection's status, to the database file, so it was dropped; check the disk",
+                    database.schema().name());
             return false;
         }
         execute(transaction, true);

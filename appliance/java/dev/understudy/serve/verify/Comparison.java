@@ -82,12 +82,13 @@ record Comparison(Check check, long delta, boolean isMajority, Retry retry) {
                 return new Comparison(last.check, delta, answer.isMajority());
             }
             Comparison ofRows = delta != 0 || isThorough ? compareRows(server, channel, digest) : null;
-            return ofRows != null ? ofRows : delta != 0 ? apart(server) : same(server, answer.totalThere() != null ? own.id() : answer.mark().id());
+            return ofRows != null ? ofRows : delta == 0 ? same(server, answer.totalThere() != null ? own.id() : answer.mark().id())
+                    : unknown(server, "has a different checksum, but its rows could not be compared; try again", Retry.COMMON_TRANSACTION);
         } catch (CompletionException e) {
-            return unknown(server, e.getCause() instanceof TimeoutException ? "does not answer" : "cannot be queried: " + e.getCause().getMessage(),
-                    Retry.NONE);
+            return unknown(server, (e.getCause() instanceof TimeoutException ? "does not answer" : "cannot be queried: " + e.getCause().getMessage())
+                    + "; try again, or see \"understudy status\"", Retry.NONE);
         } catch (JsonException e) {
-            return unknown(server, "runs a release that cannot compare contents", Retry.NONE);
+            return unknown(server, "sent an answer that this server cannot use; check that both have the same release and schema", Retry.NONE);
         }
     }
 

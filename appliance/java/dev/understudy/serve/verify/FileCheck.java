@@ -86,7 +86,8 @@ final class FileCheck implements TransactionVisitor {
         try {
             FileCheck check = moment == null || moment.records() == null ? null : new FileCheck(moment.contents(), slice, pace);
             if (check == null || !moment.records().read(check, check::endRecord)) {
-                return new Check(SUBJECT, Check.Outcome.UNKNOWN, "was not checked, because it is being rewritten or was replaced; try again");
+                return new Check(SUBJECT, Check.Outcome.UNKNOWN, "was not checked, because "
+                        + (moment == null ? "the database is busy" : "it is being rewritten or was replaced") + "; try again");
             }
             List<String> different = check.compare();
             return different.isEmpty() ? new Check(SUBJECT, Check.Outcome.SAME, "has the same contents as the memory")

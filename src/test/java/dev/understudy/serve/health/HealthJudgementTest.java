@@ -101,7 +101,7 @@ class HealthJudgementTest {
     void noConnectionTestIsAdvisedForAListeningRemote() {
         partner = "ptcp:6645";
         obstacle = "the source has not connected";
-        assertIs(Health.DEGRADED, true, "start the backup, then run on its host", active());
+        assertIs(Health.DEGRADED, true, "start the backup if it is stopped, then run on its host", active());
     }
 
     @Test
@@ -239,6 +239,8 @@ class HealthJudgementTest {
         assertIs(Health.DEGRADED, true, "not in sync yet", judge(B, Role.BACKUP, Condition.WORKING, "following a", A));
         assertIs(Health.GOOD, true, "", judge(B, Role.REPLICA, Condition.WORKING, "following a", A));
         assertIs(Health.BROKEN, false, "understudy rejoin --dry-run T", judge(B, Role.BACKUP, Condition.BROKEN, "broken: why", A, B));
+        assertIs(Health.BROKEN, false, "rejoin --replace T", judge(B, Role.BACKUP, Condition.BROKEN, "broken: a has an unrelated history", A, B));
+        assertFalse(judge(B, Role.BACKUP, Condition.BROKEN, "broken: run: understudy promote --force", A, B).trouble().contains("rejoin"));
         peers.add(peer(A, "active", true, true));
         assertIs(Health.DEGRADED, false, "copying from a", judge(B, Role.BACKUP, Condition.WAITING, "copying from a", A));
         assertFalse(judge(B, Role.BACKUP, Condition.WAITING, "copying from a", A).trouble().contains("promote"));
@@ -298,7 +300,7 @@ class HealthJudgementTest {
         assertIs(Health.BROKEN, false, "no leader, so nothing can be written: no response from b",
                 member(MemberCondition.DISCONNECTED, Condition.BROKEN, Role.BACKUP, true, B));
         assertIs(Health.BROKEN, false, "tcp:192.0.2.9:6643", member(MemberCondition.JOINING, Condition.WAITING, Role.BACKUP, false, null));
-        assertIs(Health.BROKEN, false, "cannot continue as a member: why", member(MemberCondition.FAILED, Condition.BROKEN, Role.BACKUP, true, null));
+        assertIs(Health.BROKEN, false, "out of service: why", member(MemberCondition.FAILED, Condition.BROKEN, Role.BACKUP, true, null));
     }
 
     @Test

@@ -59,13 +59,13 @@ public final class Audits implements AutoCloseable {
      */
     public Archiver choose(String database) {
         if (archivers.isEmpty()) {
-            throw new AdministrationException(settings == null ? "this server keeps no archive; start it with --archive"
-                    : "this server has no archive, because it serves no database file");
+            throw new AdministrationException(settings == null ? "this server keeps no archive of transactions; to keep one, restart it with --archive"
+                    : "this server has no archive, because it serves no database file; for a relay, run the command on its source");
         }
         Archiver chosen = database != null ? archivers.get(database) : archivers.size() == 1 ? archivers.values().iterator().next() : null;
         if (chosen == null) {
             throw new AdministrationException((database == null ? "" : "this server has no archive of " + database + "; ")
-                    + "name the database with --db: " + String.join(", ", archivers.keySet()));
+                    + "name the database with --db; this server archives " + String.join(", ", archivers.keySet()));
         }
         return chosen;
     }
@@ -94,8 +94,10 @@ public final class Audits implements AutoCloseable {
         }
         String lag = archiver.flush();
         List<String> faults = archiver.check();
-        return !faults.isEmpty() ? faults.stream().map(fault -> new Check("archive", Check.Outcome.DIFFERENT, "is damaged or incomplete: " + fault))
-                : Stream.of(new Check("archive", lag == null ? Check.Outcome.SAME : Check.Outcome.UNKNOWN, lag == null ? "is intact" : "lags: " + lag));
+        return !faults.isEmpty() ? faults.stream().map(fault -> new Check("archive", Check.Outcome.DIFFERENT,
+                        "is damaged or incomplete, so some past states may not be restorable: " + fault + "; for advice, run: understudy status"))
+                : Stream.of(new Check("archive", lag == null ? Check.Outcome.SAME : Check.Outcome.UNKNOWN,
+                        lag == null ? "is intact" : "lags: " + lag + "; if it still lags when you verify again, run: understudy status"));
     }
 
     /** Does not wait. */

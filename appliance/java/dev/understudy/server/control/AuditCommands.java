@@ -39,7 +39,7 @@ public final class AuditCommands {
     private static CommandReply verify(Audits audits, List<String> arguments) {
         List<String> names = arguments.stream().filter(argument -> !argument.equals("--json")).toList();
         if (names.size() > 1) {
-            throw new CommandException("usage: understudy/verify [--json] [DB]");
+            throw new CommandException("name one database, or none to verify all; usage: understudy/verify [--json] [DB]");
         }
         return CommandReply.text(Check.report(audits.verify(names.isEmpty() ? null : names.getFirst()), arguments.contains("--json")));
     }

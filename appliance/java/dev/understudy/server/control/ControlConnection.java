@@ -91,7 +91,7 @@ final class ControlConnection {
     private static ByteBuffer makeRoom(ByteBuffer full, int start) {
         int length = full.position() - start;
         if (length > MESSAGE_LIMIT_BYTES) {
-            throw new JsonException("message is longer than " + MESSAGE_LIMIT_BYTES + " bytes");
+            throw new JsonException("message is longer than " + MESSAGE_LIMIT_BYTES + " bytes, the control socket's limit; disconnecting its sender");
         }
         ByteBuffer roomy = ByteBuffer.allocate(Math.max(FIRST_BUFFER_BYTES, length * 2));
         return roomy.put(full.array(), start, length);

@@ -7,6 +7,7 @@ import dev.understudy.base.vlog.Level;
 import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.net.socket.OwnFiles;
 import dev.understudy.net.socket.UnixPath;
+import dev.understudy.store.disk.IoErrors;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.ByteChannel;
@@ -83,7 +84,8 @@ public final class ControlServer implements AutoCloseable {
         }
         Path temporary = temporaryName(path);
         if (!isSocketOrMissing(path) || !isSocketOrMissing(temporary)) {
-            throw new FileAlreadyExistsException(path.toString(), null, "Address already in use");
+            Path obstacle = isSocketOrMissing(path) ? temporary : path;
+            throw new FileAlreadyExistsException(path.toString(), null, obstacle.getFileName() + " exists and is not a socket; choose another path");
         }
         Files.deleteIfExists(temporary);
         ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -174,7 +176,7 @@ public final class ControlServer implements AutoCloseable {
                 channel.close();
             }
         } catch (IOException e) {
-            LOG.warn("{}: cannot close the control socket: {}; shutdown continues", path, e.getMessage());
+            LOG.warn("{}: cannot remove or close the control socket: {}; shutdown continues, and the file may remain", path, IoErrors.reason(e));
         }
     }
 }

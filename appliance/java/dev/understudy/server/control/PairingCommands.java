@@ -36,7 +36,7 @@ public final class PairingCommands {
     private static final String REASON = "operator";
     /** What is said of a database that is still being promoted when another one is refused: who asks for all, as Pacemaker does, knows enough then. */
     private static final RequestOutcome UNFINISHED = new RequestOutcome(false,
-    "result unknown, because another database's promotion was refused; run: understudy status");
+            "the promotion may still complete, although another database's was refused; run: understudy status");
 
     private final Supplier<PairAdministration> pairing;
     private final Supplier<List<DatabaseStatus>> clusters;
@@ -173,13 +173,15 @@ public final class PairingCommands {
     }
 
     /** The databases that a command is about, of some. */
-    private static List<DatabaseStatus> meant(String name, List<DatabaseStatus> all) {
+    private List<DatabaseStatus> meant(String name, List<DatabaseStatus> all) {
         if (name == null) {
             return all;
         }
         List<DatabaseStatus> meant = all.stream().filter(status -> status.database().equals(name)).toList();
         if (meant.isEmpty()) {
-            throw new CommandException(name + ": no such database on this server, or it is not replicated; to list them, run: understudy status");
+            throw new CommandException(name + (health.get().containsKey(name)
+                    ? ": the database has no role history, because it is not in a pair, group or cluster"
+                    : ": no such database on this server; to list them, run: understudy status"));
         }
         return meant;
     }
@@ -188,7 +190,9 @@ public final class PairingCommands {
         PairAdministration group = pairing.get();
         List<String> databases = name != null ? List.of(name) : group.status().stream().map(DatabaseStatus::database).toList();
         if (databases.isEmpty()) {
-            throw new CommandException("this command needs a pair or group, and no database on this server belongs to one");
+            throw new CommandException(clusters.get().isEmpty() ? "this command needs a pair or group, and no database on this server belongs to one"
+                    : "this command does not apply to a cluster; to change the leader, run on the current one: "
+                    + "understudy appctl -t INSTANCE cluster/transfer-leadership DB");
         }
         List<CompletableFuture<RequestOutcome>> futures = databases.stream().map(database -> order.apply(group, database)).toList();
         List<String> lines = new ArrayList<>();

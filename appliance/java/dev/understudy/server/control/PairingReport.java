@@ -57,7 +57,7 @@ final class PairingReport {
 
     private static String archive(Window window) {
         return window == null ? "" : "  archive: restorable from " + Instant.ofEpochMilli(window.fromMs()) + " to " + Instant.ofEpochMilli(window.lastMs())
-                + (window.gaps() == 0 ? "" : window.gaps() == 1 ? ", with a gap" : ", with " + window.gaps() + " gaps") + "\n";
+                + (window.gaps() == 0 ? "" : ", except in " + (window.gaps() == 1 ? "a gap" : window.gaps() + " gaps") + " (see understudy log)") + "\n";
     }
 
     String text() {
@@ -128,7 +128,8 @@ final class PairingReport {
         } else if (member != null && !member.isPresent()) {
             return member.presence() + " since " + Instant.ofEpochMilli(member.sinceMs()).truncatedTo(ChronoUnit.SECONDS);
         } else if (peer.following() != null && peer.following().isStreaming()) {
-            return "following " + self + (peer.role().equals(PeerStatus.PLAIN) ? " row by row, so it never counts as in sync" : "");
+            return "following " + self
+                    + (peer.role().equals(PeerStatus.PLAIN) ? " asynchronously (row by row, as in Open vSwitch), so it never counts as in sync" : "");
         }
         return member == null ? "-" : member.state().isEmpty() ? member.presence() : member.state();
     }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /** Prepares this server to stop: it reports itself as not ready, hands over its roles, and moves its clients away. Thread-safe. */
 public final class Drain {
     private static final int WATCH_PERIOD_MS = 1_000;
-    private static final String ALONE = "no other healthy server can take the clients; check the others with: understudy status";
+    private static final String ALONE = "no other healthy server can take the clients and their writes; check the others with: understudy status";
     private static final String CANCELED = "an operator canceled it";
     private static final String LEADS = "this server is the leader or active server again";
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
@@ -47,7 +47,7 @@ public final class Drain {
             }
         }
         request.exceptionally(Throwable::getMessage).join();
-        return "the drain is canceled; to bring clients back, run: understudy rebalance";
+        return "the drain is canceled; in a cluster or a pair with --forward-writes, bring clients back with: understudy rebalance";
     }
 
     /**
@@ -112,7 +112,8 @@ public final class Drain {
                     handOverRoles();
                 }
                 if (leads()) {
-                    throw new AdministrationException(LEADS);
+                    throw new AdministrationException("this server is still the leader or active server, or has been elected again; "
+                            + "check the others with understudy status, and retry");
                 }
                 requireOthers(isForced);
                 return;
@@ -151,7 +152,7 @@ public final class Drain {
             CompletableFuture<String> next = new CompletableFuture<>();
             canceled = next;
             LOG.info("draining");
-            next.thenAccept(reason -> LOG.info("no longer draining: {}", reason));
+            next.thenAccept(reason -> LOG.info("no longer draining: {}; repeat the drain before you stop this server", reason));
             Thread.ofPlatform().daemon().name("drain").start(() -> watch(next));
         }
         return canceled;
@@ -219,7 +220,8 @@ public final class Drain {
                     long leaving = mover.countLeaving();
                     return "drained: " + (moved - Math.min(moved, leaving)) + " clients disconnected; "
                             + mover.countMovable(0) + " have connected or reconnected here since the drain began"
-                            + (leaving == 0 ? "" : "; " + leaving + " more will be disconnected once they have read their replies");
+                            + (leaving == 0 ? "" : "; " + leaving + " more will be disconnected once they have read their replies")
+                            + "; any remaining clients stay until you stop this server";
                 }
             }
         }

@@ -39,8 +39,8 @@ final class Rebalance {
                 long batch = returned < RETURNED_LIMIT_CLIENTS ? mover.move(busiest, excess(busiest), ClientMover.nowMs() - startMs, false) : 0;
                 // One empty batch may be a lost request.
                 if (batch == 0 && wasEmpty) {
-                    return "partly balanced: " + moved + " clients disconnected; " + describe() + "; no more clients can leave " + busiest
-                            + ", because they hold a lock, need the leader, have no other address, or have just been moved";
+                    return "partly balanced: " + moved + " clients disconnected; " + describe() + "; no more clients moved away from " + busiest
+                            + "; run the command again, but clients that hold a lock, need the leader or have no other address will stay";
                 }
                 count();
                 returned = clients.getOrDefault(busiest, 0L) < before ? 0 : returned + batch;
@@ -91,7 +91,7 @@ final class Rebalance {
     }
 
     private String describe() {
-        return clients.entrySet().stream().map(server -> server.getValue() + " on " + server.getKey()).collect(Collectors.joining(", "))
-                + (absent.isEmpty() ? "" : "; not taking clients: " + String.join(", ", absent));
+        return "now " + clients.entrySet().stream().map(server -> server.getValue() + " on " + server.getKey()).collect(Collectors.joining(", "))
+                + (absent.isEmpty() ? "" : "; not taking clients: " + String.join(", ", absent) + " (see understudy status)");
     }
 }

@@ -26,7 +26,8 @@ final class ActivityChart {
         for (int action = 0; action < ACTIONS.size(); action++) {
             to.add(" <span class=\"%s\">%s %s</span>", ACTIONS.get(action), NumberText.number(totals.get(action)), ACTIONS.get(action));
         }
-        to.add(activity.isComplete() ? "<span>click or drag to select a range</span>" : "<span class=\"warn\">incomplete: select a shorter range</span>");
+        to.add(activity.isComplete() ? "<span>click or drag to select a range</span>"
+                : "<span class=\"warn\">incomplete: select a shorter range,</span> <span class=\"warn\">or run understudy verify</span>");
         to.add("</figcaption><svg viewBox=\"0 0 %s %s\" preserveAspectRatio=\"none\">", BAR_UNITS * intervals.size(), HEIGHT_UNITS);
         long startMs = activity.fromMs();
         for (int bar = 0; bar < intervals.size(); bar++, startMs += activity.intervalMs()) {

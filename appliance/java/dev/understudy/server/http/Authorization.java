@@ -108,6 +108,7 @@ final class Authorization {
     HttpAnswer refusal() {
         return token != null ? HttpAnswer.text(HttpAnswer.UNAUTHORIZED, "authorization required: send the token from the server's --http-token file; "
                 + "a token shorter than " + TOKEN_MIN_BYTES + " bytes is always rejected")
-                : HttpAnswer.text(HttpAnswer.FORBIDDEN, "authorization required: use a certificate that --http-reader names, or set --http-token");
+                : HttpAnswer.text(HttpAnswer.FORBIDDEN, "authorization required: use a certificate that --http-reader names, or restart with "
+                + "--http-token=FILE and send that token" + (isLocal ? "; /metrics and /status need neither if the URL has an IP address or localhost" : ""));
     }
 }

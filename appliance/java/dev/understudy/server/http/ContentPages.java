@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 
 /** What databases hold, to be looked at: their tables, the rows of one, and one row. */
 final class ContentPages {
+    private static final String NO_DATABASE = "there is no such database on this server; check the name";
     private static final int PATIENCE_MS = 2_000;
 
     private final Observation observation;
@@ -34,7 +35,7 @@ final class ContentPages {
         String database = question.get("db");
         DatabaseSnapshot contents = contents(database);
         if (contents == null) {
-            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such database, or it is busy; check the name, or try again");
+            return unavailable(database);
         }
         return PageLayout.page(database, question, (asked, to) -> {
             writePath(database, "", to);
@@ -49,8 +50,8 @@ final class ContentPages {
 
     private HttpAnswer changes(PageQuery question) {
         String database = question.get("db");
-        if (observation.databases().stream().noneMatch(served -> served.name().equals(database))) {
-            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such database");
+        if (isUnknown(database)) {
+            return HttpAnswer.text(HttpAnswer.NOT_FOUND, NO_DATABASE);
         }
         return PageLayout.page(database, question, (asked, to) -> {
             writePath(database, "", to);
@@ -67,7 +68,7 @@ final class ContentPages {
         DatabaseSnapshot contents = contents(question.get("db"));
         TableSchema schema = contents == null || question.get("table") == null ? null : contents.schema().table(question.get("table"));
         if (schema == null) {
-            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such table, or its database is busy; check the name, or try again");
+            return contents == null ? unavailable(question.get("db")) : HttpAnswer.text(HttpAnswer.NOT_FOUND, "the database has no such table; check the name");
         }
         TableSnapshot table = contents.tables().get(schema.index());
         if (question.get("row") == null) {
@@ -111,6 +112,14 @@ final class ContentPages {
             to.add(" / <a href=\"%s\">%s</a>", ValueHtml.address(database, table), table);
         }
         to.add("</small></h1></header>");
+    }
+
+    private boolean isUnknown(String database) {
+        return observation.databases().stream().noneMatch(served -> served.name().equals(database));
+    }
+
+    private HttpAnswer unavailable(String database) {
+        return HttpAnswer.text(HttpAnswer.NOT_FOUND, isUnknown(database) ? NO_DATABASE : "the database is busy or not available yet; try again later");
     }
 
     private DatabaseSnapshot contents(String database) {

@@ -59,12 +59,12 @@ final class HealthPages {
             try {
                 asked = condition.apply(question);
             } catch (NumberFormatException e) {
-                return HttpAnswer.text(HttpAnswer.BAD_REQUEST, "lag must be a number of records");
+                return HttpAnswer.text(HttpAnswer.BAD_REQUEST, "the parameter lag must be a number of transactions, such as lag=100");
             }
             String name = question.get("db");
             List<CopyStatus> copies = all.stream().filter(copy -> name == null || copy.database().equals(name)).toList();
             if (name != null && copies.isEmpty()) {
-                return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such database");
+                return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such database on this server; check the name");
             }
             boolean isYes = copies.isEmpty() ? ofNone : copies.stream().allMatch(asked);
             return HttpAnswer.text(isYes ? HttpAnswer.OK : HttpAnswer.UNAVAILABLE, String.join("\n", copies.stream().map(HealthPages::describe).toList()));

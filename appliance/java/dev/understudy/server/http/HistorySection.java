@@ -83,7 +83,7 @@ final class HistorySection {
             String name = hint.substring(0, hint.indexOf(':'));
             to.add("<input type=\"search\" name=\"%s\" aria-label=\"%s\" placeholder=\"%s\" value=\"%s\">", name, name, hint, parameter(query, name));
         }
-        to.add("<label><input type=\"checkbox\" name=\"all\"%s> bookkeeping</label>", query.get("all") == null ? "" : " checked");
+        to.add("<label><input type=\"checkbox\" name=\"all\"%s> include updates of nb_cfg and the like</label>", query.get("all") == null ? "" : " checked");
         to.add("<button>Show</button><a href=\"%s\">reset</a></form>", address(query));
     }
 
@@ -113,7 +113,8 @@ final class HistorySection {
 
     private Html read(Archiver archiver, BiConsumer<Timeline, Html> body) {
         if (archiver == null) {
-            throw new ArchiveException("This server keeps no archive. Start it with --archive to see who changed what.");
+            throw new ArchiveException("This server keeps no archive of this database, so it cannot show who changed what. "
+                    + "To keep one, restart it with --archive. For a relay, open this page on its source.");
         } else if (reader.tryAcquire()) {
             Html part = new Html();
             CompletableFuture<Void> writing = CompletableFuture.runAsync(() -> body.accept(archiver.timeline(), part),
@@ -126,7 +127,7 @@ final class HistorySection {
                 }
             }
         }
-        throw new ArchiveException("The archive is busy. Reload this page, or run \"understudy log\".");
+        throw new ArchiveException("The archive did not respond in time. Reload this page, select a shorter range, or run \"understudy log\".");
     }
 
     /** @param query that of the timeline; null on the page of a row or a transaction */

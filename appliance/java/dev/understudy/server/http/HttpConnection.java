@@ -136,7 +136,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         try {
             parameters = uri.parameters();
         } catch (IllegalArgumentException malformed) {
-            send(HttpAnswer.text(HttpAnswer.BAD_REQUEST, "two hexadecimal digits must follow each % of a query"), staysOpen);
+            send(HttpAnswer.text(HttpAnswer.BAD_REQUEST, "the URL has an invalid % escape; write a literal % as %25"), staysOpen);
             return;
         }
         Authorization.Credentials credentials = new Authorization.Credentials(request.headers().get(HttpHeaderNames.AUTHORIZATION),

@@ -15,6 +15,7 @@ import java.util.Set;
  */
 public record HttpSettings(InetSocketAddress address, Path token, Set<String> readers) {
     private static final int PORT_LIMIT = 0xffff;
+    private static final String FORMAT = "expected [IP:]PORT, such as 127.0.0.1:9641 or [::1]:9641";
 
     /**
      * Reads an address: {@code [IP:]PORT}, on the loopback without an IP; one of IPv6 stands in brackets.
@@ -27,7 +28,9 @@ public record HttpSettings(InetSocketAddress address, Path token, Set<String> re
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
         } else if (host.contains(":")) {
-            throw new AdministrationException("an IPv6 address must be in square brackets");
+            throw new AdministrationException(host.matches("[0-9a-fA-F:.]*") ? "an IPv6 address must be in square brackets" : FORMAT);
+        } else if (colon < 0 && text.contains(".")) {
+            throw new AdministrationException("the port is missing; " + FORMAT);
         }
         return new InetSocketAddress(colon < 0 ? InetAddress.getLoopbackAddress() : ip(host), port(text.substring(colon + 1)));
     }

@@ -153,7 +153,7 @@ final class OverviewPage {
             to.add("</tbody></table>");
         }
         if (sessions.size() > SESSIONS_SHOWN) {
-            to.add("<p>and %s more; <code>understudy clients</code> lists them</p>", sessions.size() - SESSIONS_SHOWN);
+            to.add("<p>and %s more; <code>understudy clients --limit=%s</code> lists all</p>", sessions.size() - SESSIONS_SHOWN, sessions.size());
         }
         to.add("</section>");
     }

@@ -40,8 +40,9 @@ final class PageLayout {
             html.add("<h2>This page needs the token</h2><p>It is in the file that the server's option <code>--http-token</code> names. "
                     + "The browser asks for it as a password, and any user name will do.</p><p><a href=\"\">Try again</a></p>");
         } else {
-            html.add("<h2>This page needs a token, and the server has none</h2><p>Viewing database contents requires a token, or a client "
-                    + "certificate that <code>--http-reader</code> names. Create a token, and restart the server with this option:</p>"
+            html.add("<h2>This page needs a token, and the server has none</h2><p>It requires a token, or a client "
+                    + "certificate that <code>--http-reader</code> names. Create a token file that the server's user can read, and restart the server "
+                    + "with this option:</p>"
                     + "<pre>(umask 077; openssl rand -hex 32 &gt; /etc/openvswitch/http-token)\novsdb-server … --http-token=/etc/openvswitch/http-token</pre>"
                     + "<p>The browser then asks for the token as a password, and any user name will do.</p>");
         }

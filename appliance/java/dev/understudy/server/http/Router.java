@@ -71,7 +71,8 @@ final class Router implements AutoCloseable {
     private HttpAnswer authorize(EndpointRequest request) {
         Route route = routes.get(request.path());
         if (route == null) {
-            return HttpAnswer.text(HttpAnswer.NOT_FOUND, "there is no such page");
+            return HttpAnswer.text(HttpAnswer.NOT_FOUND, request.path().equals("/status") ? "the server is still starting; try again later"
+                    : "there is no such page; try /status, /metrics, /readyz or /livez");
         }
         boolean isAuthorized = access.allows(Authorization.Audience.AUTHORIZED, request.credentials());
         if (!isAuthorized && !access.allows(route.audience(), request.credentials())) {

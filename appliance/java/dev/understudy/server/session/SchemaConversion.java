@@ -43,7 +43,8 @@ final class SchemaConversion {
         long neededBytes = database.dataBytes() * (database.model().lagEntries() < 0 ? 1 : CLUSTER_COPIES);
         if (!connection.account().budget().makeRoom(neededBytes)) {
             throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the conversion needs " + neededBytes
-                    + " bytes of memory; give the server a larger heap: -J-Xmx in its instance file, or -Xmx in UNDERSTUDY_JVM_OPTIONS");
+                    + " bytes of free memory, which the server lacks; the database is unchanged; "
+                    + "restart the server with a larger heap: -J-Xmx in its instance file, or -Xmx in UNDERSTUDY_JVM_OPTIONS");
         }
         session.pause();
         all.means().converter().convert(database, schema).whenComplete((nothing, failure) -> connection.execute(() -> {

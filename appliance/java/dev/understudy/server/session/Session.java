@@ -265,7 +265,9 @@ final class Session implements ConnectionHandler, Watcher {
             case PeerMethod.HELLO -> meet(request);
             case RemoteProbe.METHOD -> {
                 if (isRestricted() || connection.serverProof().isStranger()) {
-                    refuse(request, "the remote is read-only, has an RBAC role, or does not list this server's certificate in --ssl-server-certificates");
+                    refuse(request, isRestricted() ? "that address " + (options.readOnly() ? "is read-only" : "has an RBAC role")
+                            + ", but a backup that can take over needs an unrestricted one"
+                            : "that server's --ssl-server-certificates does not list this server's certificate");
                 } else {
                     reply(request, writer -> writer.value(all.means().profile().get().withoutSecrets().encode()));
                 }

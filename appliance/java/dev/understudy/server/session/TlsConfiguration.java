@@ -84,8 +84,8 @@ public final class TlsConfiguration {
         try {
             memories.values().forEach(memory -> memory.replace(text));
         } catch (OvsdbException e) {
-            LOG.warn("cannot save the TLS settings from the database for the next start: {}; they are in use now; check the disk and its free space",
-                    e.getMessage());
+            LOG.warn("cannot save the TLS settings from the database: {}; they are in use now, but the next start may lack them and fail to reach "
+                    + "the other members; check the directory's permissions and free space", e.getMessage());
         }
     }
 

@@ -113,7 +113,7 @@ class PairingCommandsTest {
         databases.addAll(List.of(status("nb", 1, A, B), status("sb", 1, A, B)));
         endless = "nb";
         outcome = new RequestOutcome(false, "not promoted");
-        assertEquals("nb: result unknown, because another database's promotion was refused; run: understudy status\nsb: not promoted",
+        assertEquals("nb: the promotion may still complete, although another database's was refused; run: understudy status\nsb: not promoted",
                 assertThrows(CommandException.class, () -> run("understudy/promote")).getMessage());
     }
 

@@ -86,7 +86,7 @@ class DrainInterruptionTest implements Siblings {
     @Test
     void aDrainFailsIfTheServerLeadsAgain() {
         event = () -> leads = true;
-        assertRefused("leader or active server again");
+        assertRefused("still the leader or active server");
     }
 
     @Test
@@ -154,14 +154,14 @@ class DrainInterruptionTest implements Siblings {
         isLost = loss;
         requests.set(0);
         clients.putAll(Map.of("b", 2L, "c", 0L));
-        assertEquals("balanced: 1 clients disconnected; 1 on b, 1 on c, 0 on this server", drain.rebalance());
+        assertEquals("balanced: 1 clients disconnected; now 1 on b, 1 on c, 0 on this server", drain.rebalance());
         return requests.get();
     }
 
     @Test
     void aRebalanceNamesTheServerThatItLeavesOut() {
         alive = Set.of("b", "silent");
-        assertEquals("balanced: 0 clients disconnected; 0 on b, 0 on this server; not taking clients: silent", drain.rebalance());
+        assertEquals("balanced: 0 clients disconnected; now 0 on b, 0 on this server; not taking clients: silent (see understudy status)", drain.rebalance());
     }
 
     @Test
@@ -171,7 +171,7 @@ class DrainInterruptionTest implements Siblings {
             alive = Set.of("b");
             return false;
         };
-        assertEquals("balanced: 1 clients disconnected; 1 on b, 0 on this server; not taking clients: c", drain.rebalance());
+        assertEquals("balanced: 1 clients disconnected; now 1 on b, 0 on this server; not taking clients: c (see understudy status)", drain.rebalance());
     }
 
     @Test

@@ -38,8 +38,7 @@ class ContentPagesTest {
             observed.server.removeDatabase("T");
             browser.await("document.querySelector('main.old') != null");
             String told = browser.ask("document.getElementById('lost').innerText");
-            assertTrue(told.startsWith("This server has returned “there is no such table, or its database is busy; check the name, or try again” since "),
-                    told);
+            assertTrue(told.startsWith("This server has returned “there is no such database on this server; check the name” since "), told);
             observed.server.addDatabase(directory.resolve("T.db").toString());
             browser.await("document.querySelector('main.old') == null && document.getElementById('lost').hidden");
         }

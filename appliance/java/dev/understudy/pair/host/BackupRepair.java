@@ -82,7 +82,7 @@ public final class BackupRepair {
         if (!pair.apply(database).backup()) {
             return false;
         }
-        Quarantine.report(database, damage, quarantine(factsPath), "following the active server as a new backup");
+        Quarantine.report(database, damage.replace(FactsFile.REPAIR_HINT, ""), quarantine(factsPath), "following the active server as a new backup");
         return true;
     }
 

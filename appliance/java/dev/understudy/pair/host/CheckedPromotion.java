@@ -31,7 +31,8 @@ record CheckedPromotion(SharedRegisters registers, Participation participation, 
         Register current;
         while ((current = read(answer)) == null) {
             if (System.nanoTime() - startNs > TimeUnit.MILLISECONDS.toNanos(WAIT_LIMIT_MS)) {
-                return new RequestOutcome(false, "not promoted: the failover register does not answer" + detail + "; for details, run: understudy check");
+                return new RequestOutcome(false, "not promoted: the failover register does not answer"
+                        + (detail.isEmpty() ? "; for details, run: understudy check" : detail));
             }
             try {
                 detail = "";
@@ -39,7 +40,7 @@ record CheckedPromotion(SharedRegisters registers, Participation participation, 
                     voters = Optional.empty();
                 }
             } catch (IOException e) {
-                detail = " (" + e.getMessage() + ")";
+                detail = ", because " + e.getMessage();
             }
         }
         RoleStatus status = participation.roleStatus();

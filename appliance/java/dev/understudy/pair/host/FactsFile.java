@@ -25,6 +25,7 @@ import java.util.List;
 public final class FactsFile {
     /** What the file's name ends with, behind that of the database file. */
     public static final String ENDING = ".understudy";
+    static final String REPAIR_HINT = "; move the file away; the server then forgets its role, so start it as a backup if another server is active";
     /** How many changes of role are remembered. */
     public static final int HISTORY_LIMIT = 200;
 
@@ -88,8 +89,7 @@ public final class FactsFile {
             }
             reader.expectEnd();
         } catch (JsonException e) {
-            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, file.path() + ": the replication state file is damaged (" + e.getMessage() + ")"
-                    + "; a backup server repairs it automatically; on any other server, move the file away");
+            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, file.path() + ": the replication state file is damaged (" + e.getMessage() + ")" + REPAIR_HINT);
         }
     }
 

@@ -78,7 +78,8 @@ final class OfflineChange {
         }
         restored = status.isFollowing() ? start : null;
         return Optional.of(new RequestOutcome(false, "not promoted: the data of the active server has replaced the restored file. To restore, stop all data "
-                + "servers before you install the file. To keep the present data, " + (status.isFollowing() ? "switch over" : "repeat this command")));
+                + "servers before you install the file. To keep the present data, "
+                + (status.isFollowing() ? "run on the active server: understudy switchover" : "repeat this command")));
     }
 
     /** Makes it possible to find out at the next start. */
@@ -112,11 +113,11 @@ final class OfflineChange {
             }
             file.beginInstall(file.database(), next, "rewritten by another program", dateMs.getAsLong()).run();
             if (isRestored) {
-                LOG.warn("{}: the file is a restored backup or an older copy, and may lack transactions that this server had, up to {}"
-                        + "; for advice, run: understudy status", name, last.text());
+                LOG.warn("{}: the file is a restored backup or an older copy, and may lack transactions that this server had, up to record {}"
+                        + "; a backup in this state is promoted only by force until it has caught up; for advice, run: understudy status", name, last.index());
             } else {
-                LOG.warn("{}: another program rewrote the file while this server was stopped; its contents are treated as newer than {}, "
-                        + "and the other servers will take a full copy", name, last.text());
+                LOG.warn("{}: another program rewrote the file while this server was stopped; this server was active last, so the new contents "
+                        + "continue its history after record {}, and the other servers will take a full copy", name, last.index());
             }
         } catch (OvsdbException e) {
             LOG.error("{}: cannot record the replication position in the database file, which another program rewrote: {}"

@@ -82,7 +82,9 @@ public final class PairProbes {
                             .expectingPass(isSettled && member.presence() == Presence.PRESENT && member.publishedMs() > 0)));
         }
         participations.registers().ifPresent(registers -> probes.add(Probe.local(Probe.ALL, FindingCode.REGISTER_PROBE, "",
-                registers.voters().isPresent() ? "on each voter run: understudy check" : "check the cluster manager: crm_mon -1Arf",
+                registers.voters().isPresent() ? "on each voter run: understudy check"
+                        : failover.registerProgram().startsWith(FailoverSettings.PACEMAKER_PREFIX) ? "check the cluster manager: crm_mon -1Arf"
+                        : "check the --register-program, " + failover.registerProgram() + ", and the store that it uses",
                 () -> probe(registers)).expectingPass(isSettled)));
         return probes;
     }

@@ -88,7 +88,8 @@ final class PairingOverview {
         return switch (state) {
             case SyncState.Active active -> apart(host, last, RoleStatus.Role.ACTIVE, RoleStatus.Condition.WORKING, "read and write");
             case SyncState.Replicating(String source, var excluded) ->
-                    apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.WORKING, "following " + source + " row by row");
+                    apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.WORKING,
+                            "following " + source + " row by row (asynchronously, as in Open vSwitch)");
             case SyncState.Connecting(String source) -> apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.WAITING, "connecting to " + source);
             case SyncState.Failed(String source, String reason) ->
                     apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.BROKEN, "broken: " + source + " cannot be followed: " + reason);

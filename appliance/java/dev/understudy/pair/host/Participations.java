@@ -309,7 +309,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
                 registers.watch(participation, host::canTakeOver);
             }
         }, threads.administration()).exceptionally(failure -> {
-            LOG.error("{}: cannot start replication; for advice, run: understudy status", participation.database(), failure);
+            LOG.error("{}: cannot start replication, and will not retry; fix the error below, then restart the server", participation.database(), failure);
             return null;
         });
     }
@@ -514,10 +514,10 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     public void leave(String database) {
         DatabaseHost host = hosts.get(database);
         if (options.failover().mode() != FailoverMode.MANUAL || pair(database).followsGroup()) {
-            throw new AdministrationException("it is not an Understudy server, which --sync-from=group and automatic failover require"
-                    + "; run Understudy there, or replicate from its address with --failover=manual");
+            throw new AdministrationException("it does not offer Understudy's pair replication, which --sync-from=group and automatic failover require"
+                    + "; follow an active Understudy server, or replicate from its address with --failover=manual");
         } else if (host != null) {
-            leave(database, host, "its source is not Understudy");
+            leave(database, host, "its source does not offer Understudy's pair replication");
         }
     }
 
@@ -530,7 +530,8 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     private void leave(String database, DatabaseHost host, String why) {
         Participation participation = all.remove(database);
         if (participation != null) {
-            LOG.info("{}: leaving the pair, to replicate row by row without failover: {}; if you expected a pair, check --sync-from", database, why);
+            LOG.info("{}: leaving the pair, because {}; this server now replicates asynchronously, as Open vSwitch does, without automatic failover"
+                    + "; if you expected a pair, check --sync-from and --sync-exclude-tables", database, why);
             participation.demote().join();
             end(participation);
         }
@@ -558,8 +559,10 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         RequestOutcome outcome = (wanted.backup() ? pairing.giveWay(participation, successor)
                 : pairing.takeOver(participation, "told by a command")).join();
         if (!outcome.done()) {
-            throw new AdministrationException(participation.database() + ": " + outcome.text() + (wanted.backup() ? ""
-                    : "; \"understudy/promote --force " + participation.database() + "\" promotes it anyway, but may lose acknowledged writes"));
+            RoleStatus now = participation.roleStatus();
+            boolean mayForce = !wanted.backup() && now != null && now.role() == RoleStatus.Role.BACKUP;
+            throw new AdministrationException(participation.database() + ": " + outcome.text() + (!mayForce ? ""
+                    : "; \"understudy promote --force " + participation.database() + "\" promotes it anyway, but may lose acknowledged writes"));
         }
     }
 

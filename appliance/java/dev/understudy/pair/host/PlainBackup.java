@@ -88,7 +88,8 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
     /** The source is no Understudy server. */
     private ConnectionHandler plain(Connection made, Function<Connection, ConnectionHandler> plain) {
         if (!following) {
-            LOG.info("{}: disconnecting from {}, which is not a pair partner; if you expected a pair, check --sync-from", name(), source);
+            LOG.info("{}: disconnecting from {} and not retrying, because it does not offer Understudy's pair replication"
+                    + "; if you expected a pair, check --sync-from", name(), source);
             link.close();
             return new Nobody();
         } else if (!paired.mirror(name())) {
@@ -155,7 +156,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
     @Override
     public void givenUp(String why) {
         if (!(state instanceof SyncState.Failed(String failed, String before)) || !Objects.equals(before, why)) {
-            LOG.error("{}: {} cannot be followed: {}; this server stays a backup and keeps its data; for advice, run: understudy status", name(), source, why);
+            LOG.error("{}: {} cannot be followed: {}; this server keeps its role and its data; for advice, run: understudy status", name(), source, why);
         }
         state = new SyncState.Failed(source, why);
     }

@@ -115,9 +115,10 @@ public record PromotionRanking(String database, String role, ServerId active, Li
      */
     static String obstacleToNewRegister(ServerId self, RoleStatus roleStatus, ReportedCopies told) {
         Register known = roleStatus.register();
-        String obstacle = told.active() != null ? told.active() + " is active"
+        String obstacle = told.active() != null ? told.active() + " is active; for advice, run on its host: understudy status"
                 : !told.isComplete() ? "not all servers are reachable to compare their data; start the missing ones"
-                : !roleStatus.epoch().equals(known.epoch()) || !known.inSync().contains(self) ? "this server may lack acknowledged writes" : null;
+                : !roleStatus.epoch().equals(known.epoch()) || !known.inSync().contains(self)
+                ? "this server may lack acknowledged writes; promote a server that was in sync" : null;
         for (Map.Entry<String, DatabaseReport> other : told.reports().entrySet()) {
             DatabaseReport report = other.getValue();
             boolean isOfEpoch = report.epoch() == known.epoch().number() && report.active().equals(known.epoch().active().name());

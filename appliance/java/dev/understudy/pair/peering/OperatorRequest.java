@@ -57,7 +57,8 @@ sealed interface OperatorRequest {
                 // The other one has it in the register, but does not answer as the active server yet.
                 return null;
             }
-            return new RequestOutcome(handedOver, handedOver ? "handed over to " + target : said.isEmpty() ? "not active" : said);
+            return new RequestOutcome(handedOver, handedOver ? "handed over to " + target
+                    : said.isEmpty() ? "no switchover: this server is no longer active; to see which one is, run: understudy status" : said);
         }
     }
 }

@@ -242,10 +242,10 @@ public final class Participation implements CopyEvents {
     }
 
     /** The records of a source do not lead to where it says: nothing of it is taken over, unless this server does not follow it anyway. */
-    void quarantine(ServerId source, String mismatch) {
+    void quarantine(ServerId source, String reason) {
         post(() -> {
             if (source.equals(participant.roleStatus(nowMs()).source())) {
-                step(new Event.Failed("the records from " + source + " failed verification: " + mismatch));
+                step(new Event.Failed(reason));
             }
         });
     }
@@ -366,7 +366,8 @@ public final class Participation implements CopyEvents {
             return true;
         } catch (RuntimeException e) {
             copy.setSaveFailure(e.getMessage());
-            LOG.error("{}: cannot save the replication state: {}; replication is paused while the server retries; check the disk", database, e.getMessage());
+            LOG.error("{}: cannot save the replication state: {}; replication and writes wait while the server retries; check the disk and its free space",
+                    database, e.getMessage());
             return false;
         }
     }

@@ -255,7 +255,10 @@ public final class PeerLink implements ConnectionHandler {
 
     private void refuse(JsonRpcMessage request, String why) {
         String whose = connection.serverProof().isStranger() ? " with " + connection.serverProof() : "";
-        LOG.warn("{}: refused a server{}: {}; if it belongs to this pair, run on both: understudy check", connection.name(), whose, why);
+        String hint = !why.equals(Peers.ONLY_REPLICA) ? "run on both: understudy check"
+                : connection.serverProof().isStranger() ? "list its certificate in --ssl-server-certificates"
+                : isRestricted() ? "connect it to a writable remote without an RBAC role" : "add it to --group";
+        LOG.warn("{}: refused a server{}: {}; if it belongs to this pair, {}", connection.name(), whose, why, hint);
         sendError(request, why);
     }
 
@@ -330,7 +333,7 @@ public final class PeerLink implements ConnectionHandler {
         if (peers.isRowByRow(text, purpose.database())) {
             followPlain();
         } else {
-            fail("refused: " + text);
+            fail("refused: " + (text.equals(Peers.ONLY_REPLICA) ? "it lets this server be only a replica, not a backup, and its log says why" : text));
         }
     }
 

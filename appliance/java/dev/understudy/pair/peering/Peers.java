@@ -37,7 +37,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("failover");
     private static final int LOOK_GAP_LIMIT_MS = 1_500;
     private static final String SELF = "Self replicating is not allowed: the source is this server itself";
-    private static final String ONLY_REPLICA = "only a replica may follow on this connection, which may not write";
+    /** Sent to the refused server, which compares it. */
+    static final String ONLY_REPLICA = "only a replica may follow on this connection, which may not write";
 
     private final Supplier<ServerId> self;
     private final String instance;
@@ -235,7 +236,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
                 home.giveWay(name, theirs.server(), obstacle);
             } else if (other.isWritten() && !other.isActive()) {
                 // Nobody follows as long as the other one does not give way.
-                return link.isDialled() ? "server " + theirs.server() + " is also configured as active" : null;
+                return link.isDialled() ? "server " + theirs.server() + " is also configured as active; configure one of the two as a backup" : null;
             }
         }
         boolean isReplaced = link.isDialled() && (kept.isMirror() || home.isNewcomer(name) && isOfAnotherHistory(kept, other) && home.mirror(name));
@@ -265,7 +266,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     /** A server that had said hello is not connected any more by this. */
     void down(PeerLink link) {
-        LOG.info("{}: lost the connection to server {}; if it does not reconnect, check that server", link.connection().name(), link.hello().server());
+        LOG.info("{}: lost the connection to server {}; if that is unexpected and lasts, check that server",
+                link.connection().name(), link.hello().server());
         routes.remove(link).forEach(Runnable::run);
     }
 
@@ -343,7 +345,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
     void quarantine(PeerLink link, String database, String mismatch) {
         Participation participation = routes.participation(database, link);
         if (participation != null && trust.believes(link, participation)) {
-            participation.quarantine(link.hello().server(), mismatch);
+            ServerId source = link.hello().server();
+            participation.quarantine(source, "the records from " + source + " failed verification, and were not applied (" + mismatch + ")");
         }
     }
 

@@ -126,7 +126,7 @@ public final class PeersAdministration implements PairAdministration {
     }
 
     private CompletableFuture<RequestOutcome> absent(String database) {
-        return no(peers.home().find(database) == null ? "no such database" : "the database is not replicated to another server");
+        return no(peers.home().find(database) == null ? "no such database" : "this command needs a pair or group, and the database does not belong to one");
     }
 
     @Override
@@ -183,7 +183,7 @@ public final class PeersAdministration implements PairAdministration {
         } else if (participation.roleStatus() == null) {
             return no(STILL_STARTING);
         } else if (!participation.roleStatus().isActive()) {
-            return no("this server is not active, " + participation.roleStatus().epoch().active() + " is; run the switchover there");
+            return no("this server is not active; run the switchover on the active server; to find it, run: understudy status");
         }
         String stall = participation.copy().stall();
         if (stall != null) {
@@ -207,10 +207,12 @@ public final class PeersAdministration implements PairAdministration {
         } else if (how == Rejoin.REPLACE && (participation == null || !participation.roleStatus().isActive())) {
             return peers.replace(database);
         } else if (participation == null) {
-            return peers.home().find(database) == null ? absent(database) : no("this copy is not replicating; " + REPLACE_WARNING);
+            return peers.home().find(database) == null ? absent(database)
+                    : no("this database has not joined a pair, so a plain rejoin does nothing; " + REPLACE_WARNING);
         }
         return how == Rejoin.DRY_RUN
-                ? CompletableFuture.completedFuture(new RequestOutcome(true, surplus(database, participation.roleStatus()) + "\n" + REPLACE_WARNING))
+                ? CompletableFuture.completedFuture(new RequestOutcome(true, surplus(database, participation.roleStatus()) + "\n" + REPLACE_WARNING
+                        + ", which this preview does not list"))
                 : participation.rejoin(how == Rejoin.REPLACE);
     }
 
@@ -221,9 +223,10 @@ public final class PeersAdministration implements PairAdministration {
                 : roleStatus.followers().stream().filter(follower -> !follower.isReplica()).mapToLong(FollowerStatus::held).max().orElse(0);
         long unsure = roleStatus.last().index() - known;
         if (unsure <= 0) {
-            return roleStatus.state() + "; no records would be discarded, as far as this server knows";
+            return roleStatus.state() + "; a plain rejoin would discard no records, as far as this server knows";
         }
-        String what = unsure + " records after record " + known + (isActive ? " are on no other server, as far as this one knows, and would be discarded"
+        String what = unsure + " records after record " + known + (isActive
+                ? " are on no other server, as far as this one knows; it cannot rejoin while it is active"
                 : " would be discarded unless the active server has them");
         return roleStatus.state() + "; " + what + ":\n  " + String.join("\n  ", peers.home().changesAfter(database, known));
     }

@@ -78,7 +78,7 @@ final class RoleWatch {
     CompletableFuture<RequestOutcome> newAnswer() {
         CompletableFuture<RequestOutcome> answer = new CompletableFuture<>();
         means.timer().schedule(() -> answer.complete(new RequestOutcome(false, "not done after " + OUTCOME_LIMIT_SECONDS + " seconds"
-                + (roleStatus == null ? "" : ": " + roleStatus.role() + ", " + roleStatus.state())
+                + (roleStatus == null ? "" : " (" + roleStatus.state() + ")")
                 + "; it may still complete; run: understudy status")), OUTCOME_LIMIT_SECONDS, TimeUnit.SECONDS);
         return answer;
     }

@@ -190,7 +190,7 @@ final class SnapshotTransfers {
         public void unusable(IncomingSnapshot copy, String why) {
             if (coming.remove(participation.database(), copy)) {
                 peers.copies().ended(participation.database());
-                participation.quarantine(source, "its full copy cannot be used: " + why);
+                participation.quarantine(source, "the full copy from " + source + " cannot be used: " + why);
             }
         }
     }

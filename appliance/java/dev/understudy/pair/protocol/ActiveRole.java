@@ -8,6 +8,7 @@ import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -116,7 +117,7 @@ final class ActiveRole implements Role {
                 yield this;
             }
             case Event.Failed(String reason) -> {
-                self.warn("not active any more: " + reason + "; to find the active server, run: understudy status");
+                self.warn("not active any more: " + reason + "; if no other server takes over, promote one; for advice, run: understudy status");
                 yield FollowingRole.broken(self, connected, reason, nowMs);
             }
             case Event.Drained(Position last) -> {
@@ -217,8 +218,9 @@ final class ActiveRole implements Role {
             }
         }
         if (!late.isEmpty()) {
-            self.warn("continuing without " + late + ", which did not keep up; it is out of sync until it catches up"
-                    + "; if this repeats, check its load, its disk and the network");
+            self.warn("continuing without " + late + (Collections.disjoint(late, connected)
+                    ? ", which is disconnected; it is out of sync until it returns and catches up; if you did not stop it, check its host and the network"
+                    : ", which did not keep up; it is out of sync until it catches up; if this repeats, check its load, its disk and the network"));
             propose(holding(register.without(late)), nowMs);
         }
     }
@@ -315,7 +317,11 @@ final class ActiveRole implements Role {
         // One that is connected and does not follow at this moment will soon: two servers that change from one connection to another begin anew.
         if (followers.of(target) == null || !connected.contains(target) || !register.inSync().contains(target)
                 || proposed != null && !proposed.inSync().contains(target) || isLeaving()) {
-            self.warn("no switchover: " + target + " is not in sync; retry when \"understudy status\" shows that it is");
+            self.warn("no switchover: " + (isLeaving() ? "another switchover or a demotion is under way; for its result, run: understudy status"
+                    : target.equals(self.id) ? target + " is this server, which is already active"
+                    : !connected.contains(target) ? "no backup named " + target + " is connected; to list the servers, run: understudy status"
+                    : followers.of(target) != null && followers.of(target).isReplica ? target + " is a read-only replica; choose a backup"
+                    : target + " is not in sync; retry when \"understudy status\" shows that it is"));
         } else {
             successor = target;
             drain(nowMs);
@@ -393,8 +399,9 @@ final class ActiveRole implements Role {
     private void watchBackups() {
         boolean isShortNow = register.backups() < wanted();
         if (isShortNow && !isShort) {
-            self.warn(inSync() + ": " + (self.policy() instanceof CommitPolicy.SyncStrict ? "writes are refused"
-                    : "writes are acknowledged without the missing backups, which cannot be promoted until they have caught up"));
+            self.warn(inSync() + ": " + (self.policy() instanceof CommitPolicy.SyncStrict ? "writes are refused, as the commit policy sync-strict demands"
+                    : "writes are acknowledged without the missing backups, which cannot be promoted until they have caught up")
+                    + "; for advice, run: understudy status");
         } else if (isShort && !isShortNow) {
             self.say(inSync());
         }

@@ -390,7 +390,8 @@ final class FollowingRole implements Role {
         retryTimer.end();
         Position own = self.log.last();
         if (!replacing && own.index() > 0 && !own.lineage().equals(at.lineage())) {
-            breakDown("the database of " + source + " has an unrelated history: its lineage is " + at.lineage() + ", the local one is " + own.lineage());
+            breakDown("the database of " + source + " has an unrelated history, so it is not a copy of this one (lineage " + at.lineage() + ", here "
+                    + own.lineage() + "); only \"understudy rejoin --replace\" joins them, and it discards the local data");
             return;
         }
         if (!replacing && self.isSetBack(at.index())) {

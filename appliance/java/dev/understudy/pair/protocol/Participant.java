@@ -76,7 +76,9 @@ public final class Participant {
                 : null;
         if (obstacle != null) {
             if (told.begins()) {
-                self.warn("stays a backup although it is configured as active: " + obstacle + "; if no other server is active, run: understudy promote");
+                self.warn("stays a backup although it is configured as active: " + obstacle + (self.hasLost()
+                        ? "; promote a server that has them, or accept the loss with: understudy promote --force"
+                        : "; if no other server is active, run: understudy promote"));
             }
         } else if (isFirst && told.begins()) {
             return PromotingRole.start(self, connected, "started as active", nowMs);
@@ -144,7 +146,7 @@ public final class Participant {
     private void checkInvariants(Epoch seenBefore, long nowMs) {
         if (!isSound() || seenBefore.isAfter(self.seen())) {
             String violation = "an invariant is violated: " + role() + " in " + self.register() + ", epoch " + self.seen() + " after " + seenBefore
-                    + ", released " + self.released() + " of " + self.log.last().index();
+                    + ", released " + self.released() + " of " + self.log.last().index() + "; save the log, restart this server, and report this bug";
             isStopped = true;
             self.take();
             role = FollowingRole.broken(self, connected, violation, nowMs);
@@ -208,7 +210,7 @@ public final class Participant {
     private void meet(Epoch epoch, long nowMs) {
         if (!epoch.equals(rival)) {
             self.warn("two active servers: " + epoch.active() + " was still active in epoch " + epoch + "; it yields to this server, active in epoch "
-                    + self.seen());
+                    + self.seen() + "; to see whether it discarded writes, run on its host: understudy status");
         }
         rival = epoch;
         rivalMs = nowMs;

@@ -59,8 +59,9 @@ final class ParticipantState {
         this.released = Math.clamp(facts.committedIndex(), log.first().index(), log.last().index());
         Position missing = lacks(facts.committed()) ? facts.committed() : lacks(held(facts.register())) ? held(facts.register()) : null;
         if (missing != null) {
-            warn("the database file has lost records: it has " + log.last().text() + ", but not " + missing.text()
-                    + ", which this server once held; it is an older copy or a different database; for advice, run: understudy status");
+            warn("the database file has lost records: it ends at record " + log.last().index() + ", and lacks this server's former record " + missing.index()
+                    + ", so it is an older copy or a different database; a backup in this state is promoted only by force until it has caught up"
+                    + "; for advice, run: understudy status");
             this.facts = facts.withCommitted(null);
             lose(true);
         }

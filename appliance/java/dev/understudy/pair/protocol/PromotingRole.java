@@ -398,7 +398,7 @@ final class PromotingRole implements Role {
             return "no server was active before; to choose this one, run: understudy promote --force";
         }
         if (current.inSync().contains(self.id) && self.hasLost()) {
-            return ParticipantState.LOSS;
+            return ParticipantState.LOSS + "; promote a server that has them, or force the promotion to accept the loss";
         }
         return isTold || self.mayKnowRegister() ? "it may lack acknowledged writes; promote one of the servers in sync: " + current.inSync()
                 : "it has not heard from an active server since it started, so it may lack acknowledged writes"

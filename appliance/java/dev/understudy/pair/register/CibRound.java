@@ -70,7 +70,7 @@ final class CibRound {
     /** Returns this node's copy if a change could start now. Takes no step and no lock. */
     Cib.View check() throws IOException {
         if (!refresh()) {
-            throw new IOException("the failover register cannot be reached: " + fault);
+            throw new IOException("cannot use the failover register: " + fault);
         }
         try {
             view.values().keySet().forEach(this::stored);
@@ -83,7 +83,7 @@ final class CibRound {
 
     private static IOException invalid(IllegalArgumentException cause) {
         return new IOException("the cluster configuration has an invalid failover register: " + cause.getMessage()
-                + "; undo any manual edit of the property understudy-RESOURCE-DATABASE (see \"cibadmin --query --scope crm_config\")", cause);
+                + "; undo any manual edit of the understudy-* properties, which \"cibadmin --query --scope crm_config\" lists", cause);
     }
 
     private Answer answer(String database) {

@@ -85,7 +85,7 @@ final class PacemakerReadiness {
             List<XmlElement> configured = cib.all("primitive").stream().filter(one -> one.get("class").equals("stonith")).toList();
             // A device that is made from a template has no class of its own.
             require(configured.isEmpty() || configured.stream().anyMatch(this::mayFenceThisNode),
-                    "no fence device lists " + here + " in pcmk_host_list or pcmk_host_map");
+                    "no fence device lists " + here + " in pcmk_host_list or pcmk_host_map, so it cannot be fenced; add it to one");
             Set<String> running = running(status);
             for (XmlElement device : devices) {
                 require(running.contains(id(device)), "the fence device " + id(device) + " is not running");

@@ -151,10 +151,10 @@ public final class ProgramRegisters implements AutoCloseable {
             return;
         }
         if (trouble == null) {
-            LOG.info("{}: the failover register is reachable again", database);
+            LOG.info("{}: the failover register is available again", database);
         } else {
-            LOG.warn("{}: the failover register cannot be reached: {}; failover needs this record of the active server; run: understudy check",
-                    database, trouble);
+            LOG.warn("{}: cannot use the failover register: {}; meanwhile this server cannot be promoted, and if it is active, it refuses writes within {} s"
+                    + "; for details, run: understudy check", database, trouble, LEASE_MS / 1000);
         }
         Consumer<String> listener = listeners.get(database);
         if (listener != null) {
@@ -186,10 +186,10 @@ public final class ProgramRegisters implements AutoCloseable {
         try {
             String fault = thread.submit(() -> databases.stream().map(troubles::get).filter(Objects::nonNull).findFirst().orElse(null)).get();
             if (fault != null) {
-                throw new IOException("the failover register cannot be reached: " + fault);
+                throw new IOException("cannot use the failover register: " + fault);
             }
         } catch (ExecutionException | RejectedExecutionException e) {
-            throw new IOException("cannot check the failover register, because it is closed", e);
+            throw new IOException("cannot check the failover register, because the server is stopping", e);
         }
     }
 

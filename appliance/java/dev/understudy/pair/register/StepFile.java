@@ -49,7 +49,8 @@ final class StepFile {
     /** Does not open the file, which would release another thread's lock. */
     void checkWritable() throws IOException {
         if (!Files.isWritable(Files.exists(path) ? path : path.getParent()) || path.getParent().toFile().getUsableSpace() == 0) {
-            throw new IOException("the failover register cannot be written: " + path + " is read-only, or its file system is full");
+            throw new IOException("the failover register cannot be written: " + path
+                    + " is not writable; check its owner and mode, and whether its file system is full or read-only");
         }
     }
 

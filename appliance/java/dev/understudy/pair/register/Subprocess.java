@@ -27,7 +27,7 @@ final class Subprocess {
         String program = builder.command().getFirst();
         try {
             if (last != null && !last.waitFor(END_LIMIT_MS, TimeUnit.MILLISECONDS)) {
-                throw new IOException("the previous run of " + program + " was killed, but has not ended; look for a hung process");
+                throw new IOException("cannot run " + program + " while process " + last.pid() + " hangs: it was killed, but has not ended");
             }
             Process process = builder.start();
             last = process;

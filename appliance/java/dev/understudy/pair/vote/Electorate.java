@@ -57,7 +57,7 @@ public final class Electorate {
                     : "a majority must be left when one fails"));
         }
         if (voters.size() > VOTERS_MAX) {
-            throw new IllegalArgumentException(voters.size() + " voters are too many: at most " + VOTERS_MAX);
+            throw new IllegalArgumentException(voters.size() + " voters are too many: at most " + VOTERS_MAX + "; choose fewer with --voters");
         }
         return new Electorate(self, voters);
     }

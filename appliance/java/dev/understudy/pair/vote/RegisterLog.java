@@ -27,6 +27,8 @@ final class RegisterLog implements LogListener {
 
     private static final Logger LOG = LoggerFactory.getLogger("vote");
 
+    /** Ends the text of a failure from which the voter does not recover by itself. */
+    static final String NEEDS_RESTART = "; the voter does not restart by itself";
     private final MemberSupervisor supervisor;
     /** The answers that are owed, by the index of their command. Filled with this object's lock held, so that no commit comes first. */
     private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
@@ -93,7 +95,8 @@ final class RegisterLog implements LogListener {
         try {
             answer = table.apply(RegisterCodec.command(command));
         } catch (IOException e) {
-            supervisor.failed("the voter's log has an entry that this release cannot read (" + e.getMessage() + "); compare the voters' releases", false);
+            supervisor.failed("the voter's log has an entry that this release cannot read (" + e.getMessage() + ")"
+                    + "; run the same release on all voters" + NEEDS_RESTART, false);
             throw new UncheckedIOException(e);
         }
         shown = table.all();
@@ -167,7 +170,7 @@ final class RegisterLog implements LogListener {
 
     @Override
     public void violated(String invariant) {
-        supervisor.failed("an invariant is violated: " + invariant + "; please report this bug", false);
+        supervisor.failed("an invariant is violated: " + invariant + "; please report this bug" + NEEDS_RESTART, false);
     }
 
     @Override

@@ -238,9 +238,9 @@ final class RegisterVoter implements AutoCloseable {
         public void restart() throws IOException, InterruptedException {
             if (!reset.isDone()) {
                 isJoining = true;
-                LOG.warn("an operator has reset the votes; the old files are in {}"
-                        + "; to confirm that failover works again, run: understudy check",
-                        Quarantine.keep(settings.logDirectory(), System.currentTimeMillis()));
+                Path kept = Quarantine.keep(settings.logDirectory(), System.currentTimeMillis());
+                LOG.warn("an operator has reset the votes{}; to confirm that failover works again, run: understudy check",
+                        kept == null ? "" : "; the old files are in " + kept);
                 reset.complete(null);
             }
             if (!resume()) {

@@ -156,7 +156,7 @@ public final class Succession {
         if (sight.others().stream().anyMatch(sight.own()::isRivalOf)) {
             if (!isHeldBack) {
                 isHeldBack = true;
-                steps.add(new Step.Say("cannot choose the first active server: the servers have unrelated data. "
+                steps.add(new Step.Say("cannot choose the first active server: the servers have unrelated data, so none takes writes. "
                         + "On the one with the right data, run: understudy promote --force"));
             }
         } else if (sight.others().stream().allMatch(other -> Candidate.FIRST.compare(sight.own(), other) < 0)) {
@@ -180,14 +180,14 @@ public final class Succession {
         boolean isGone = sight.active() == SuccessionView.Active.GONE;
         boolean isEarly = !isGone && changedBeforeMs != NEVER && nowMs - changedBeforeMs < pauseMs;
         if (isAgreed && !isEarly && nowMs - agreedSinceMs >= rank() * TURN_MS) {
-            promote(steps, epoch.active() + (isGone ? " has ended" : " is not responding") + ", as a majority of " + voters.size() + " voters confirms",
+            promote(steps, epoch.active() + (isGone ? " is down" : " is not responding") + ", as a majority of " + voters.size() + " voters confirms",
                     nowMs);
             return;
         }
         if (isAgreed && isEarly && !isHeldBack) {
             isHeldBack = true;
             steps.add(new Step.Say(epoch.active() + " is unreachable, but the active server has changed twice within " + (nowMs - changedBeforeMs) / 1000
-                    + " s; delaying the failover by at most " + pauseMs / 1000 + " s"));
+                    + " s; delaying the failover by at most " + pauseMs / 1000 + " s to avoid flapping"));
         }
         if (askedMs < sinceMs || nowMs - askedMs >= (isAsking ? ANSWER_LIMIT_MS : ASK_EVERY_MS)) {
             askedMs = nowMs;

@@ -276,12 +276,13 @@ public final class VotedRegisters implements AutoCloseable {
         if (stall != null) {
             return new VoterTrouble("the voter here cannot vote: " + stall, "check the disk: dmesg; iostat -x 1");
         } else if (failure != null) {
-            return new VoterTrouble("the voter here has stopped: " + failure,
-                    "check whether the disk is full or read-only: df -h " + FilePaths.shellWord(settings.directory()));
+            return new VoterTrouble("the voter here has stopped: " + failure, failure.endsWith(RegisterLog.NEEDS_RESTART)
+                    ? "fix the cause, then restart this process"
+                    : "check whether the disk is full or read-only: df -h " + FilePaths.shellWord(settings.directory()));
         } else if (obstacle != null) {
             return new VoterTrouble(obstacle, "check the network and the disks of both voters");
         } else if (isJoining) {
-            return new VoterTrouble("the voter here has an empty or damaged directory, and has not joined the others yet", SEE_WHY);
+            return new VoterTrouble("the voter here has no votes, because it is new or has lost them, and has not joined the others yet", SEE_WHY);
         } else if (!isStored) {
             return new VoterTrouble(settings.directory() + " was removed or emptied, so the voter here cannot save its votes",
                     "restart this process while all other voters run");
@@ -303,7 +304,8 @@ public final class VotedRegisters implements AutoCloseable {
             return new VoterTrouble(String.join(", ", unlisted) + " is still a voter, but is not configured as one here",
                     "if it was replaced, stop it; if it is new, restart this process with the new --group");
         }
-        return outsiders.isEmpty() ? null : new VoterTrouble(String.join(", ", outsiders) + " has not joined the voters yet", SEE_WHY);
+        return outsiders.isEmpty() ? null
+                : new VoterTrouble(String.join(", ", outsiders) + (outsiders.size() == 1 ? " has" : " have") + " not joined the voters yet", SEE_WHY);
     }
 
     public VoterUpkeep upkeep() {

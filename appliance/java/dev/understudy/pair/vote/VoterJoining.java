@@ -54,7 +54,7 @@ final class VoterJoining {
             try {
                 if (others.hasLog(other, voters.get(other)) && (isLeaving || !wasEmpty.test(other))) {
                     isLeaving = true;
-                    say("this voter's directory is empty, but the other voters already have state; joining them as a new voter");
+                    say("this voter is new or has lost its votes, and the others have theirs; joining them as a new voter; keep them running");
                     return change(members -> members.without(self)) ? Way.RETURN : null;
                 }
             } catch (IOException e) {
@@ -62,7 +62,7 @@ final class VoterJoining {
             }
         }
         if (!unknown.isEmpty()) {
-            say("this voter's directory is empty, so it cannot vote until it has reached all other voters; no answer yet from " + unknown
+            say("this voter is new or has lost its votes, so it cannot vote until it has reached all other voters; no answer yet from " + unknown
                     + "; check that they run and are reachable");
             return null;
         }

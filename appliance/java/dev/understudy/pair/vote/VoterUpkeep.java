@@ -72,7 +72,7 @@ public final class VoterUpkeep {
         VoterCensus.Result found = census().take();
         if (!found.isRemoved() && !found.stranded().contains(settings.electorate().self())) {
             throw new IOException(found.stranded().isEmpty() ? "the voters can still form a majority, so nothing was reset; for advice, run: understudy check"
-                    : "only " + found.stranded() + " have votes to reset; run this command there");
+                    : "the votes to reset are on " + String.join(", ", found.stranded()) + "; run this command there");
         }
         discardLog();
     }
@@ -92,7 +92,8 @@ public final class VoterUpkeep {
         try {
             registers.voter().reset().orTimeout(RESET_LIMIT_MS, TimeUnit.MILLISECONDS).join();
         } catch (CompletionException e) {
-            throw new IOException("cannot reset the votes, because " + settings.logDirectory() + " could not be moved aside; check the disk", e);
+            throw new IOException("the voter did not move " + settings.logDirectory() + " aside within " + RESET_LIMIT_MS / 1000
+                    + " s; for the cause, run: understudy status", e);
         }
     }
 

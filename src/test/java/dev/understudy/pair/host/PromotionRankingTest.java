@@ -202,7 +202,7 @@ class PromotionRankingTest {
         remembering(B, 2, B, 8);
         checkObstacleToNewRegister("b has more records; promote b instead", register(B, A, B));
         remembering(B, 2, B, 7);
-        checkObstacleToNewRegister("this server may lack acknowledged writes", register(B, B));
+        checkObstacleToNewRegister("this server may lack acknowledged writes; promote a server that was in sync", register(B, B));
         remembering(B, 0, new ServerId(""), 1);
         checkObstacleToNewRegister("b disagrees that b was active last; compare the data before you force a promotion", register(B, A, B));
         remembering(B, 2, B, 7);
@@ -211,6 +211,6 @@ class PromotionRankingTest {
         member(B, Presence.UNSEEN, DatabaseReport.Role.BACKUP, LINEAGE, 7);
         checkObstacleToNewRegister("not all servers are reachable to compare their data; start the missing ones", register(B, A, B));
         member(B, Presence.PRESENT, DatabaseReport.Role.ACTIVE, LINEAGE, 7);
-        checkObstacleToNewRegister("b is active", register(B, A, B));
+        checkObstacleToNewRegister("b is active; for advice, run on its host: understudy status", register(B, A, B));
     }
 }

@@ -122,7 +122,7 @@ class PeersTest {
             Site.await("a active", () -> a.isActive() && a.hasInSync("b"));
             RequestOutcome none = Site.outcome(a.participation.switchOver(new ServerId("c")));
             assertFalse(none.done());
-            assertEquals("no switchover: c is not in sync; retry when \"understudy status\" shows that it is", none.text());
+            assertEquals("no switchover: no backup named c is connected; to list the servers, run: understudy status", none.text());
         }
     }
 

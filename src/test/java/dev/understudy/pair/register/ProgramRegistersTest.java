@@ -152,7 +152,7 @@ class ProgramRegistersTest {
     @Test
     void aCheckRunsTheProgramAndReportsItsFault() throws Exception {
         try (ProgramRegisters registers = registers("cat >> asked; if [ -e go ]; then echo 'nb 0'; else echo 'nb - no quorum here'; fi")) {
-            assertEquals("the failover register cannot be reached: no quorum here", assertThrows(IOException.class, registers::check).getMessage());
+            assertEquals("cannot use the failover register: no quorum here", assertThrows(IOException.class, registers::check).getMessage());
             Files.createFile(directory.resolve("go"));
             registers.check();
         }

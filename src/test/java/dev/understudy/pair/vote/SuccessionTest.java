@@ -73,7 +73,7 @@ class SuccessionTest {
         Step.Ask ask = assertInstanceOf(Step.Ask.class, steps.getFirst());
         assertEquals(new ServerId("a"), ask.active());
         succession.answered(ask.question(), ALL_MISS, nowMs + 5);
-        assertEquals(List.of(new Step.Promote("a has ended, as a majority of 3 voters confirms")), succession.look(sight(State.READY, Active.GONE), nowMs + 5));
+        assertEquals(List.of(new Step.Promote("a is down, as a majority of 3 voters confirms")), succession.look(sight(State.READY, Active.GONE), nowMs + 5));
     }
 
     @Test

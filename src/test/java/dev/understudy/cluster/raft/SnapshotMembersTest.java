@@ -63,8 +63,8 @@ class SnapshotMembersTest {
         volatile Member member;
         volatile boolean isLeading;
         volatile CompletableFuture<Void> started;
-        /** Whether the leader is cut off as soon as this server has its snapshot. */
-        volatile boolean interruptsCatchUp;
+        /** The leader is cut off as soon as this server has installed this snapshot. The field is then cleared. */
+        volatile TermIndex awaitedSnapshot;
 
         /** The first server founds the cluster. A null id stands for a new one. */
         Server(LogKind kind, String name, UuidAtom serverId) throws IOException {
@@ -114,10 +114,10 @@ class SnapshotMembersTest {
 
         @Override
         public void membersChanged(SortedMap<String, String> members) {
-            if (interruptsCatchUp && member.log().getSnapshotIndex() > SnapshotStore.BEGINNING.getIndex()) {
+            if (awaitedSnapshot != null && member.log().getSnapshotIndex() == awaitedSnapshot.getIndex()) {
                 leader.started.join();
                 leader.member.disconnect();
-                interruptsCatchUp = false;
+                awaitedSnapshot = null;
             }
             lists.add(members.keySet());
         }
@@ -194,9 +194,9 @@ class SnapshotMembersTest {
         }
         leader.member.close();
         lagging.start();
-        lagging.interruptsCatchUp = true;
+        lagging.awaitedSnapshot = snapshot;
         leader.start();
-        Waiting.until("the snapshot has arrived", () -> !lagging.interruptsCatchUp);
+        Waiting.until("the snapshot has arrived", () -> lagging.awaitedSnapshot == null);
 
         append(lagging, snapshot, first);
         assertEquals(expected, lagging.member.members());

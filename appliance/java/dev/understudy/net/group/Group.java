@@ -206,8 +206,8 @@ public final class Group implements GroupView, AutoCloseable {
             }
         } catch (Exception problem) {
             if (!isClosed.get()) {
-                obstacle = "this server cannot join its group: " + SystemErrors.text(problem);
-                LOG.error("{}; it does not retry, so restart it; if this repeats, please report it as a bug", obstacle, problem);
+                obstacle = "this server cannot join its group: " + SystemErrors.text(problem) + "; it does not retry, so restart it";
+                LOG.error("{}; if this repeats, report it as a bug", obstacle, problem);
             }
         }
     }

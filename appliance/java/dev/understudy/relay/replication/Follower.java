@@ -366,8 +366,8 @@ public final class Follower {
 
     private void installFailed(String why) {
         installing = null;
-        LOG.warn("{}: cannot load database {} from this source: {}; retrying; if this repeats, {}",
-                source, database, why, hint(why, "check the logs of both servers"));
+        LOG.warn("{}: cannot load database {} from this source: {}; retrying; if this repeats, check this server's memory and disk, and the source's log",
+                source, database, why);
         effects.add(new Effect.Resume());
         if (phase == Phase.INSTALLING) {
             giveUp("cannot load the source's contents: " + why);
@@ -375,16 +375,10 @@ public final class Follower {
     }
 
     private void applyFailed(String why) {
-        LOG.warn("{}: cannot keep the local copy of {} equal to this source ({}); downloading the whole database again; if this repeats, {}",
-                source, database, why, hint(why, "report it as a bug"));
+        LOG.warn("{}: cannot keep the local copy of {} equal to this source ({}); downloading the whole database again"
+                + "; if this repeats although this server has enough memory and disk space, report it as a bug", source, database, why);
         lastId = UuidAtom.ZERO;
         giveUp("cannot apply an update from the source: " + why);
-    }
-
-    /** The advice for a failure, if its cause is a lack of resources on this server. */
-    private static String hint(String why, String otherwise) {
-        return why.contains("Java heap space") ? "give this server more memory"
-                : why.startsWith("I/O error") ? "check this server's disk and its free space" : otherwise;
     }
 
     private void notified(JsonRpcMessage message) {

@@ -219,7 +219,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 }
                 case WAITING -> add(FindingCode.ROLE_CHANGING, Health.DEGRADED, roleStatus.state(), WAIT);
                 case REFUSING, BROKEN -> add(FindingCode.WRITES_REFUSED, Health.BROKEN, roleStatus.state() + (missing.isEmpty() ? "" : "; " + missing),
-                        !remedy.isEmpty() ? remedy : roleStatus.state().contains("sync-strict") ? catchUp : decider(copy.mode()));
+                        !remedy.isEmpty() ? remedy : ready < wanted && roleStatus.policy() instanceof CommitPolicy.SyncStrict ? catchUp : decider(copy.mode()));
             }
         }
 
@@ -261,7 +261,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             // A listening remote (ptcp:, pssl:, punix:) is this server's own address.
             boolean isTestable = copy.partner() != null && !copy.partner().startsWith("p");
             PeerStatus apart = late.stream().filter(peer -> peer.trouble() != null).findFirst().orElse(null);
-            return apart != null ? share(apart, apart.id().name())
+            return apart != null ? share(apart)
                     : isTestable && copy.obstacle() != null ? "start the backup if it is stopped, then " + connectionTest(copy.partner())
                     : "start the backup if it is stopped, then run on its host: understudy status " + database;
         }
@@ -270,7 +270,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             return switch (mode) {
                 case MANUAL -> "review this server's role changes: understudy history -t INSTANCE";
                 case VOTE -> "check that a majority of the voters is reachable: understudy check";
-                case EXTERNAL -> "check Pacemaker's status: crm_mon -1Arf";
+                case EXTERNAL -> "check the failover register; under Pacemaker, run: crm_mon -1Arf";
             };
         }
 
@@ -291,7 +291,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                                 "the server retries automatically; check whether the disk is full or read-only: df -h "
                                         + FilePaths.shellWord(FilePaths.directory(copy.storage().path())));
                     } else {
-                        add(FindingCode.REPLICATION_STOPPED, Health.BROKEN, reason, rejoin(reason));
+                        add(FindingCode.REPLICATION_STOPPED, Health.BROKEN, reason, "fix the cause; this server keeps its data, and may have the only copy "
+                                + "of some writes; to see what a rejoin would discard: understudy rejoin --dry-run " + database);
                     }
                 }
                 case WORKING -> {
@@ -311,7 +312,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                                 ? "promote this server: understudy promote " + database
                                 : "promote the most up-to-date server; on its host, run: understudy promote " + database);
                     } else if (source != null || roleStatus.role() == RoleStatus.Role.PROMOTING) {
-                        add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state(), WAIT);
+                        add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state(),
+                                roleStatus.role() == RoleStatus.Role.PROMOTING ? "if this persists, " + decider(copy.mode()) : WAIT);
                     } else {
                         add(FindingCode.SOURCE_UNREACHABLE, Health.DEGRADED, roleStatus.state() + (copy.obstacle() == null ? "" : " (" + copy.obstacle() + ")")
                                 + (isInSync ? "; this server had every acknowledged write at the last contact" : ""),
@@ -320,27 +322,11 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 }
             }
             copy.status().peers().stream().filter(peer -> peer.trouble() != null && !roleStatus.isBroken())
-                    .forEach(peer -> add(FindingCode.DATABASE_NOT_SHARED, peer.id().name(), Health.DEGRADED, why(peer),
-                            share(peer, "the server that differs")));
+                    .forEach(peer -> add(FindingCode.DATABASE_NOT_SHARED, peer.id().name(), Health.DEGRADED, why(peer), share(peer)));
         }
 
-        private String rejoin(String reason) {
-            if (reason.contains("understudy promote") || reason.contains("understudy rejoin")) {
-                return ""; // The reason has its own advice, and this server may have the only copy of some writes.
-            }
-            return reason.contains("unrelated history") || reason.contains("contents differ") ? replace("this server")
-                    : reason.contains("cannot be followed") ? "fix the cause; the server retries automatically"
-                    : "fix the cause, preview the writes that a rejoin would discard, then repeat without --dry-run: understudy rejoin --dry-run " + database;
-        }
-
-        private String share(PeerStatus peer, String differing) {
-            return peer.trouble().contains("unrelated history") ? replace(differing)
-                    : "compare the configuration of both servers; on " + peer.id() + ", run: understudy status";
-        }
-
-        private String replace(String server) {
-            return "if the active server has the right data, download it to " + server + ", which keeps its old file; on that host, run: "
-                    + "understudy rejoin --replace " + database;
+        private static String share(PeerStatus peer) {
+            return "compare the data and the options of both servers; on " + peer.id() + ", run: understudy status";
         }
 
         private String succession(FailoverMode mode, String active, boolean isHeir) {
@@ -487,8 +473,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 add(FindingCode.REMOTE_UNAVAILABLE, remote.remote(), isReachable ? Health.DEGRADED : Health.BROKEN,
                         "clients cannot connect to " + remote.remote() + ": " + remote.reason(), switch (remote.cause()) {
                             case ADDRESS -> "check that the port is free and that this host has the address: ss -ltnp; ip address";
-                            case SOCKET -> remote.reason().contains("already in use") ? "find the process that listens on the socket: ss -xlp"
-                                    : "check that the directory exists, and that the server's user can write to it: ls -ld " + place(remote.remote());
+                            case SOCKET -> "check that no other process listens there, and that the server's user can write to the directory: ss -xlp; ls -ld "
+                                    + place(remote.remote());
                             case REMOVED -> "restart the server or, if the remote is from a --remote option, recreate the socket: "
                                     + APPCTL + "ovsdb-server/remove-remote " + remote.remote() + " && " + APPCTL + "ovsdb-server/add-remote " + remote.remote();
                             case KEYS -> "check that --private-key, --certificate and --ca-cert name valid files, which are reread without a restart; "

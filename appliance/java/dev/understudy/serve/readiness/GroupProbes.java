@@ -22,8 +22,7 @@ public final class GroupProbes {
                 "check this server's address and port in --group: getent hosts " + group.settings().own().host() + "; ip address; ss -ltnp", () -> {
                     String obstacle = group.obstacle();
                     if (obstacle != null) {
-                        throw obstacle.contains("cannot join") ? new Probe.Failure(obstacle, "fix the cause, then restart this server")
-                                : new IOException(obstacle);
+                        throw new IOException(obstacle);
                     }
                     HostProbes.requireOwnName(group.settings().own().host(), group.settings().others().stream().map(MemberAddress::host).toList(), true);
                 }));

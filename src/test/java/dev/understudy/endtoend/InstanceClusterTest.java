@@ -143,7 +143,7 @@ class InstanceClusterTest {
         Program.of("rm", "nb.db", ".nb.db.member").in(leader.home).output();
         Program.Outcome start = leader.program(launcher("instance.sh"), "nb").run();
         assertTrue(start.err().endsWith("nb.db is missing; put it back or, if it is lost, "
-                + "create an empty one with: understudy setup nb --join=HOST\n"), start::toString);
+                + "rejoin the cluster with: understudy setup nb --schema=DB_NAME --address=THIS_HOST:PORT --join=OTHER_HOST:PORT\n"), start::toString);
         String configuration = Files.readString(leader.home.resolve("nb.conf"));
         leader.setup("--schema=D", "--join=127.0.0.1:" + members.stream().filter(member -> member != leader).findFirst().orElseThrow().address);
         assertEquals(configuration, Files.readString(leader.home.resolve("nb.conf")));

@@ -155,7 +155,7 @@ class ServerProgramTest {
         assertEnds(1, "ovsdb-server: /nonexistent/x: could not initialize control socket (No such file or directory)\n",
                 "--no-dbs", "--unixctl=/nonexistent/x");
         Path precious = Files.writeString(directory.resolve("precious"), "data");
-        assertEnds(1, "ovsdb-server: " + precious + ": could not initialize control socket (Address already in use)\n",
+        assertEnds(1, "ovsdb-server: " + precious + ": could not initialize control socket (precious exists and is not a socket; choose another path)\n",
                 "--no-dbs", "--unixctl=precious");
         assertEnds(1, "ovsdb-server: user nosuch not found, aborting.\n", "--no-dbs", "--unixctl=none", "--user=nosuch");
         assertEnds(1, "ovsdb-server: unrecognized option '--foo'\n", "--no-dbs", "--foo");

@@ -239,8 +239,6 @@ class HealthJudgementTest {
         assertIs(Health.DEGRADED, true, "not in sync yet", judge(B, Role.BACKUP, Condition.WORKING, "following a", A));
         assertIs(Health.GOOD, true, "", judge(B, Role.REPLICA, Condition.WORKING, "following a", A));
         assertIs(Health.BROKEN, false, "understudy rejoin --dry-run T", judge(B, Role.BACKUP, Condition.BROKEN, "broken: why", A, B));
-        assertIs(Health.BROKEN, false, "rejoin --replace T", judge(B, Role.BACKUP, Condition.BROKEN, "broken: a has an unrelated history", A, B));
-        assertFalse(judge(B, Role.BACKUP, Condition.BROKEN, "broken: run: understudy promote --force", A, B).trouble().contains("rejoin"));
         peers.add(peer(A, "active", true, true));
         assertIs(Health.DEGRADED, false, "copying from a", judge(B, Role.BACKUP, Condition.WAITING, "copying from a", A));
         assertFalse(judge(B, Role.BACKUP, Condition.WAITING, "copying from a", A).trouble().contains("promote"));

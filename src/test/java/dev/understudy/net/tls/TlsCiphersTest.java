@@ -95,6 +95,12 @@ class TlsCiphersTest {
     }
 
     @Test
+    void anInvalidSecurityLevelDoesNotWeakenTheDefault() {
+        assertEquals(1, SecurityLevel.of("DEFAULT:@SECLEVEL=1").level());
+        assertEquals(2, SecurityLevel.of("DEFAULT:@SECLEVEL=10").level());
+    }
+
+    @Test
     void orderAndBans() {
         assertEquals(List.of(), select("!ALL:HIGH"));
         assertEquals(List.of(), select("BOGUS:RC4:aNULL"));

@@ -113,7 +113,8 @@ final class PairingReport {
                 own.state()));
         for (PeerStatus peer : status.peers()) {
             FollowerStatus following = peer.following();
-            rows.add(List.of(peer.id().name(), role(status, peer), peer.role().equals(PeerStatus.WITNESS) ? "-" : yes(peer.inSync()),
+            boolean isKnown = peer.inSync() || status.knowsOthers() && !peer.role().equals(PeerStatus.WITNESS);
+            rows.add(List.of(peer.id().name(), role(status, peer), isKnown ? yes(peer.inSync()) : "-",
                     following == null ? "-" : number(following.held()), following == null ? "-" : number(following.lagRecords()),
                     following == null || following.lagMs() < 0 ? "-" : seconds(following.lagMs()), peer.address() == null ? "none" : peer.address(),
                     state(self, peer)));

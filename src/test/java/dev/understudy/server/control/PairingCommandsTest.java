@@ -145,6 +145,16 @@ class PairingCommandsTest {
         assertTrue(run("understudy/status").contains("*a      active  no "), () -> run("understudy/status"));
     }
 
+    @Test
+    void aClusterFollowerDoesNotClaimThatAnotherIsOutOfSync() {
+        RoleStatus one = status("nb", 1, A).roleStatus();
+        RoleStatus following = new RoleStatus(RoleStatus.Role.BACKUP, one.condition(), "following a", one.epoch(), one.register(), one.policy(), A,
+                one.last(), one.durable(), one.released(), false, List.of());
+        PeerStatus other = new PeerStatus(B, "unix#3", "backup", null, false, null, null, null);
+        databases.add(new DatabaseStatus("nb", following, List.of(other), 0, "", new ServerId("c")));
+        assertTrue(run("understudy/status").contains("b       backup  - "), () -> run("understudy/status"));
+    }
+
     /** Who looks at the status and acts on it must not ask twice: the answers may differ. */
     @Test
     void statusBeginsWithTheWordOfTheWorstWhereThatIsAskedFor() {

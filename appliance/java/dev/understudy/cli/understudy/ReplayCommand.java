@@ -81,6 +81,8 @@ final class ReplayCommand {
             }
         } catch (IOException e) {
             throw new FatalException(server + ": " + SystemError.text(e) + after(done));
+        } catch (OvsdbException e) {
+            throw new FatalException(e.getMessage() + after(done));
         }
         out.println(done + " transactions replayed" + (missing == 0 ? "" : "; " + missing + " operations had no effect because their rows no longer exist"));
     }

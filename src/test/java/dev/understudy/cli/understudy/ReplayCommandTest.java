@@ -117,6 +117,18 @@ class ReplayCommandTest {
     }
 
     @Test
+    void aDamagedFileReportsHowManyTransactionsWereCommitted() throws Exception {
+        Path file = DatabaseFile.create(ServerKind.PEER, directory, "list", SCHEMA);
+        Path aside = discarded(file);
+        String text = Files.readString(aside);
+        Files.writeString(aside, text.substring(0, text.lastIndexOf("words")));
+        try (ServerProcess server = ServerProcess.plan(ServerKind.PEER, directory).database(file).start()) {
+            FatalException damaged = assertThrows(FatalException.class, () -> run(aside.toString(), server.socket().toString()));
+            assertTrue(damaged.getMessage().endsWith("(after 1 transactions)"), damaged.getMessage());
+        }
+    }
+
+    @Test
     void anyOtherFileIsRefusedByName() throws Exception {
         Path file = DatabaseFile.create(ServerKind.PEER, directory, "list", SCHEMA);
         FatalException refused = assertThrows(FatalException.class, () -> run(file.toString()));

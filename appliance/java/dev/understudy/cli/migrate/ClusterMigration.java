@@ -154,7 +154,7 @@ final class ClusterMigration {
     }
 
     private void rollBack(Mirror mirror) {
-        remotes.forEach(remote -> source.attempt("ovsdb-server/add-remote", remote));
+        Target.restoreRemotes(source, remotes);
         mirror.finish();
         if (!clearDestination()) {
             Target.warn("the new cluster has an outdated copy that could not be cleared; recreate the new cluster before you retry");

@@ -41,10 +41,10 @@ final class LiveMigration {
         }, () -> {
             // Both must never accept writes.
             target.programs.succeeds(List.of("systemctl", "stop", target.unit()));
-            remotes.forEach(remote -> old.attempt("ovsdb-server/add-remote", remote));
+            boolean isServing = Target.restoreRemotes(old, remotes);
             old.attempt("ovsdb-server/remove-remote", "punix:" + privateSocket);
             target.discard();
-            Target.warn("nothing was changed; the old server continues to serve the database");
+            Target.warn(isServing ? "nothing was changed; the old server continues to serve the database" : "the old server's database is unchanged");
         });
         // The instance may have acknowledged writes by now, so nothing below is rolled back.
         TextFiles.write(target.configuration, TextFiles.read(target.configuration).stream().filter(line -> !line.startsWith("--sync-from=")).toList());

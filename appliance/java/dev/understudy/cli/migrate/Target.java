@@ -147,6 +147,15 @@ final class Target {
         }
     }
 
+    /** Gives the old server its remotes back after a failure. Returns false, with a warning, unless it took them all. */
+    static boolean restoreRemotes(ControlClient old, List<String> remotes) {
+        List<String> failed = remotes.stream().filter(remote -> !old.attempt("ovsdb-server/add-remote", remote)).toList();
+        if (!failed.isEmpty()) {
+            warn("the old server did not take back its remotes (" + String.join(" ", failed) + "), so clients cannot connect there; restart it");
+        }
+        return failed.isEmpty();
+    }
+
     static void warn(String message) {
         System.err.println(MigrateMain.PROGRAM + ": " + message);
     }

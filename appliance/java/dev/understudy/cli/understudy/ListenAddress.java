@@ -21,7 +21,9 @@ record ListenAddress(String host, int port) {
         boolean isBare = colon < 0 || text.endsWith("]") || text.indexOf(':') < colon && !text.startsWith("[");
         String host = isBare ? text : text.substring(0, colon);
         host = host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
-        if (host.isEmpty() || host.matches(".*[\\s,/=\\[\\]].*")) {
+        if (text.matches("(tcp|ssl):.+:\\d+")) {
+            throw new FatalException("'" + text + "' is not HOST or HOST:PORT; leave out '" + text.substring(0, text.indexOf(':') + 1) + "'");
+        } else if (host.isEmpty() || host.matches(".*[\\s,/=\\[\\]].*")) {
             throw new FatalException("'" + text + "' is not HOST or HOST:PORT");
         }
         return new ListenAddress(host, isBare ? port : port(text.substring(colon + 1)));

@@ -154,7 +154,7 @@ final class WitnessStatus {
             case VOTING -> "votes, " + vote.leader() + " leads, term " + vote.term();
             case SEEKING -> "not possible: the voters have no leader; if this lasts, start the other voters, or check the network";
             case JOINING -> "not yet: this witness is joining the other voters; if this lasts, check that they all run and are reachable";
-            case FAILED -> "not possible: the voter here has stopped, and restarts automatically; if this lasts, check the witness's log and disk";
+            case FAILED -> "not possible: the voter here has stopped; check the witness's log and disk";
             case ASKING -> "none";
         };
     }

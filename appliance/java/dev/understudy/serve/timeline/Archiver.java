@@ -239,7 +239,7 @@ public final class Archiver implements AutoCloseable {
 
     private void report(String reason) {
         if (reason != null && !reason.equals(failure)) {
-            LOG.warn("the archive {} is not up to date: {}; retrying; check its disk, free space and permissions", directory, reason);
+            LOG.warn("the archive {} is not up to date: {}; writes continue, and archiving is retried; for advice, run: understudy status", directory, reason);
         } else if (reason == null && failure != null) {
             LOG.info("writing to the archive {} has resumed", directory);
         }

@@ -1,6 +1,8 @@
 package dev.understudy.server.session;
 
 import dev.understudy.base.memory.Use;
+import dev.understudy.base.vlog.Level;
+import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.data.engine.AccessControl;
 import dev.understudy.data.engine.ClientIdentity;
 import dev.understudy.data.engine.Database;
@@ -22,9 +24,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The transactions of one session that are not answered yet. Lives on the session's I/O loop; what others may call says so. */
 final class SessionTransactions implements PendingTransaction.Client {
+    private static final Logger LOG = LoggerFactory.getLogger("ovsdb_jsonrpc_server");
+    private static final RateLimit LOG_LIMIT = new RateLimit(5, 5);
     /** When the answers that wait for their turn are this long together, the client's next requests wait too. */
     private static final long KEPT_HIGH_BYTES = WireLimits.SEND_QUEUE_HIGH_BYTES;
     /** The transactions of a client that has gone are still executed, as by Open vSwitch, unless they take more than this together. */
@@ -196,6 +202,9 @@ final class SessionTransactions implements PendingTransaction.Client {
     public void outcomeUnknown(PendingTransaction transaction) {
         // Its later writes must not succeed without this one.
         isGone = true;
+        if (LOG_LIMIT.allows(LOG, Level.INFO)) {
+            LOG.info("{}: disconnecting the client, because {}; the client must check whether its write took effect", connection.name(), UNKNOWN.text());
+        }
         connection.execute(() -> connection.closeWhenSent(UNKNOWN));
     }
 

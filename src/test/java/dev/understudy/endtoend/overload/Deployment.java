@@ -127,7 +127,7 @@ final class Deployment implements AfterEachCallback {
             Waiting.until(LIMIT, () -> {
                 assertAlive();
                 JsonNode row = serverRow(server);
-                return row.path("connected").asBoolean() && row.path("schema").isTextual() && !health(server).contains("has not joined");
+                return row.path("connected").asBoolean() && row.path("schema").isTextual() && !health(server).contains("not joined");
             }, () -> health(server));
         }
     }

@@ -67,7 +67,7 @@ public final class VotingPair extends Pair {
         for (Member member : members()) {
             statuses.append(member.control("understudy/status"));
         }
-        return !statuses.toString().contains("has not joined");
+        return !statuses.toString().contains("not joined");
     }
 
     /** Like {@link #awaitReady}, but both servers must also see the other two members. A server can be in sync seconds before that. */

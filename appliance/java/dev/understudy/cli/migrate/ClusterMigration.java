@@ -154,12 +154,12 @@ final class ClusterMigration {
     }
 
     private void rollBack(Mirror mirror) {
-        Target.restoreRemotes(source, remotes);
+        boolean isServing = Target.restoreRemotes(source, remotes);
         mirror.finish();
         if (!clearDestination()) {
             Target.warn("the new cluster has an outdated copy that could not be cleared; recreate the new cluster before you retry");
         }
-        Target.warn("the old cluster continues, with every acknowledged write. " + (hasKicked
+        Target.warn((isServing ? "the old cluster continues, with" : "the old cluster's database has") + " every acknowledged write. " + (hasKicked
                 ? "Its other members may have been removed, leaving it without redundancy; retry the migration, or join them to it again. "
                 : "This attempt removed none of its members. ") + "To list the members, run: understudy appctl -t "
                 + FilePaths.shellWord(Path.of(source.target())) + " cluster/status " + database);

@@ -42,7 +42,7 @@ record ReadableLog(Path path, boolean isCopy) implements AutoCloseable {
             return new ReadableLog(copy, true);
         } catch (IOException | RuntimeException e) {
             delete(copy);
-            throw e instanceof IOException io ? IoErrors.of(file + ": cannot copy this cluster member's data to a temporary file in TMPDIR", io)
+            throw e instanceof IOException io ? IoErrors.of(file + ": cannot read this cluster member's data, or write its copy in TMPDIR", io)
                     : (RuntimeException) e;
         }
     }

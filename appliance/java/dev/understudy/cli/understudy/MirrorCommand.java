@@ -77,13 +77,7 @@ final class MirrorCommand {
                     .name("columns").beginArray().value("_uuid").endArray().name("until").value("==").name("rows").beginArray().endArray().endObject();
         }
         translate(result(from, from.call("monitor", monitor.endObject().endArray())), operations);
-        try {
-            transact(to, operations, "has the same schema");
-        } catch (FatalException e) {
-            // Only the operations that wait for empty tables can time out.
-            throw !e.getMessage().contains("\"error\":\"timed out\"") ? e
-                    : new FatalException(database + " at " + to.name() + " already has rows; nothing was copied; mirror into an empty database", e);
-        }
+        transact(to, operations, "is empty, with the same schema");
     }
 
     /** A server answers a transaction after the updates of all that it has committed before. */

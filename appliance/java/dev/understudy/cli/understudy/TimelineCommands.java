@@ -202,7 +202,7 @@ final class TimelineCommands {
         ProgressBar.enable();
         try {
             Archive archive = Archive.open(directory);
-            archive.check().values().forEach(fault -> faults.add(fault + "; if this is a backup, move any damaged file away and back up again"));
+            faults.addAll(archive.check().values());
             if (faults.isEmpty()) {
                 return List.of(new Check("archive", Check.Outcome.SAME, "restores " + ArchiveReplay.run(archive) + " rows: " + describeEnd(directory)));
             }

@@ -435,7 +435,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
 
     @Override
     public void failed(String reason) {
-        supervisor.failed(reason + "; retrying automatically" + (MemberSupervisor.mayPass(reason) ? "; check the disk that holds " + file.path() : ""), true);
+        supervisor.failed(reason + "; retrying automatically; if this persists, check the disk that holds " + file.path(), true);
     }
 
     @Override

@@ -109,7 +109,7 @@ public final class Port implements Network.Listener {
     private static void persist(String address, Attempt attempt) throws InterruptedException {
         IOException failure = failure(attempt);
         if (failure != null && !Thread.currentThread().isInterrupted()) {
-            String hint = address.startsWith("unix:") ? "the socket's directory is writable"
+            String hint = address.startsWith("unix:") ? "the socket's directory is writable, and the server is below its limit on open files"
                     : failure instanceof BindException || HostNames.isNotUp(failure) ? "this host has the address and that no other process uses it"
                     : "the server is below its limit on open files";
             LOG.warn("{}: listen failed ({}); retrying automatically; check that {}", address, failure.getMessage(), hint);

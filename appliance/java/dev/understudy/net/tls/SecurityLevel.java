@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 record SecurityLevel(int level) {
     private static final int DEFAULT_LEVEL = 2;
     private static final List<Integer> LEAST_BITS = List.of(0, 80, 112, 128, 192, 256);
-    private static final Pattern COMMAND = Pattern.compile(".*@SECLEVEL=([0-5])(?![0-9])");
+    private static final Pattern COMMAND = Pattern.compile(".*@SECLEVEL=([0-5])(?![^:, ;!@])");
     private static final String HINT = "; replace it with a stronger one, or set a lower @SECLEVEL in --ssl-ciphers";
 
     /** The first name that an algorithm's name contains gives its strength. Broken hashes such as SHA-1 count for nothing. */

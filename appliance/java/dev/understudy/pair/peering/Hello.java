@@ -68,7 +68,8 @@ record Hello(long protocol, ServerId server, String instance, String key, String
             boolean bothBegan = position.index() > 0 && other.position.index() > 0;
             return !bothBegan || position.lineage().equals(other.position.lineage()) ? null
                     : "the database of " + server + " has an unrelated history, so it is not a copy of this one (lineage " + other.position.lineage()
-                    + ", here " + position.lineage() + "); only \"understudy rejoin --replace\" joins them, and it discards the data where it is run";
+                    + ", here " + position.lineage() + "); check that --sync-from or --group names the right server; if it does, "
+                    + "\"understudy rejoin --replace\" discards the copy of the server on which you run it";
         }
     }
 

@@ -391,7 +391,8 @@ final class FollowingRole implements Role {
         Position own = self.log.last();
         if (!replacing && own.index() > 0 && !own.lineage().equals(at.lineage())) {
             breakDown("the database of " + source + " has an unrelated history, so it is not a copy of this one (lineage " + at.lineage() + ", here "
-                    + own.lineage() + "); only \"understudy rejoin --replace\" joins them, and it discards the local data");
+                    + own.lineage() + "); check that --sync-from or --group names the right server; if it does, and the local data is not needed, "
+                    + "discard that with: understudy rejoin --replace");
             return;
         }
         if (!replacing && self.isSetBack(at.index())) {

@@ -28,7 +28,7 @@ final class RegisterLog implements LogListener {
     private static final Logger LOG = LoggerFactory.getLogger("vote");
 
     /** Ends the text of a failure from which the voter does not recover by itself. */
-    static final String NEEDS_RESTART = "; the voter does not restart by itself";
+    private static final String NEEDS_RESTART = "; the voter stays stopped until you restart this process";
     private final MemberSupervisor supervisor;
     /** The answers that are owed, by the index of their command. Filled with this object's lock held, so that no commit comes first. */
     private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();

@@ -276,9 +276,8 @@ public final class VotedRegisters implements AutoCloseable {
         if (stall != null) {
             return new VoterTrouble("the voter here cannot vote: " + stall, "check the disk: dmesg; iostat -x 1");
         } else if (failure != null) {
-            return new VoterTrouble("the voter here has stopped: " + failure, failure.endsWith(RegisterLog.NEEDS_RESTART)
-                    ? "fix the cause, then restart this process"
-                    : "check whether the disk is full or read-only: df -h " + FilePaths.shellWord(settings.directory()));
+            return new VoterTrouble("the voter here has stopped: " + failure,
+                    "fix the cause, and check whether the disk is full or read-only: df -h " + FilePaths.shellWord(settings.directory()));
         } else if (obstacle != null) {
             return new VoterTrouble(obstacle, "check the network and the disks of both voters");
         } else if (isJoining) {

@@ -10,6 +10,7 @@ import dev.understudy.store.disk.IoErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -420,7 +421,8 @@ public final class Archive {
         try {
             return reading.call();
         } catch (IOException e) {
-            throw new ArchiveException(file + " cannot be used: " + IoErrors.reason(e) + FAULT_HINT, e);
+            throw new ArchiveException(file + " cannot be used: " + IoErrors.reason(e)
+                    + (e instanceof AccessDeniedException ? "; check the file's owner and mode, and which user reads it" : FAULT_HINT), e);
         } catch (JsonException e) {
             throw new ArchiveException(file + " is damaged: " + e.getMessage() + FAULT_HINT, e);
         }

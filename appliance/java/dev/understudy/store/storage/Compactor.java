@@ -1,7 +1,6 @@
 package dev.understudy.store.storage;
 
 import dev.understudy.data.engine.DatabaseSnapshot;
-import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.store.disk.IoErrors;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -85,8 +84,7 @@ public final class Compactor implements AutoCloseable {
         if (failure == null) {
             done.complete(null);
         } else {
-            LOG.warn("{}", closed && failure instanceof OvsdbException
-                    ? file.name() + ": compaction was cancelled because the database is being closed; no data is lost" : failure.getMessage());
+            LOG.warn("{}", failure.getMessage());
             done.completeExceptionally(failure);
         }
     }

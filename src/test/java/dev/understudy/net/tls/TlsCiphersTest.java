@@ -98,6 +98,7 @@ class TlsCiphersTest {
     void anInvalidSecurityLevelDoesNotWeakenTheDefault() {
         assertEquals(1, SecurityLevel.of("DEFAULT:@SECLEVEL=1").level());
         assertEquals(2, SecurityLevel.of("DEFAULT:@SECLEVEL=10").level());
+        assertEquals(2, SecurityLevel.of("DEFAULT:@SECLEVEL=1.1").level());
     }
 
     @Test

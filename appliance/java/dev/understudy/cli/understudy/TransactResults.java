@@ -4,6 +4,7 @@ import dev.understudy.cli.FatalException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonText;
 import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.net.wire.JsonRpcMessage;
 import java.nio.charset.StandardCharsets;
 
@@ -33,19 +34,22 @@ final class TransactResults {
     private static boolean hasNoRow(JsonReader result, int start, String hint) {
         boolean none = false;
         boolean refused = false;
+        boolean isWaitUnmet = false;
         result.beginObject();
         while (result.nextMember()) {
             String name = result.name();
             refused |= name.equals("error");
             if (name.equals("count") && result.peek() == JsonToken.NUMBER) {
                 none = result.readLong() == 0;
+            } else if (name.equals("error") && result.peek() == JsonToken.STRING) {
+                isWaitUnmet = result.readString().equals(ErrorTag.TIMED_OUT.word());
             } else {
                 result.skipValue();
             }
         }
         if (refused) {
             result.seek(start);
-            throw new FatalException("transaction refused: " + text(result) + hint);
+            throw new FatalException("transaction refused: " + (isWaitUnmet ? "the database has rows that were not expected" : text(result)) + hint);
         }
         return none;
     }

@@ -96,7 +96,7 @@ public final class ClusterReader {
         long term = requireNumber("term");
         UuidAtom leader = findUuid("leader");
         if (leader != null) {
-            requireServer(leader, "record has all-zeros leader SID");
+            requireServer(leader, "record says leader is all-zeros SID");
             return finish(new ClusterRecord.Leader(comment, term, leader));
         }
         UuidAtom vote = findUuid("vote");

@@ -53,7 +53,7 @@ public final class Electorate {
         List<Voter> voters = members.stream().filter(member -> names.isEmpty() || chosen.contains(member.name())).toList();
         if (voters.size() < VOTERS_MIN) {
             throw new IllegalArgumentException(voters.size() + (voters.size() == 1 ? " voter is" : " voters are") + " not enough, " + VOTERS_MIN
-                    + " are needed: " + (voters.size() == 2 ? "two lose their majority if either fails; add a witness, which holds no database"
+                    + " are needed: " + (voters.size() == 2 ? "two lose their majority if either fails; list two servers and a witness"
                     : "a majority must be left when one fails"));
         }
         if (voters.size() > VOTERS_MAX) {

@@ -55,7 +55,7 @@ public record Probe(String database, FindingCode code, String name, String remed
 
     public static Probe ofPeer(String database, String peer, Action action) {
         return new Probe(database, FindingCode.PEER_PROBE, peer,
-                "check that " + peer + " is running and reachable; on its host, run: understudy check", action, true);
+                "check that " + peer + " is running, reachable and configured to accept this server; on its host, run: understudy check", action, true);
     }
 
     public Probe expectingPass(boolean isExpected) {

@@ -60,7 +60,7 @@ record RemarkText(Archive archive, Request request, Plan plan, Names names) {
         if (conflicts.size() > NAMED_ROWS) {
             lines.add("  and " + (conflicts.size() - NAMED_ROWS) + " more");
         }
-        lines.add(request.kind() == Request.Kind.UNDO ? "Add --keep-later to leave out these parts, or add those ids to undo them too."
+        lines.add(request.kind() == Request.Kind.UNDO ? "Add --keep-later to leave out these parts, or add the later transactions' ids to undo them too."
                 : "Select the related rows too with --table or --row, or add --keep-later to bring back only deleted rows.");
         return new ArchiveException(lines.stream().map(ClientIdentity::printable).collect(Collectors.joining("\n")));
     }
@@ -75,7 +75,8 @@ record RemarkText(Archive archive, Request request, Plan plan, Names names) {
             }
             return found.size() < NAMED_TRANSACTIONS;
         }));
-        return found.isEmpty() ? List.of("no conflicting transaction was found in this archive") : found.reversed();
+        return found.isEmpty() ? List.of("no later transaction in this archive changed this row; look for changes to related rows with: understudy log")
+                : found.reversed();
     }
 
     private boolean touches(RowDelta row, Plan.Remark conflict) {

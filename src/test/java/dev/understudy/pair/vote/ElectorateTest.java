@@ -19,10 +19,10 @@ class ElectorateTest {
 
     @Test
     void fewerThanThreeAreRefused() {
-        assertEquals("2 voters are not enough, 3 are needed: two lose their majority if either fails; add a witness, which holds no database",
+        assertEquals("2 voters are not enough, 3 are needed: two lose their majority if either fails; list two servers and a witness",
                 refusal("a", MEMBERS.subList(0, 2)));
         assertEquals("1 voter is not enough, 3 are needed: a majority must be left when one fails", refusal("a", MEMBERS, "a"));
-        assertEquals("2 voters are not enough, 3 are needed: two lose their majority if either fails; add a witness, which holds no database",
+        assertEquals("2 voters are not enough, 3 are needed: two lose their majority if either fails; list two servers and a witness",
                 refusal("a", MEMBERS, "a", "c"));
     }
 

@@ -80,7 +80,7 @@ class HttpEndpointTest {
             assertTrue(observed.raw("GET /livez HTTP/1.1\r\nx: " + "x".repeat(10_000) + "\r\n\r\n").startsWith("HTTP/1.1 400"));
             assertTrue(observed.raw("GET /livez HTTP/1.1\r\ncontent-length: 3\r\n\r\nabc").startsWith("HTTP/1.1 413"));
             String malformed = observed.raw("GET /readyz?db=%zz HTTP/1.1\r\nconnection: close\r\n\r\n");
-            assertTrue(malformed.startsWith("HTTP/1.1 400") && malformed.contains("hexadecimal"), malformed);
+            assertTrue(malformed.startsWith("HTTP/1.1 400") && malformed.contains("invalid % escape"), malformed);
             String both = observed.raw("GET /livez HTTP/1.1\r\n\r\nGET /status HTTP/1.1\r\nconnection: close\r\n\r\n");
             assertTrue(both.contains("alive\nHTTP/1.1 200") && both.endsWith("{}"), both);
         }

@@ -13,6 +13,9 @@ import java.util.function.Consumer;
  * When it is exceeded, the client that holds most is disconnected.
  */
 public final class MemoryBudget {
+    /** The end of every hint that advises more memory. */
+    public static final String LARGER_HEAP = "a larger heap: -J-Xmx in its instance file, or -Xmx in UNDERSTUDY_JVM_OPTIONS";
+
     /** What an empty server takes. */
     private static final long BASE_BYTES = 12L << 20;
     /** The share of the remaining heap for the databases and the budget together. The collector and background work need the rest. */

@@ -38,7 +38,7 @@ public record WireLimits(int messageBytes, MemoryBudget budget, int connections)
     public static final int BACKLOG_LIMIT = 65_535;
 
     /** The advice for a limit that follows from the size of the heap. */
-    static final String LARGER_HEAP = "give this server a larger heap: -J-Xmx in its instance file, or -Xmx in UNDERSTUDY_JVM_OPTIONS";
+    static final String LARGER_HEAP = "give this server " + MemoryBudget.LARGER_HEAP;
 
     /** The longest message that is accepted now. */
     int longestMessageBytes() {

@@ -448,16 +448,15 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         // ---- memory ----
 
         void memory(HealthFacts.Memory memory) {
-            String raise = "a larger heap: -J-Xmx in its instance file, or -Xmx in UNDERSTUDY_JVM_OPTIONS";
             String size = "the databases take " + (memory.dataBytes() >> 20) + " MiB";
             if (MemoryBudget.isNearlyFull(memory.dataBytes(), memory.dataLimitBytes())) {
                 add(FindingCode.MEMORY_LOW, Health.DEGRADED, size + " of memory, and cannot grow beyond " + (memory.dataLimitBytes() >> 20) + " MiB",
-                        "delete rows, or restart the server with " + raise);
+                        "delete rows, or restart the server with " + MemoryBudget.LARGER_HEAP);
             }
             memory.othersLimits().forEach((server, limitBytes) -> {
                 if (limitBytes < memory.dataLimitBytes() && MemoryBudget.isNearlyFull(memory.dataBytes(), limitBytes)) {
                     add(FindingCode.PEER_MEMORY_LOW, server, Health.DEGRADED, size + ", and " + server + " has memory for only " + (limitBytes >> 20) + " MiB",
-                            "restart that server with " + raise);
+                            "restart that server with " + MemoryBudget.LARGER_HEAP);
                 }
             });
             if (memory.isUnderPressure()) {

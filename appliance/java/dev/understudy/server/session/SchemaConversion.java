@@ -1,5 +1,6 @@
 package dev.understudy.server.session;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.data.engine.RoleBasedAccess;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.DatabaseSchema;
@@ -44,7 +45,7 @@ final class SchemaConversion {
         if (!connection.account().budget().makeRoom(neededBytes)) {
             throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the conversion needs " + neededBytes
                     + " bytes of free memory, which the server lacks; the database is unchanged; "
-                    + "restart the server with a larger heap: -J-Xmx in its instance file, or -Xmx in UNDERSTUDY_JVM_OPTIONS");
+                    + "restart the server with " + MemoryBudget.LARGER_HEAP);
         }
         session.pause();
         all.means().converter().convert(database, schema).whenComplete((nothing, failure) -> connection.execute(() -> {

@@ -1,5 +1,6 @@
 package dev.understudy.server.session;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonText;
 import dev.understudy.data.json.JsonToken;
@@ -233,7 +234,7 @@ final class Session implements ConnectionHandler, Watcher {
         try {
             if (message.workBytes() > 0 && !connection.account().budget().makeRoom(message.workBytes())) {
                 throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the server has too little memory for this request; split it, or give the server "
-                        + "a larger heap: -J-Xmx in its instance file, or -Xmx in UNDERSTUDY_JVM_OPTIONS");
+                        + MemoryBudget.LARGER_HEAP);
             }
             request(message);
         } catch (OvsdbException e) {

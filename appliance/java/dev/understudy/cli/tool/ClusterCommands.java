@@ -306,7 +306,8 @@ final class ClusterCommands {
                 }
                 Files.deleteIfExists(next);
                 createFromCluster(file, List.of(next.toString(), name, header.localAddress()), true);
-                surroundings.disk().rename(file, last);
+                surroundings.disk().link(file, last);
+                surroundings.disk().syncDirectory(file.getParent());
                 surroundings.disk().rename(next, file);
                 surroundings.disk().syncDirectory(file.getParent());
                 Files.deleteIfExists(next.resolveSibling("." + next.getFileName() + ".~lock~"));

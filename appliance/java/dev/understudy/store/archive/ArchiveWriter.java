@@ -115,7 +115,9 @@ public final class ArchiveWriter implements Closeable {
         try {
             OpenSegment.Stored stored = OpenSegment.read(file);
             if (stored.isDamaged()) {
-                Path copy = Files.copy(file, file.resolveSibling(file.getFileName() + ".damaged"), StandardCopyOption.REPLACE_EXISTING);
+                // The checksum keeps the copy of an earlier damage, and lets a retry replace its own.
+                String name = "%s.%08x.damaged".formatted(file.getFileName(), SummaryLine.crc(stored.file(), 0, stored.file().length));
+                Path copy = Files.copy(file, file.resolveSibling(name), StandardCopyOption.REPLACE_EXISTING);
                 LOG.warn("{} is damaged after byte {}; archiving continues, but the transactions after that byte may be missing from the archive"
                         + "; the damaged file is saved as {}; check the archive with: understudy verify", file, stored.lengthBytes(), copy);
             }

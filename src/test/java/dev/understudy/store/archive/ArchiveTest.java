@@ -266,6 +266,23 @@ class ArchiveTest {
     }
 
     @Test
+    void eachDamageOfTheOpenSegmentIsSaved() throws IOException {
+        for (int start = 0; start < 3; start++) {
+            try (ArchiveWriter writer = new ArchiveWriter(directory, AMPLE, () -> nowMs, () -> 0)) {
+                if (start == 0) {
+                    writer.begin(Segment.Start.FIRST, UuidAtom.ZERO, nowMs, SCHEMA, rows(), Pace.full());
+                }
+                while (ids.size() == start) {
+                    append(writer);
+                }
+            }
+            Path open = files(".open").getFirst();
+            Files.writeString(open, Files.readString(open).replace("\n[", "\n "));
+            assertEquals(start, files(".damaged").size());
+        }
+    }
+
+    @Test
     void aTornWriteIsDroppedAndClosedFilesStayAsTheyAre() throws IOException {
         write(AMPLE);
         Path closed = files(".segment").getLast();

@@ -31,8 +31,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients leave a server of a pair that is cut off from the other voters, although they can still reach it. Needs root. */
-@Tag("long")
+/**
+ * Clients leave a server of a pair that is cut off from the other voters, although they can still reach it. Needs root, and idle cores: one test asserts that
+ * no failover happens, but voters that are short of CPU miss their probes.
+ */
+@Tag("alone")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PartitionedClientsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -48,7 +48,6 @@ public final class ClusterFile implements AutoCloseable {
     private volatile Vote vote = Vote.NONE;
     /** Null until it has been opened, and while the member has no snapshot. */
     private volatile MemberLogFile log;
-    private volatile boolean isRenaming;
     /** The newest members that a joining server has been told of; or null. */
     private SortedMap<UuidAtom, String> namedServers;
     private boolean hasLeft;
@@ -153,7 +152,7 @@ public final class ClusterFile implements AutoCloseable {
     /** Whether the file that is open still has its name. Waits for the disk, but not for a change. */
     public boolean isInPlace() {
         MemberLogFile open = log;
-        return open == null || open.isInPlace() || isRenaming || open != log;
+        return open == null || !open.isGone() || open != log;
     }
 
     /** Whether a path leads to the file. */
@@ -333,13 +332,12 @@ public final class ClusterFile implements AutoCloseable {
         }
         next.sync();
         hint.lower(next.lastIndex());
-        isRenaming = true;
-        try {
+        if (old == null) {
             disk.rename(next.path(), path);
-            log = next.renamed(path);
-        } finally {
-            isRenaming = false;
+        } else {
+            old.replaceWith(next.path());
         }
+        log = next.renamed(path);
         form = MemberSummary.Form.OWN;
         try {
             disk.syncDirectory(FilePaths.directory(path));

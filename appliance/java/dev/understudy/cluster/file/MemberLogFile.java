@@ -305,6 +305,14 @@ public final class MemberLogFile implements Closeable {
         return file.isInPlace();
     }
 
+    boolean isGone() {
+        return file.isGone();
+    }
+
+    void replaceWith(Path successor) throws IOException {
+        file.replaceWith(successor);
+    }
+
     @Override
     public void close() throws IOException {
         file.close();

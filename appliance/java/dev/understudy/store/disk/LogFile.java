@@ -36,6 +36,8 @@ public final class LogFile implements AutoCloseable {
     private boolean dirty;
     /** Up to where the last successful sync reached. Guarded by this object, which also keeps {@link #cut} and {@link #sync} apart. */
     private long synced;
+    /** Set before {@link #replaceWith} renames, so that {@link #isGone} cannot see the rename first. */
+    private volatile boolean isSuperseded;
 
     /**
      * @param length where the good records end
@@ -60,6 +62,22 @@ public final class LogFile implements AutoCloseable {
     /** Whether its name still leads to it. Any thread that may wait for the disk. */
     public boolean isInPlace() {
         return identity.isInPlace();
+    }
+
+    /** Whether the file has lost its name other than through {@link #replaceWith}. Any thread that may wait for the disk. */
+    public boolean isGone() {
+        return !isInPlace() && !isSuperseded;
+    }
+
+    /** Gives this file's name to another file, atomically. The caller syncs the directory. */
+    public void replaceWith(Path successor) throws IOException {
+        isSuperseded = true;
+        try {
+            disk.rename(successor, path);
+        } catch (IOException e) {
+            isSuperseded = false;
+            throw e;
+        }
     }
 
     public Path path() {

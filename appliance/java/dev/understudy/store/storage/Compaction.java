@@ -106,7 +106,7 @@ final class Compaction {
     /** Gives the new file its name and lets the writer use it. On the writer, between two batches. */
     void swap() throws IOException {
         copy();
-        file.disk().rename(temporary, file.path());
+        old.replaceWith(temporary);
         swapped = true;
         file.switchTo(new LogFile(file.disk(), file.path(), out, end, null), tail, retainedAt);
     }

@@ -141,7 +141,7 @@ public final class DatabaseFile implements AutoCloseable {
         if (health.failure() != null) {
             health.look(open.room());
         }
-        return log.file().isInPlace();
+        return !log.file().isGone();
     }
 
     /** How many bytes its disk can take. Any thread that may wait for the disk. */

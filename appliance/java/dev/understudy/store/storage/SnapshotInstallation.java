@@ -121,7 +121,7 @@ public final class SnapshotInstallation implements AutoCloseable {
         try {
             keep();
             file.disk().syncDirectory(directory);
-            file.disk().rename(temporary, file.path());
+            file.log().replaceWith(temporary);
             swapped = true;
             file.switchTo(new LogFile(file.disk(), file.path(), out, length, null), staged, at);
             LOG.info("{}: replaced the file with a full copy of the database (position {}), and kept the old file as {}", file.name(), at.text(), kept);

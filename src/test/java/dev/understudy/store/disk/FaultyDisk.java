@@ -31,6 +31,9 @@ public final class FaultyDisk implements Disk {
 
         /** Called after a file or a directory has been synced. */
         default void synced(FileIdentity file, long lengthBytes) throws IOException {}
+
+        /** Called after a file has been renamed. */
+        default void renamed() {}
     }
 
     public FaultyDisk(Fault fault) {
@@ -83,6 +86,7 @@ public final class FaultyDisk implements Disk {
     public void rename(Path from, Path to) throws IOException {
         step();
         disk.rename(from, to);
+        fault.renamed();
     }
 
     @Override

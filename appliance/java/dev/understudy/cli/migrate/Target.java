@@ -9,6 +9,7 @@ import dev.understudy.cli.ProgramRunner;
 import dev.understudy.cli.TextFiles;
 import dev.understudy.cli.instance.Instances;
 import dev.understudy.cli.instance.ServiceAccount;
+import dev.understudy.store.disk.FileLocks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,7 +84,7 @@ final class Target {
     }
 
     private Path lockFile() {
-        return database.resolveSibling("." + database.getFileName() + ".~lock~");
+        return FileLocks.lockFile(database);
     }
 
     /** Removes an instance that this migration has created. */

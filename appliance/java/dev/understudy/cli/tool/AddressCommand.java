@@ -8,6 +8,7 @@ import dev.understudy.cluster.file.MemberHint;
 import dev.understudy.cluster.raft.AddressChange;
 import dev.understudy.cluster.raft.FileConversion;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.disk.FileLocks;
 import dev.understudy.store.disk.IoErrors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ record AddressCommand(ToolEnvironment surroundings) {
             new FileConversion(file, surroundings.uuids(), surroundings.clock().millis()).open();
             new AddressChange(file, resolve(file, pairs)).write();
         } finally {
-            for (Path path : List.of(file.path(), MemberHint.of(file.path()), file.path().resolveSibling("." + file.path().getFileName() + ".~lock~"))) {
+            for (Path path : List.of(file.path(), MemberHint.of(file.path()), FileLocks.lockFile(file.path()))) {
                 restoreOwner(path, before);
             }
         }

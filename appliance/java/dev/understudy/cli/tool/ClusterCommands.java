@@ -142,7 +142,7 @@ final class ClusterCommands {
                     Files.delete(file);
                 }
             } catch (IOException e) {
-                throw IoErrors.of(directory + ": delete failed", e);
+                LOG.warn("cannot delete the temporary directory {}: {}; this does not affect the result; delete it by hand", directory, IoErrors.reason(e));
             }
         }
     }
@@ -306,11 +306,8 @@ final class ClusterCommands {
                 }
                 Files.deleteIfExists(next);
                 createFromCluster(file, List.of(next.toString(), name, header.localAddress()), true);
-                surroundings.disk().link(file, last);
-                surroundings.disk().syncDirectory(file.getParent());
-                surroundings.disk().rename(next, file);
-                surroundings.disk().syncDirectory(file.getParent());
-                Files.deleteIfExists(next.resolveSibling("." + next.getFileName() + ".~lock~"));
+                surroundings.disk().replace(file, next, last);
+                Files.deleteIfExists(FileLocks.lockFile(next));
                 LOG.warn("{}: created a new cluster from this member's data; writes that only other members had are lost. Do not start them with their "
                         + "old files: a majority of them would revive the old cluster. This member's old data is saved in {}", name, last);
             }

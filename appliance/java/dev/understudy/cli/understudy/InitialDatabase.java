@@ -8,7 +8,11 @@ import dev.understudy.cli.instance.Instance;
 import dev.understudy.cli.instance.ServiceAccount;
 import dev.understudy.data.schema.Identifier;
 import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.store.disk.Disk;
+import dev.understudy.store.disk.FileLocks;
+import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.disk.IoErrors;
+import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.store.record.FileKind;
 import dev.understudy.store.record.RecordFile;
 import java.io.IOException;
@@ -34,6 +38,8 @@ final class InitialDatabase {
     private final Map<String, Path> schemas;
     /** What makes it; empty when it stays as it is. */
     private List<String> command = List.of();
+    /** Whether the command turns an existing standalone database into a cluster's first member. */
+    private boolean isConversion;
 
     /** @param given what the command line says, by the names of the options */
     InitialDatabase(Path database, Map<String, String> given, Dialog dialog, ProgramRunner programs, DefaultDirectories directories) {
@@ -100,8 +106,9 @@ final class InitialDatabase {
             return text.isEmpty() ? null : ListenAddress.read(text, own.port());
         }, place -> place == null ? "" : ThisHost.unreachable(place));
         if (other == null) {
-            Path contents = Files.exists(database) ? kept() : schema(instance, true);
-            command = programs.own("ovsdb-tool", "create-cluster", database.toString(), contents.toString(), address);
+            isConversion = Files.exists(database);
+            Path contents = isConversion ? database : schema(instance, true);
+            command = programs.own("ovsdb-tool", "create-cluster", (isConversion ? converted() : database).toString(), contents.toString(), address);
         } else if (Files.exists(database)) {
             throw new FatalException(database + " already exists, but a joining member gets its data from the cluster; move the file away first");
         } else {
@@ -109,9 +116,9 @@ final class InitialDatabase {
         }
     }
 
-    /** Where a standalone database stays whose contents a cluster begins with. */
-    private Path kept() {
-        return database.resolveSibling(database.getFileName() + ".standalone");
+    /** Where a conversion builds the member's file. */
+    private Path converted() {
+        return FilePaths.temporary(database);
     }
 
     private Path schema(String instance, boolean mayBeDatabase) {
@@ -166,38 +173,34 @@ final class InitialDatabase {
             } else if (!account.mayWrite(directory)) {
                 takeNewDisk(directory, account);
             }
-            create();
+            if (isConversion) {
+                convert();
+            } else {
+                programs.ask(command);
+            }
             System.out.println("created " + database);
         }
         // Also one that was there: a setup that was broken off left it to root, or somebody has copied it.
         account.own(database);
-        account.own(database.resolveSibling("." + database.getFileName() + ".~lock~"));
+        account.own(FileLocks.lockFile(database));
     }
 
-    private void create() {
-        boolean isConverted = Files.exists(database);
-        if (isConverted) {
-            move(database, kept());
+    /** The database keeps its name until the new file is complete. Otherwise a retry after an interruption would create an empty cluster. */
+    private void convert() {
+        Path kept = database.resolveSibling(database.getFileName() + ".standalone");
+        if (Files.exists(kept)) {
+            throw new FatalException(kept + ": remains from an earlier conversion and may still be needed; move it elsewhere, then retry");
         }
-        try {
+        Disk disk = new LocalDisk();
+        try (FileLocks.Held _ = new FileLocks().lock(FilePaths.followLinks(database), database.toString())) {
+            disk.delete(converted());
             programs.ask(command);
-        } catch (FatalException e) {
-            if (isConverted) {
-                move(kept(), database);
-            }
-            throw e;
-        }
-        if (isConverted) {
-            System.out.println("saved the standalone database as " + kept() + "; the new cluster starts with its schema and its rows");
-        }
-    }
-
-    private static void move(Path from, Path to) {
-        try {
-            Files.move(from, to);
+            disk.delete(FileLocks.lockFile(converted()));
+            disk.replace(database, converted(), kept);
         } catch (IOException e) {
-            throw new FatalException("cannot rename " + from + " to " + to + ": " + IoErrors.reason(e));
+            throw IoErrors.of(database + ": cannot convert the database for a cluster", e);
         }
+        System.out.println("saved the standalone database as " + kept + "; the new cluster starts with its schema and its rows");
     }
 
     /** A new disk belongs to root. */

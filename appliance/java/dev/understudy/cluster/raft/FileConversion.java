@@ -90,7 +90,7 @@ public final class FileConversion {
     /** Also removes what a server that was killed has left. A compaction of this member's last start fails then, as it would anyway. */
     private void removeUnfinished() {
         Path converted = file.unfinished(ENDING);
-        for (Path path : List.of(converted, converted.resolveSibling("." + converted.getFileName() + ".~lock~"), FilePaths.temporary(file.path()),
+        for (Path path : List.of(converted, FileLocks.lockFile(converted), FilePaths.temporary(file.path()),
                 file.unfinished(FileSnapshots.COMPACTED))) {
             try {
                 Files.deleteIfExists(path);

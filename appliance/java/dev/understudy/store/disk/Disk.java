@@ -21,6 +21,14 @@ public interface Disk {
      */
     void link(Path existing, Path name) throws IOException;
 
+    /** Replaces a file durably, and keeps the old one as {@code kept}, in the same directory. The file is never missing, even after a crash. */
+    default void replace(Path file, Path successor, Path kept) throws IOException {
+        link(file, kept);
+        syncDirectory(FilePaths.directory(file));
+        rename(successor, file);
+        syncDirectory(FilePaths.directory(file));
+    }
+
     /** Deletes a file if it is there. */
     void delete(Path path) throws IOException;
 

@@ -45,6 +45,10 @@ public final class FileLocks {
         }
     }
 
+    public static Path lockFile(Path database) {
+        return database.resolveSibling("." + database.getFileName() + ".~lock~");
+    }
+
     /**
      * Locks a database file.
      *
@@ -53,7 +57,7 @@ public final class FileLocks {
      * @throws OvsdbException when it is locked, or cannot be
      */
     public Held lock(Path file, String name) {
-        Path lockFile = file.resolveSibling("." + file.getFileName() + ".~lock~");
+        Path lockFile = lockFile(file);
         synchronized (held) {
             Path key = key(lockFile);
             if (held.contains(key)) {

@@ -9,6 +9,7 @@ import dev.understudy.cli.instance.Instances;
 import dev.understudy.support.Json;
 import dev.understudy.support.Program;
 import dev.understudy.support.Program.Outcome;
+import dev.understudy.support.Removals;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.Waiting;
@@ -90,6 +91,19 @@ class InstanceSetupTest {
         Outcome outcome = understudy("check", "--json").run();
         assertEquals(4, outcome.status(), outcome::toString);
         assertTrue(Json.parse(outcome.out()).at("/checked/0/findings/0/reason").asText().contains("holds 5 bytes"), outcome::toString);
+    }
+
+    @Test
+    void aDatabaseKeepsItsNameWhileItIsConvertedForACluster() throws Exception {
+        Path database = directory.resolve("nb.db");
+        Program.of(ServerKind.PEER.tool(), "create", database.toString(), schema.toString()).output();
+        String before = Files.readString(database);
+        Files.writeString(directory.resolve("nb.db.tmp"), "left by an interrupted conversion");
+        List<String> removed = Removals.during(directory,
+                () -> setup("nb", "--listen=" + Ports.free(), "--cluster", "--address=127.0.0.1:" + Ports.free()).expectSuccess());
+        assertFalse(removed.contains("nb.db"), removed::toString);
+        assertEquals(before, Files.readString(directory.resolve("nb.db.standalone")));
+        Program.of(ServerKind.PEER.tool(), "db-is-clustered", database.toString()).output();
     }
 
     @Test

@@ -6,14 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Detached;
 import dev.understudy.support.Program;
+import dev.understudy.support.Removals;
 import dev.understudy.support.pair.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardWatchEventKinds;
-import java.nio.file.WatchKey;
-import java.nio.file.WatchService;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -225,17 +222,7 @@ class ClusterFilesTest {
     void theFileExistsThroughoutARecovery() throws Exception {
         done("create-cluster", tools.path("1.db"), Files.writeString(directory.resolve("schema"), SCHEMA).toString(), "tcp:127.0.0.1:1");
         String before = Files.readString(directory.resolve("1.db"));
-        List<String> removed = new ArrayList<>();
-        try (WatchService watch = directory.getFileSystem().newWatchService()) {
-            directory.register(watch, StandardWatchEventKinds.ENTRY_DELETE);
-            done("recover-cluster", tools.path("1.db"));
-            Files.delete(directory.resolve("schema"));
-            while (!removed.contains("schema")) {
-                WatchKey key = watch.take();
-                key.pollEvents().forEach(event -> removed.add(event.context().toString()));
-                key.reset();
-            }
-        }
+        List<String> removed = Removals.during(directory, () -> done("recover-cluster", tools.path("1.db")));
         assertFalse(removed.contains("1.db"), removed::toString);
         assertEquals(before, Files.readString(directory.resolve("1.db.lost")));
     }

@@ -1,6 +1,7 @@
 package dev.understudy.cli.understudy;
 
 import dev.understudy.cli.FatalException;
+import io.netty.util.NetUtil;
 
 /**
  * Where a server listens.
@@ -21,9 +22,9 @@ record ListenAddress(String host, int port) {
         boolean isBare = colon < 0 || text.endsWith("]") || text.indexOf(':') < colon && !text.startsWith("[");
         String host = isBare ? text : text.substring(0, colon);
         host = host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
-        if (text.matches("(tcp|ssl):.+:\\d+")) {
+        if (text.matches("p?(tcp|ssl):.*\\D.*")) {
             throw new FatalException("'" + text + "' is not HOST or HOST:PORT; leave out '" + text.substring(0, text.indexOf(':') + 1) + "'");
-        } else if (host.isEmpty() || host.matches(".*[\\s,/=\\[\\]].*")) {
+        } else if (host.isEmpty() || host.matches(".*[\\s,/=\\[\\]].*") || host.contains(":") && !NetUtil.isValidIpV6Address(host)) {
             throw new FatalException("'" + text + "' is not HOST or HOST:PORT");
         }
         return new ListenAddress(host, isBare ? port : port(text.substring(colon + 1)));

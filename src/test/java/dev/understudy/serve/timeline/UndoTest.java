@@ -167,6 +167,7 @@ class UndoTest {
         long offlineMs = System.currentTimeMillis();
         servers.server(0).start();
         assertHas(ask("log"), "lacks the transactions between");
+        assertHas(ask("verify"), "but has gaps");
         assertHas(ask("restore", "--to=" + Instant.ofEpochMilli(offlineMs - 1)), "is in a gap");
         assertHas(ask("undo", first + "..now"), "spans a gap");
         assertHas(ask("diff", first, "now", "--table=Switch"), "inserted Switch blue");

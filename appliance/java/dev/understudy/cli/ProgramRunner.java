@@ -31,7 +31,8 @@ public final class ProgramRunner {
             System.err.print(complaints);
             return lines;
         } catch (IOException e) {
-            throw new FatalException("cannot run " + command.getFirst() + ": " + e.getMessage());
+            throw new FatalException("cannot run " + command.getFirst() + ": " + e.getMessage()
+                    + "; this command needs that program, so check that it is installed and in PATH");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new FatalException("interrupted");

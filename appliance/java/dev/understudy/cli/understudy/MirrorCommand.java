@@ -39,7 +39,8 @@ final class MirrorCommand {
                 mirror(from, to, arguments.get(2));
                 return 0;
             } catch (IOException e) {
-                throw new FatalException("cannot mirror from " + arguments.get(0) + " to " + arguments.get(1) + ": " + SystemError.text(e));
+                throw new FatalException("cannot mirror from " + arguments.get(0) + " to " + arguments.get(1) + ": " + SystemError.text(e)
+                        + "; the copy may be incomplete; check that both servers are running, then mirror again into an empty database");
             } catch (InterruptedException e) {
                 throw new FatalException("interrupted", e);
             }

@@ -80,7 +80,8 @@ final class ReplayCommand {
                 done++;
             }
         } catch (IOException e) {
-            throw new FatalException(server + ": " + SystemError.text(e) + after(done));
+            throw new FatalException(server + ": " + SystemError.text(e) + after(done)
+                    + "; the next transaction may also have committed, so check the database before you replay again");
         } catch (OvsdbException e) {
             throw new FatalException(e.getMessage() + after(done));
         }

@@ -337,7 +337,7 @@ final class SetupCommand {
             String file = FilePaths.shellWord(Path.of(text));
             throw new FatalException(Files.notExists(Path.of(text))
                     ? text + " does not exist. All members need the same secret, so copy it from another member. If none has it yet, run: "
-                            + "openssl rand -hex 32 > " + file + "; chown understudy " + file + "; chmod 600 " + file
+                            + "openssl rand -hex 32 > " + file + (account.isRoot() ? "; chown understudy " + file : "") + "; chmod 600 " + file
                     : "the user understudy cannot read " + text + "; check the permissions of its directory, and run: chown understudy " + file);
         }
     }

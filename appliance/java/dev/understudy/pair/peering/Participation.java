@@ -285,7 +285,7 @@ public final class Participation implements CopyEvents {
 
     /** Follows again, whatever was wrong; with a copy of all in the place of what there is here if {@code replace}. */
     CompletableFuture<RequestOutcome> rejoin(boolean replace) {
-        return ask(new Event.Rejoin(replace), new OperatorRequest.Return(), "told to rejoin");
+        return ask(new Event.Rejoin(replace), new OperatorRequest.Return(), replace ? "replacement by a full copy" : "told to rejoin");
     }
 
     private CompletableFuture<RequestOutcome> ask(Event event, OperatorRequest asked, String why) {

@@ -318,7 +318,7 @@ public final class VotedRegisters implements AutoCloseable {
 
     Credentials credentials() throws IOException {
         if (!begun.isDone()) {
-            throw new Probe.Failure("the voter here is starting", "");
+            throw new Probe.Failure("the voter here is starting", "wait a few seconds and check again; if this persists, read this server's log");
         }
         return credentials;
     }

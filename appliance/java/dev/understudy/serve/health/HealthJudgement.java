@@ -326,7 +326,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         }
 
         private static String share(PeerStatus peer) {
-            return "compare the data and the options of both servers; on " + peer.id() + ", run: understudy status";
+            return "before you replace either copy, compare the options and the data (ovsdb-client dump) of this server and " + peer.id();
         }
 
         private String succession(FailoverMode mode, String active, boolean isHeir) {

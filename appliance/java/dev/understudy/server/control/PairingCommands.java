@@ -191,8 +191,8 @@ public final class PairingCommands {
         List<String> databases = name != null ? List.of(name) : group.status().stream().map(DatabaseStatus::database).toList();
         if (databases.isEmpty()) {
             throw new CommandException(clusters.get().isEmpty() ? "this command needs a pair or group, and no database on this server belongs to one"
-                    : "this command does not apply to a cluster; to change the leader, run on the current one: "
-                    + "understudy appctl -t INSTANCE cluster/transfer-leadership DB");
+                    : "this command does not apply to a cluster; for advice on a fault, run: understudy status; "
+                    + "to change the leader, run on the current one: understudy appctl -t INSTANCE cluster/transfer-leadership DB");
         }
         List<CompletableFuture<RequestOutcome>> futures = databases.stream().map(database -> order.apply(group, database)).toList();
         List<String> lines = new ArrayList<>();

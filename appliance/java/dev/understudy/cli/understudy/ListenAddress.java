@@ -22,9 +22,9 @@ record ListenAddress(String host, int port) {
         boolean isBare = colon < 0 || text.endsWith("]") || text.indexOf(':') < colon && !text.startsWith("[");
         String host = isBare ? text : text.substring(0, colon);
         host = host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
-        if (text.matches("p?(tcp|ssl):.*\\D.*")) {
+        if (text.matches("(tcp|ssl):.*\\D.*")) {
             throw new FatalException("'" + text + "' is not HOST or HOST:PORT; leave out '" + text.substring(0, text.indexOf(':') + 1) + "'");
-        } else if (host.isEmpty() || host.matches(".*[\\s,/=\\[\\]].*") || host.contains(":") && !NetUtil.isValidIpV6Address(host)) {
+        } else if (host.isEmpty() || host.matches("ptcp|pssl|.*[\\s,/=\\[\\]].*") || host.contains(":") && !NetUtil.isValidIpV6Address(host)) {
             throw new FatalException("'" + text + "' is not HOST or HOST:PORT");
         }
         return new ListenAddress(host, isBare ? port : port(text.substring(colon + 1)));

@@ -40,7 +40,7 @@ final class MirrorCommand {
                 return 0;
             } catch (IOException e) {
                 throw new FatalException("cannot mirror from " + arguments.get(0) + " to " + arguments.get(1) + ": " + SystemError.text(e)
-                        + "; the copy may be incomplete; check that both servers are running, then mirror again into an empty database");
+                        + "; the copy may be incomplete; check that both servers are running, and read their logs");
             } catch (InterruptedException e) {
                 throw new FatalException("interrupted", e);
             }

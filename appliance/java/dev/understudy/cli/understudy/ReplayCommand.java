@@ -71,17 +71,19 @@ final class ReplayCommand {
     }
 
     private void replay(DiscardedFile file, String server) {
+        int sent = 0;
         int done = 0;
         int missing = 0;
         try (RpcConnection connection = connecting.connect(server)) {
             for (DiscardedTransaction next = next(file); next != null; next = next(file)) {
+                sent++;
                 JsonRpcMessage answer = connection.call("transact", parameters(next));
                 missing += TransactResults.missingRows(answer, after(done));
                 done++;
             }
         } catch (IOException e) {
             throw new FatalException(server + ": " + SystemError.text(e) + after(done)
-                    + "; the next transaction may also have committed, so check the database before you replay again");
+                    + (sent > done ? "; the next transaction may also have committed, so check the database before you replay again" : ""));
         } catch (OvsdbException e) {
             throw new FatalException(e.getMessage() + after(done));
         }

@@ -69,7 +69,7 @@ record Hello(long protocol, ServerId server, String instance, String key, String
             return !bothBegan || position.lineage().equals(other.position.lineage()) ? null
                     : "the database of " + server + " has an unrelated history, so it is not a copy of this one (lineage " + other.position.lineage()
                     + ", here " + position.lineage() + "); check that --sync-from or --group names the right server; if it does, "
-                    + "choose the copy to keep, and run \"understudy rejoin --replace\" on the other server (a plain rejoin does not help)";
+                    + "decide which copy to discard, and run \"understudy rejoin --replace DB\" on that copy's server (a plain rejoin does not help)";
         }
     }
 

@@ -95,7 +95,7 @@ public final class Audits implements AutoCloseable {
         String lag = archiver.flush();
         List<String> faults = archiver.check();
         String gaps = Optional.ofNullable(archiver.window()).filter(window -> window.gaps() > 0)
-                .map(_ -> ", but has gaps in which transactions are missing; to list them, run: understudy log").orElse("");
+                .map(_ -> ", but has gaps in which transactions are missing; to find them, run \"understudy log\" with a large --limit").orElse("");
         return !faults.isEmpty() ? faults.stream().map(fault -> new Check("archive", Check.Outcome.DIFFERENT,
                         "is damaged or incomplete, so some past states may not be restorable: " + fault + "; for advice, run: understudy status"))
                 : Stream.of(new Check("archive", lag == null ? Check.Outcome.SAME : Check.Outcome.UNKNOWN,

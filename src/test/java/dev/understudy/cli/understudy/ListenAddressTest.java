@@ -16,7 +16,7 @@ class ListenAddressTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"tcp:nb1:8,leave out", "tcp:127.0.0.1,leave out", "ptcp:8:127.0.0.1,leave out", "nb1:8:9,is not HOST"})
+    @CsvSource({"tcp:nb1:8,leave out", "tcp:127.0.0.1,leave out", "ptcp:8:127.0.0.1,is not HOST", "ptcp:8,is not HOST", "nb1:8:9,is not HOST"})
     void refusesARemoteOrExtraColons(String text, String expected) {
         String message = assertThrows(FatalException.class, () -> ListenAddress.read(text, 7)).getMessage();
         assertTrue(message.contains(expected), message);

@@ -113,6 +113,9 @@ class PartitionedClientsTest {
         filter(active, "add table mute; add chain mute out { type filter hook output priority 0; }; add rule mute out tcp sport %1$d drop; "
                 + "add rule mute out tcp dport %1$d drop");
         try {
+            // Otherwise the backup could learn of the active server from the witness's view, and then rightly suspect it.
+            pair.witness().kill();
+            pair.witness().start();
             backup.start();
             pair.awaitReady();
             // The voters would agree on a failover long before this probe times out.

@@ -15,7 +15,7 @@ insert tcp:127.0.0.1:6641 first
 understudy migrate theatre --control=/run/theirs/db.ctl
 understudy status -t theatre | grep '^database Theatre: ok'
 ovs-appctl -t /run/theirs/db.ctl exit
-until insert tcp:127.0.0.1:6641 second; do sleep 0.2; done
+insert tcp:127.0.0.1:6641 second
 [ "$(names unix:/run/theirs/db.sock)" = 'first second ' ]
 systemctl restart understudy@theatre
 # The old name of the socket is there again after the machine has started anew.

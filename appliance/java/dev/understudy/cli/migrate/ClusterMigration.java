@@ -64,6 +64,7 @@ final class ClusterMigration {
         migration.run();
         migration.sockets.link();
         TextFiles.append(target.configuration, migration.sockets.otherRemoteOptions());
+        target.awaitRemotes();
         System.out.println(target.unit() + " serves " + migration.database
                 + ". Stop and mask the old server's service (systemctl mask --now UNIT), and repeat this on any remaining hosts.");
     }

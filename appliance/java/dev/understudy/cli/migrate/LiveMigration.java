@@ -52,6 +52,7 @@ final class LiveMigration {
         target.systemctl("enable", "--quiet", target.unit());
         sockets.link();
         old.ask("ovsdb-server/remove-remote", "punix:" + privateSocket);
+        target.awaitRemotes();
         System.out.printf("""
                 %s serves %s, with every acknowledged write.
                 The old server is still running, without clients, and must not start at the next boot. Stop and mask its service: systemctl mask --now UNIT

@@ -9,6 +9,7 @@ import dev.understudy.cli.ProgramRunner;
 import dev.understudy.cli.TextFiles;
 import dev.understudy.cli.instance.Instances;
 import dev.understudy.cli.instance.ServiceAccount;
+import dev.understudy.serve.health.FindingCode;
 import dev.understudy.store.disk.FileLocks;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 final class Target {
     private static final Duration CONTROL_LIMIT = Duration.ofSeconds(30);
     static final int CLIENT_LIMIT_SECONDS = 60;
+    private static final Duration LISTEN_LIMIT = Duration.ofSeconds(5);
     private static final Duration POLL_PERIOD = Duration.ofMillis(100);
     /** The service ignores this process's environment, which may describe Open vSwitch's directories. */
     private static final DefaultDirectories DIRECTORIES = new DefaultDirectories(Map.of("OVS_RUNDIR", "/run/understudy"));
@@ -134,6 +136,16 @@ final class Target {
                 throw new FatalException(complaint);
             }
             pause(POLL_PERIOD);
+        }
+    }
+
+    /** The instance retries the ports that the old server held only once a second. A failure is just a warning, because the database has moved. */
+    void awaitRemotes() {
+        try {
+            await(LISTEN_LIMIT, "clients cannot connect to one of the instance's remotes; for the cause, run: understudy status -t " + name,
+                    () -> control.ask("understudy/status").stream().noneMatch(line -> line.contains(FindingCode.REMOTE_UNAVAILABLE.name())));
+        } catch (FatalException e) {
+            warn(e.getMessage());
         }
     }
 

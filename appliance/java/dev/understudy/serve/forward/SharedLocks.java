@@ -82,6 +82,8 @@ public final class SharedLocks {
         private long heardAtMs;
         /** The last request for a lock that its reports cover. */
         private volatile long lastRequest;
+        /** False while its first report is being entered, which {@link #judge} does not wait for. */
+        private volatile boolean isEntered;
 
         Other(String server) {
             this.server = server;
@@ -297,6 +299,7 @@ public final class SharedLocks {
         other.heardAtMs = database.nowMs();
         enter(other, report);
         other.lastRequest = ForwardMessage.extra(report.text(), LAST_REQUEST, other.clients.keySet().stream().reduce(other.lastRequest, Math::max));
+        other.isEntered = true;
         look();
         return answer(other);
     }
@@ -317,8 +320,11 @@ public final class SharedLocks {
             there.add(number);
             Remote known = other.clients.computeIfAbsent(number, unknown -> {
                 Remote client = new Remote(other, lock);
-                client.isLossUnheard = state == LockTable.ClaimState.HOLDS && !table.isUntouched(lock);
-                table.enter(client, new LockTable.Claim(number, lock, state, stole));
+                // No local client may take the lock between these two steps.
+                synchronized (table) {
+                    client.isLossUnheard = state == LockTable.ClaimState.HOLDS && !table.isUntouched(lock);
+                    table.enter(client, new LockTable.Claim(number, lock, state, stole));
+                }
                 return client;
             });
             if (state == LockTable.ClaimState.WAITS) {
@@ -367,7 +373,7 @@ public final class SharedLocks {
         Other other = others.get(origin);
         if (database != decider.get()) {
             return Verdict.HOLDS;
-        } else if (other == null) {
+        } else if (other == null || !other.isEntered) {
             return (leads ? table.isUntouched(lock) : !table.isHeld(lock)) ? Verdict.HOLDS : Verdict.UNREPORTED;
         }
         boolean isCovered = number <= other.lastRequest;

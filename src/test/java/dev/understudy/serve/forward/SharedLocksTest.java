@@ -56,16 +56,38 @@ class SharedLocksTest implements SharedLocks.Decider {
         assertEquals(List.of("locked"), waiter.heard);
     }
 
-    private SharedLocks unlockAfterAPause(boolean hasPartner) {
+    /** The writer judges a forwarded assert without waiting for the thread that takes the report. */
+    @Test
+    void aFormerHolderIsRefusedWhileItsMemberReportsForTheFirstTime() {
+        SharedLocks locks = lead();
+        locks.look();
+        assertTrue(table.lock(holder, "L", false));
+        List<SharedLocks.Verdict> meanwhile = new ArrayList<>();
+        table.tellOfRequests(() -> meanwhile.add(locks.judge(this, "start", 7, "L")));
+        report(locks, "['b','start',1,[7,'L','HOLDS',false]]");
+        assertEquals(List.of(SharedLocks.Verdict.UNREPORTED), meanwhile);
+        assertEquals(SharedLocks.Verdict.LOST, locks.judge(this, "start", 7, "L"));
+    }
+
+    private SharedLocks lead() {
         ScheduledExecutorService noTimer = Executors.newSingleThreadScheduledExecutor();
         noTimer.shutdown();
         SharedLocks locks = new SharedLocks(table, noTimer, () -> this);
         locks.look();
+        return locks;
+    }
+
+    private void report(SharedLocks locks, String array) {
+        JsonReader report = new JsonReader(("{'locks':" + array + "}").replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+        report.beginObject();
+        report.nextMember();
+        locks.take(this, report);
+    }
+
+    private SharedLocks unlockAfterAPause(boolean hasPartner) {
+        SharedLocks locks = lead();
         if (hasPartner) {
-            JsonReader report = new JsonReader("{\"locks\":[\"b\",\"start\",1]}".getBytes(StandardCharsets.UTF_8));
-            report.beginObject();
-            report.nextMember();
-            locks.take(this, report);
+            report(locks, "['b','start',1]");
         }
         locks.look();
         assertTrue(table.lock(holder, "L", false));

@@ -1,6 +1,8 @@
 package dev.understudy.pair.peering;
 
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.pair.protocol.CopyEvents;
 import dev.understudy.pair.protocol.Effect;
 import dev.understudy.pair.protocol.Event;
@@ -307,10 +309,16 @@ public final class Participation implements CopyEvents {
                 if (!closed) {
                     action.run();
                 }
-            } catch (RuntimeException | Error bug) {
-                LOG.error("{}: internal error in replication; please report this bug", database, bug);
+            } catch (RuntimeException | Error failure) {
+                // A step reads the database file to feed the backups, so a disk can fail it too.
+                boolean isDiskFault = failure instanceof OvsdbException error && error.tag() == ErrorTag.IO_ERROR;
+                if (isDiskFault) {
+                    LOG.error("{}: replication failed: {}; check the disk: dmesg", database, failure.getMessage());
+                } else {
+                    LOG.error("{}: internal error in replication; please report this bug", database, failure);
+                }
                 if (participant != null) {
-                    tell(new Event.Failed("internal error: " + bug));
+                    failed(isDiskFault ? failure.getMessage() : "internal error: " + failure);
                 }
             }
         };

@@ -36,6 +36,7 @@ final class MemoryCopy implements LocalCopy {
     volatile int discarded;
     /** Whether nothing can be saved. */
     volatile boolean isFull;
+    volatile boolean isUnreadable;
 
     MemoryCopy(Position start, Database database, Executor disk) {
         this.first = start;
@@ -103,6 +104,9 @@ final class MemoryCopy implements LocalCopy {
 
             @Override
             public List<? extends LogEntry> read(long after, long upTo) {
+                if (isUnreadable) {
+                    throw new OvsdbException(ErrorTag.IO_ERROR, "read error");
+                }
                 int from = (int) (after - seenFirst.index());
                 return seen.subList(from, (int) Math.min(upTo - seenFirst.index(), from + 100));
             }

@@ -63,6 +63,19 @@ class PeersTest {
     }
 
     @Test
+    void aReadErrorOnTheActiveServerIsNotReportedAsABug() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            a.copy.isUnreadable = true;
+            a.copy.write("{}");
+            Site.await("a steps down", () -> !a.isActive());
+            String state = a.participation.roleStatus().state();
+            assertTrue(state.contains("I/O error: read error") && !state.contains("internal error"), state);
+        }
+    }
+
+    @Test
     void aPromotedBackupIsFollowedByTheOneThatWasActive() throws Exception {
         try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
             b.dial(a);

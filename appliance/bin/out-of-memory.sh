@@ -7,7 +7,7 @@ process=/proc/$1
 name=$(tr '\0' '\n' < "$process/cmdline" | sed -n 's/^-Dunderstudy.program=//p')
 held=$(sed -n 's/^VmRSS:[[:space:]]*\([0-9]*\)[0-9]\{3\} kB$/\1/p' "$process/status")
 message="$name has no memory left at $held MB and is exiting. By default, the Java heap is limited to 35% of the host's memory, or 70% of the \
-server's own cgroup limit. To raise it, add a line such as -J-Xmx8g in /etc/understudy/$name.conf, or set UNDERSTUDY_JVM_OPTIONS=-Xmx8g."
+server's own cgroup limit. To raise it, set UNDERSTUDY_JVM_OPTIONS=-Xmx8g or, for an instance, add a line such as -J-Xmx8g to its file in /etc/understudy."
 echo "$message" >&2
 for file in "$process"/fd/*; do
     file=$(readlink "$file")

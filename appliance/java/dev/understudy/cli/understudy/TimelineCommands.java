@@ -239,7 +239,11 @@ final class TimelineCommands {
                 : Check.report(new TreeMap<>(Map.of(archive, verifyArchive(Path.of(archive)))), servers.flags().contains("--json"));
         print(answer);
         String result = answer.substring(answer.lastIndexOf("result"));
-        return result.contains("different") ? ServerCommands.FAILED : result.contains("unknown") ? ServerCommands.DEGRADED : 0;
+        boolean differs = result.contains("different");
+        if (differs && archive == null) {
+            warn("for advice, run: understudy status");
+        }
+        return differs ? ServerCommands.FAILED : result.contains("unknown") ? ServerCommands.DEGRADED : 0;
     }
 
     private int print(String text) {

@@ -55,7 +55,8 @@ public record Probe(String database, FindingCode code, String name, String remed
 
     public static Probe ofPeer(String database, String peer, Action action) {
         return new Probe(database, FindingCode.PEER_PROBE, peer,
-                "check that " + peer + " is running, reachable and configured to accept this server; on its host, run: understudy check", action, true);
+                "check that this host can resolve and reach the address of " + peer + ", and that " + peer + " is running and accepts this server"
+                        + "; on its host, run: understudy check", action, true);
     }
 
     public Probe expectingPass(boolean isExpected) {

@@ -194,7 +194,8 @@ class BadStartTest {
                 .environment("UNDERSTUDY_JVM_OPTIONS", "-Xms24m -Xmx24m").in(directory).run();
         assertEquals(3, outcome.status(), outcome::toString);
         for (String said : List.of(outcome.err(), Files.readString(log))) {
-            assertTrue(said.contains("has no memory left") && said.contains("-J-Xmx"), outcome::toString);
+            assertTrue(said.contains("has no memory left") && said.contains("UNDERSTUDY_JVM_OPTIONS=-Xmx"), outcome::toString);
+            assertFalse(said.contains("ovsdb-server.conf"), outcome::toString);
         }
     }
 

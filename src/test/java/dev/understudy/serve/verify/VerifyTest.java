@@ -85,6 +85,7 @@ class VerifyTest {
         Program.Outcome found = servers.understudy(0, "verify").run();
         assertEquals(4, found.status(), found::toString);
         assertTrue(found.out().matches("(?s).*Port red-1 \\(\\S+\\) column weight, Switch red \\(\\S+\\) column mtu.*"), found::toString);
+        assertHas(found.err(), "for advice, run: understudy status");
         servers.awaitStatus(0, "the file differs from the memory in Port red-1");
         servers.control(0, "ovsdb-server/compact");
         servers.awaitOk();

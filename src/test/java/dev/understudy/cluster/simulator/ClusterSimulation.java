@@ -74,7 +74,7 @@ public final class ClusterSimulation {
             }
         } catch (AssertionError e) {
             report(seed, e.getMessage());
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             report(seed, e + " at " + Arrays.toString(e.getStackTrace()));
         }
     }

@@ -1,6 +1,7 @@
 package dev.understudy.serve.health;
 
 import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.data.engine.Provenance;
 import dev.understudy.net.group.Health;
 import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.health.HealthFacts.DeafRemote;
@@ -205,7 +206,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 add(FindingCode.FILE_DAMAGED, Health.DEGRADED,
                         "the database file is damaged, so the transactions in its last " + damage.lengthBytes() + " bytes were not loaded: "
                                 + damage.reason().getMessage(),
-                        "restore a backup, or accept the loss of those transactions: " + COMPACT + database
+                        "if the server has an archive, recover them: find \"" + Provenance.ROLLBACK + "\" in understudy log, and pass its id to "
+                                + "understudy undo; otherwise restore a backup, or accept the loss; then run: " + COMPACT + database
                                 + "; rm " + FilePaths.shellWord(damage.copyOf(copy.storage().path())));
             }
             String missing = ready >= wanted ? "" : ready + " of " + wanted + " backups in sync: " + missing(copy, backups);

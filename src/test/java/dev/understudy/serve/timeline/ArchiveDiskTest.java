@@ -3,14 +3,17 @@ package dev.understudy.serve.timeline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.data.engine.Provenance;
 import dev.understudy.support.Json;
 import dev.understudy.support.Program;
 import dev.understudy.support.pair.Disk;
 import dev.understudy.support.pair.Servers;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +80,18 @@ class ArchiveDiskTest {
         writeWhileDegraded("No space left on device");
         Disk.free(disk.directory());
         assertNothingIsMissing();
+    }
+
+    @Test
+    void theArchiveRecoversWhatADamagedDatabaseFileHasLost() throws IOException {
+        SortedSet<String> rows = Network.rows(servers.transact(0, Network.selectAll()));
+        servers.idOf(0, comments.getLast());
+        servers.server(0).stop();
+        Files.writeString(servers.file(0), Files.readString(servers.file(0)).replace("\"s" + WRITES / 2 + "\"", "\"bad\""));
+        servers.server(0).start();
+        servers.awaitStatus(0, "find \"" + Provenance.ROLLBACK + "\" in understudy log");
+        servers.understudy(0, "undo", servers.idOf(0, Provenance.ROLLBACK), "--yes").output();
+        assertEquals(rows, Network.rows(servers.transact(0, Network.selectAll())));
     }
 
     @Test

@@ -189,7 +189,7 @@ public final class PairingCommands {
     private CommandReply each(String name, BiFunction<PairAdministration, String, CompletableFuture<RequestOutcome>> order) {
         PairAdministration group = pairing.get();
         List<String> databases = name != null ? List.of(name) : group.status().stream().map(DatabaseStatus::database).toList();
-        if (databases.isEmpty()) {
+        if (databases.isEmpty() || name != null && clusters.get().stream().anyMatch(status -> status.database().equals(name))) {
             throw new CommandException(clusters.get().isEmpty() ? "this command needs a pair or group, and no database on this server belongs to one"
                     : "this command does not apply to a cluster; for advice on a fault, run: understudy status; "
                     + "to change the leader, run on the current one: understudy appctl -t INSTANCE cluster/transfer-leadership DB");

@@ -39,6 +39,7 @@ class PairingCommandsTest {
 
     private final List<String> orders = new ArrayList<>();
     private final List<DatabaseStatus> databases = new ArrayList<>();
+    private final List<DatabaseStatus> clusters = new ArrayList<>();
     private final SortedMap<String, HealthJudgement> health = new TreeMap<>();
     private final CommandTable commands = new CommandTable();
     private RequestOutcome outcome = new RequestOutcome(true, "done");
@@ -46,8 +47,8 @@ class PairingCommandsTest {
     private String endless;
 
     PairingCommandsTest() {
-        PairingCommands.register(commands, Group::new, List::of, () -> health, database -> List.of(new RoleChange(0, "promoting", Epoch.NONE, ""),
-                new RoleChange(1_000, "active", new Epoch(1, A), "started as active")));
+        PairingCommands.register(commands, Group::new, () -> clusters, () -> health,
+                database -> List.of(new RoleChange(0, "promoting", Epoch.NONE, ""), new RoleChange(1_000, "active", new Epoch(1, A), "started as active")));
     }
 
     private final class Group implements PairAdministration {
@@ -115,6 +116,18 @@ class PairingCommandsTest {
         outcome = new RequestOutcome(false, "not promoted");
         assertEquals("nb: the promotion may still complete, although another database's was refused; run: understudy status\nsb: not promoted",
                 assertThrows(CommandException.class, () -> run("understudy/promote")).getMessage());
+    }
+
+    @Test
+    void aClusteredDatabaseIsNotReportedAsMissing() {
+        databases.add(status("nb", 1, A, B));
+        clusters.add(status("sb", 1, A, B));
+        for (String command : List.of("understudy/promote", "understudy/demote", "understudy/rejoin")) {
+            String refusal = assertThrows(CommandException.class, () -> run(command, "sb")).getMessage();
+            assertTrue(refusal.startsWith("this command does not apply to a cluster"), refusal);
+        }
+        run("understudy/demote", "nb");
+        assertEquals(List.of("demote nb"), orders);
     }
 
     @Test

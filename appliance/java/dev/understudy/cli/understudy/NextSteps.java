@@ -34,7 +34,7 @@ final class NextSteps {
                 "On " + partner.host() + ", run the same setup with --partner=" + ThisHost.name() + (isActive ? ", but without --active." : " --active."),
                 "Switch over without data loss:  understudy switchover -t " + instance,
                 "If the active server is dead:   understudy promote -t " + instance + "     (on the backup, once you are sure)",
-                "To use Pacemaker instead, leave the systemd unit disabled and see /usr/share/doc/understudy/pacemaker.md"));
+                "To use Pacemaker instead, leave the systemd unit disabled and see pacemaker.md in the manual"));
     }
 
     void group(String members, Path secret) {

@@ -37,7 +37,7 @@ sealed interface OperatorRequest {
         @Override
         public RequestOutcome outcome(RoleStatus roleStatus, String said) {
             if (roleStatus.isActive()) {
-                return new RequestOutcome(false, "this server is active: there is nothing to rejoin");
+                return new RequestOutcome(false, "this server is active: there is nothing to rejoin; to make it a backup, switch over or demote it");
             } else if (roleStatus.isBroken()) {
                 return new RequestOutcome(false, roleStatus.state());
             }

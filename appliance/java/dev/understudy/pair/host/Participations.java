@@ -383,6 +383,16 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     }
 
     @Override
+    public boolean hasSource(String database) {
+        return pair(database).source() != null;
+    }
+
+    @Override
+    public boolean isPartial(String database) {
+        return pair(database).isPartial();
+    }
+
+    @Override
     public void connectWith(Connections keeper) {
         connections = keeper;
     }

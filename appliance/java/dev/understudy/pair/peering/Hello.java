@@ -69,7 +69,7 @@ record Hello(long protocol, ServerId server, String instance, String key, String
             return !bothBegan || position.lineage().equals(other.position.lineage()) ? null
                     : "the database of " + server + " has an unrelated history, so it is not a copy of this one (lineage " + other.position.lineage()
                     + ", here " + position.lineage() + "); check that --sync-from or --group names the right server; if it does, "
-                    + "decide which copy to discard; on that copy's server, which must have one of those options, run \"understudy demote DB\" if it is "
+                    + "decide which copy to discard; on that copy's server, which must have --sync-from, run \"understudy demote DB\" if it is "
                     + "active, then \"understudy rejoin --replace DB\" (a plain rejoin does not help)";
         }
     }

@@ -2,6 +2,7 @@ package dev.understudy.pair.peering;
 
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
@@ -30,6 +31,17 @@ public interface LocalServer {
             return failure != null ? failure : roleStatus.condition() == RoleStatus.Condition.REFUSING || roleStatus.isBroken() ? roleStatus.state() : null;
         }
 
+        /** The latest epoch that it knows of. */
+        Epoch epoch() {
+            RoleStatus roleStatus = participation == null ? null : participation.roleStatus();
+            return roleStatus == null ? Epoch.NONE : roleStatus.epoch();
+        }
+
+        /** Whether it takes writes, and has no part in replication. */
+        boolean isStandalone() {
+            return participation == null && role.equals(Hello.Described.STANDALONE);
+        }
+
         /** Whether nobody can share its records now. */
         boolean isApart() {
             return isMirror && participation == null;
@@ -52,6 +64,12 @@ public interface LocalServer {
      * to follow is told later.
      */
     boolean isAsking(String database);
+
+    /** Whether a server to follow is configured for a database, connected or not. */
+    boolean hasSource(String database);
+
+    /** Whether a database is a backup of some tables only. */
+    boolean isPartial(String database);
 
     /** Has a database that is to be active, and has no part in replication yet, be a backup, because another server objects. */
     void giveWay(String database, ServerId to, String why);

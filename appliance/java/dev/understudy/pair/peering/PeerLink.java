@@ -174,11 +174,16 @@ public final class PeerLink implements ConnectionHandler {
         return now;
     }
 
-    /** Whether a database has begun or ceased to refuse writes since the other side was told of it. Any thread may call. */
-    boolean hasToldOtherRefusals() {
+    /**
+     * Whether a database has begun or ceased to refuse writes since the other side was told of it, or has a new epoch, which a copy with an unrelated
+     * history cannot learn from the protocol. Any thread may call.
+     */
+    boolean hasNews() {
         return told.databases().entrySet().stream().anyMatch(database -> {
             LocalServer.Kept kept = peers.home().find(database.getKey());
-            return kept != null && !Objects.equals(kept.refusal(), database.getValue().refusal());
+            Hello.Described other = hello.databases().get(database.getKey());
+            return kept != null && (!Objects.equals(kept.refusal(), database.getValue().refusal())
+                    || other != null && Peers.isOfAnotherHistory(kept, other) && !kept.epoch().equals(database.getValue().epoch()));
         });
     }
 

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -136,7 +137,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
                         : kept.isMirror() ? Hello.Described.MIRROR
                         : kept.role();
                 described.put(name, new Hello.Described(roleStatus == null ? kept.last() : roleStatus.last(), SchemaSum.of(kept.schema()),
-                        kept.schema().version(), roleStatus == null ? Epoch.NONE : roleStatus.epoch(), role, kept.refusal()));
+                        kept.schema().version(), kept.epoch(), role, kept.refusal()));
             }
         }
         return new Hello(Hello.PROTOCOL, self(), instance, follows ? home.key() : null, follows ? null : PeerIdentity.fingerprint(home.key()), described);
@@ -226,10 +227,15 @@ public final class Peers implements Participation.Post, AutoCloseable {
             return "server " + theirs.server() + " has no such database";
         }
         String objection = describe(List.of(name), link.isDialled()).databases().get(name).objection(theirs.server(), other);
+        if (objection == null && replacing.contains(name)) {
+            objection = laterEpoch(name, kept, link);
+        }
         if (objection != null) {
             return objection;
         }
-        if (kept.participation() == null && kept.role().equals(Hello.Described.STANDALONE)) {
+        // A copy that is being discarded has no say in who is active.
+        boolean isDiscarded = other.role().equals(Hello.Described.REPLACING) && isOfAnotherHistory(kept, other);
+        if (kept.isStandalone() && !isDiscarded) {
             String obstacle = new FirstEpochClaim(self(), kept.last().index(), Epoch.NONE, true)
                     .obstacle(new FirstEpochClaim(theirs.server(), other.position().index(), other.epoch(), other.isWritten()));
             if (obstacle != null && trust.believes(link)) {
@@ -250,7 +256,23 @@ public final class Peers implements Participation.Post, AutoCloseable {
         return null;
     }
 
-    private static boolean isOfAnotherHistory(LocalServer.Kept kept, Hello.Described other) {
+    /**
+     * Why a database cannot be replaced over a connection, or null. Epochs of unrelated histories are not comparable, but the protocol compares them: a
+     * copy with the later one would ignore its source, or depose it.
+     */
+    private String laterEpoch(String name, LocalServer.Kept kept, PeerLink link) {
+        ServerId source = link.hello().server();
+        Hello.Described other = link.hello().databases().get(name);
+        if (other == null || routes.participation(name, link) != null || !isOfAnotherHistory(kept, other)) {
+            return null;
+        }
+        Epoch theirs = other.epoch().equals(Epoch.NONE) ? Epoch.NONE.next(source) : other.epoch();
+        return !kept.epoch().isAfter(theirs) ? null : "cannot replace this copy: its epoch " + kept.epoch() + " belongs to an unrelated history, and would "
+                + "override epoch " + theirs + " on " + source + "; to discard this copy, stop this server, move its DATABASE.understudy file away, and start "
+                + "it as a backup; if it does not follow then, run \"understudy rejoin --replace\" again";
+    }
+
+    static boolean isOfAnotherHistory(LocalServer.Kept kept, Hello.Described other) {
         return kept.last().index() > 0 && other.position().index() > 0 && !kept.last().lineage().equals(other.position().lineage());
     }
 
@@ -279,13 +301,34 @@ public final class Peers implements Participation.Post, AutoCloseable {
         }
     }
 
-    /** Takes a copy of the active server's database in the place of the one here, whatever that is. */
+    /** Takes a copy of the active server's database in the place of the one here, whatever that is. A refusal changes nothing. */
     CompletableFuture<RequestOutcome> replace(String database) {
+        String obstacle = obstacleToReplacing(database);
+        if (obstacle != null) {
+            return CompletableFuture.completedFuture(new RequestOutcome(false, obstacle));
+        }
         replacing.add(database);
         announce();
         Participation participation = home.participation(database, true);
         return participation == null ? CompletableFuture.completedFuture(new RequestOutcome(false, "no such database"))
                 : participation.rejoin(true);
+    }
+
+    /** Why the database cannot be replaced, or null. After a switchover, the source may be a partner that has connected to this server. */
+    private String obstacleToReplacing(String database) {
+        LocalServer.Kept kept = home.find(database);
+        if (kept == null) {
+            return "no such database";
+        } else if (home.isPartial(database)) {
+            return "this backup excludes tables (--sync-exclude-tables), so it cannot take a full copy; it downloads the other tables whenever it connects";
+        }
+        boolean hasSource = home.hasSource(database) || routes.links().stream().anyMatch(link -> routes.participation(database, link) != null);
+        if (kept.isStandalone() || !hasSource) {
+            return "this server is not configured as a backup, so it has no source to copy from; restart it with --sync-from=REMOTE, "
+                    + "or run the control commands ovsdb-server/set-active-ovsdb-server REMOTE and ovsdb-server/connect-active-ovsdb-server";
+        }
+        return routes.links().stream().filter(PeerLink::isDialled).map(link -> laterEpoch(database, kept, link)).filter(Objects::nonNull)
+                .findFirst().orElse(null);
     }
 
     @Override
@@ -311,7 +354,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         awakeMs += Math.min(clockMs.getAsLong() - lookedMs, LOOK_GAP_LIMIT_MS);
         lookedMs = clockMs.getAsLong();
         for (PeerLink link : routes.links()) {
-            if (link.hasToldOtherRefusals()) {
+            if (link.hasNews()) {
                 link.announce();
                 changed(link);
             }

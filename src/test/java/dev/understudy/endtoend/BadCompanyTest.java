@@ -8,6 +8,7 @@ import static dev.understudy.endtoend.PairStage.serials;
 import static dev.understudy.endtoend.PairStage.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.ServerKind;
@@ -110,6 +111,134 @@ class BadCompanyTest {
         assertTrue(status.contains("lineage"), status);
         assertEquals(numbers(1, 10), serials(one));
         assertEquals(numbers(101, 110), serials(other));
+    }
+
+    private static void assertReplaceIsRefused(Member member, String reason) {
+        String error = assertThrows(IOException.class, () -> member.control("understudy/rejoin", "--replace", "Ledger")).getMessage();
+        assertTrue(error.contains(reason), error);
+    }
+
+    @Test
+    void aRefusedReplacementLeavesAStandaloneServerUnchanged() throws IOException {
+        Member alone = stage.member(Product.OURS, "a");
+        alone.start(List.of());
+        write(alone, 1, 10);
+        assertReplaceIsRefused(alone, "no source to copy from");
+        String status = control(alone, "understudy/status", "--check");
+        assertTrue(status.startsWith("ok"), status);
+        assertEquals(List.of(), files(alone, ".understudy"));
+    }
+
+    /** A running server that was active in a pair until this epoch, and has no source. It has serials 1 to 10. */
+    private Member demoted(String name, int epoch) throws IOException {
+        Member member = stage.member(Product.OURS, name);
+        Member backup = stage.member(Product.OURS, name + "-backup");
+        member.start(List.of("--server-name=" + name));
+        backup.start(List.of("--sync-from=" + member.remote()));
+        write(member, 1, 10);
+        awaitSerials(backup, numbers(1, 10));
+        backup.stop();
+        control(member, "understudy/demote");
+        for (int next = 2; next <= epoch; next++) {
+            control(member, "understudy/promote", "--force");
+            control(member, "understudy/demote");
+        }
+        return member;
+    }
+
+    /** A running server with serials 101 to 110, which trusts its partner because it connects to it. */
+    private Member unrelatedPartner(String name, Member partner) throws IOException {
+        Member member = stage.member(Product.OURS, name);
+        member.start(List.of("--server-name=" + name));
+        write(member, 101, 110);
+        member.stop();
+        member.start(List.of("--server-name=" + name, "--active", "--sync-from=" + partner.remote()));
+        awaitTrouble(member, "unrelated history");
+        return member;
+    }
+
+    private static void follow(Member member, Member source) {
+        control(member, "ovsdb-server/set-active-ovsdb-server", source.remote());
+        control(member, "ovsdb-server/connect-active-ovsdb-server");
+    }
+
+    private static void awaitDialled(Member member, Member source) {
+        awaitTrouble(member, source.remote() + " cannot be followed");
+    }
+
+    @Test
+    void aDemotedServerIsReplacedOnlyAfterItHasASource() throws IOException {
+        Member one = demoted("a", 1);
+        Member other = unrelatedPartner("b", one);
+        assertReplaceIsRefused(one, "no source to copy from");
+        follow(one, other);
+        awaitDialled(one, other);
+        assertEquals(numbers(1, 10), serials(one), "the refused command must not take effect later");
+        control(one, "understudy/rejoin", "--replace");
+        awaitSerials(one, numbers(101, 110));
+    }
+
+    @Test
+    void anUnrelatedCopyWithALaterEpochIsReplacedWithoutDeposingItsSource() throws IOException {
+        Member one = demoted("a", 2);
+        Member other = unrelatedPartner("b", one);
+        follow(one, other);
+        awaitDialled(one, other);
+        assertReplaceIsRefused(one, "move its DATABASE.understudy file away");
+        write(other, 111, 120);
+        one.stop();
+        Files.delete(Path.of(one.database() + ".understudy"));
+        one.start(List.of("--server-name=a", "--sync-from=" + other.remote()));
+        awaitSerials(one, numbers(101, 120));
+        assertEquals(1, files(one, ".replaced-").size());
+    }
+
+    @Test
+    void aReplacementCountsAPromotionOfItsSourceSinceTheyConnected() throws IOException {
+        Member one = demoted("a", 2);
+        Member other = demoted("b", 1);
+        follow(one, other);
+        awaitDialled(one, other);
+        control(other, "understudy/promote", "--force");
+        write(other, 11, 20);
+        Waiting.until("the copy is replaced", () -> one.control("understudy/rejoin", "--replace").contains("following b"));
+        awaitSerials(one, numbers(1, 20));
+    }
+
+    @Test
+    void aReplacementThatWaitsForItsSourceDoesNotDeposeIt() throws IOException {
+        Member one = demoted("a", 2);
+        Member other = unrelatedPartner("b", one);
+        other.stop();
+        follow(one, other);
+        assertReplaceIsRefused(one, "it may still complete");
+        other.start(List.of("--server-name=b", "--active", "--sync-from=" + one.remote()));
+        awaitTrouble(one, "move its DATABASE.understudy file away");
+        write(other, 111, 120);
+        assertEquals(numbers(1, 10), serials(one));
+    }
+
+    @Test
+    void aFormerActiveServerIsReplacedOverItsPartnersConnection() throws IOException {
+        Member one = stage.member(Product.OURS, "a");
+        Member other = stage.member(Product.OURS, "b");
+        one.start(List.of());
+        other.start(List.of("--sync-from=" + one.remote()));
+        write(one, 1, 10);
+        Waiting.until(PairStage.LIMIT, () -> control(other, "understudy/status", "--check").startsWith("ok"), other::toString);
+        control(one, "understudy/switchover");
+        control(one, "understudy/rejoin", "--replace");
+        write(other, 11, 20);
+        awaitSerials(one, numbers(1, 20));
+    }
+
+    @Test
+    void aBackupThatExcludesTablesIsNotReplaced() throws IOException {
+        Member active = stage.member(Product.OURS, "a");
+        Member partial = stage.member(Product.OURS, "b");
+        active.start(List.of());
+        partial.start(List.of("--sync-from=" + active.remote(), "--sync-exclude-tables=Ledger:Entry"));
+        assertReplaceIsRefused(partial, "excludes tables");
     }
 
     private List<String> ofGroup(Member member, String secret, Member... all) throws IOException {

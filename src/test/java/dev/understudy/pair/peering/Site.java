@@ -263,6 +263,16 @@ final class Site implements LocalServer, AutoCloseable {
     }
 
     @Override
+    public boolean hasSource(String database) {
+        return lazily == InitialRole.BACKUP;
+    }
+
+    @Override
+    public boolean isPartial(String database) {
+        return false;
+    }
+
+    @Override
     public void giveWay(String database, ServerId to, String why) {}
 
     @Override

@@ -268,8 +268,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
         }
         Epoch theirs = other.epoch().equals(Epoch.NONE) ? Epoch.NONE.next(source) : other.epoch();
         return !kept.epoch().isAfter(theirs) ? null : "cannot replace this copy: its epoch " + kept.epoch() + " belongs to an unrelated history, and would "
-                + "override epoch " + theirs + " on " + source + "; to discard this copy, stop this server, move its DATABASE.understudy file away, and start "
-                + "it as a backup; if it does not follow then, run \"understudy rejoin --replace\" again";
+                + "override epoch " + theirs + " on " + source + "; to discard this history, stop every server that has it, move its DATABASE.understudy "
+                + "file away, and start it as a backup; if it does not follow then, run \"understudy rejoin --replace\" again";
     }
 
     static boolean isOfAnotherHistory(LocalServer.Kept kept, Hello.Described other) {
@@ -303,32 +303,44 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     /** Takes a copy of the active server's database in the place of the one here, whatever that is. A refusal changes nothing. */
     CompletableFuture<RequestOutcome> replace(String database) {
-        String obstacle = obstacleToReplacing(database);
+        LocalServer.Kept kept = home.find(database);
+        ServerId rival = kept != null && kept.isStandalone() ? rival(database, kept) : null;
+        String obstacle = kept == null ? "no such database" : rival == null ? obstacleToReplacing(database, kept) : null;
         if (obstacle != null) {
             return CompletableFuture.completedFuture(new RequestOutcome(false, obstacle));
         }
         replacing.add(database);
+        if (rival != null) {
+            home.giveWay(database, rival, "an operator is replacing it with a full copy");
+        }
         announce();
         Participation participation = home.participation(database, true);
         return participation == null ? CompletableFuture.completedFuture(new RequestOutcome(false, "no such database"))
                 : participation.rejoin(true);
     }
 
-    /** Why the database cannot be replaced, or null. After a switchover, the source may be a partner that has connected to this server. */
-    private String obstacleToReplacing(String database) {
-        LocalServer.Kept kept = home.find(database);
-        if (kept == null) {
-            return "no such database";
-        } else if (home.isPartial(database)) {
-            return "this backup excludes tables (--sync-exclude-tables), so it cannot take a full copy; it downloads the other tables whenever it connects";
+    /** The configured source, if it is connected and takes writes in an unrelated history; otherwise null. */
+    private ServerId rival(String database, LocalServer.Kept kept) {
+        for (PeerLink link : routes.links()) {
+            Hello.Described other = link.hello().databases().get(database);
+            if (link.isDialled() && other != null && other.isWritten() && isOfAnotherHistory(kept, other)) {
+                return link.hello().server();
+            }
         }
-        boolean hasSource = home.hasSource(database) || routes.links().stream().anyMatch(link -> routes.participation(database, link) != null);
-        if (kept.isStandalone() || !hasSource) {
-            return "this server is not configured as a backup, so it has no source to copy from; restart it with --sync-from=REMOTE, "
+        return null;
+    }
+
+    /** Why the database cannot be replaced, or null. After a switchover, the source may be a partner that has connected to this server. */
+    private String obstacleToReplacing(String database, LocalServer.Kept kept) {
+        boolean isShared = routes.links().stream().anyMatch(link -> routes.participation(database, link) != null);
+        if (home.isPartial(database)) {
+            return "this backup excludes tables (--sync-exclude-tables), so it cannot take a full copy; it downloads the other tables whenever it connects";
+        } else if (kept.isStandalone() || !isShared && !home.hasSource(database)) {
+            return "this server has no source to copy from; restart it with --sync-from=REMOTE and without --active, "
                     + "or run the control commands ovsdb-server/set-active-ovsdb-server REMOTE and ovsdb-server/connect-active-ovsdb-server";
         }
-        return routes.links().stream().filter(PeerLink::isDialled).map(link -> laterEpoch(database, kept, link)).filter(Objects::nonNull)
-                .findFirst().orElse(null);
+        return routes.links().stream().filter(link -> link.isDialled() || !isShared).map(link -> laterEpoch(database, kept, link))
+                .filter(Objects::nonNull).findFirst().orElse(null);
     }
 
     @Override

@@ -111,6 +111,9 @@ class BadCompanyTest {
         assertTrue(status.contains("lineage"), status);
         assertEquals(numbers(1, 10), serials(one));
         assertEquals(numbers(101, 110), serials(other));
+        control(one, "understudy/rejoin", "--replace", "Ledger");
+        write(other, 111, 120);
+        awaitSerials(one, numbers(101, 120));
     }
 
     private static void assertReplaceIsRefused(Member member, String reason) {

@@ -227,8 +227,9 @@ public final class Peers implements Participation.Post, AutoCloseable {
             return "server " + theirs.server() + " has no such database";
         }
         String objection = describe(List.of(name), link.isDialled()).databases().get(name).objection(theirs.server(), other);
-        if (objection == null && replacing.contains(name)) {
-            objection = laterEpoch(name, kept, link);
+        if (objection == null && replacing.contains(name) && hasLaterEpoch(name, kept, link)) {
+            // A standalone source must begin its first epoch before it hears of this copy's. It announces that, so waiting is no error.
+            return epochObstacle(name, kept, link);
         }
         if (objection != null) {
             return objection;
@@ -257,15 +258,18 @@ public final class Peers implements Participation.Post, AutoCloseable {
     }
 
     /**
-     * Why a database cannot be replaced over a connection, or null. Epochs of unrelated histories are not comparable, but the protocol compares them: a
+     * Whether a database must not be replaced over a connection now. Epochs of unrelated histories are not comparable, but the protocol compares them: a
      * copy with the later one would ignore its source, or depose it.
      */
-    private String laterEpoch(String name, LocalServer.Kept kept, PeerLink link) {
+    private boolean hasLaterEpoch(String name, LocalServer.Kept kept, PeerLink link) {
+        Hello.Described other = link.hello().databases().get(name);
+        return other != null && routes.participation(name, link) == null && isOfAnotherHistory(kept, other) && kept.epoch().isAfter(other.epoch());
+    }
+
+    /** The error for a copy that {@link #hasLaterEpoch}; null if the source's first epoch will end that. */
+    private static String epochObstacle(String name, LocalServer.Kept kept, PeerLink link) {
         ServerId source = link.hello().server();
         Hello.Described other = link.hello().databases().get(name);
-        if (other == null || routes.participation(name, link) != null || !isOfAnotherHistory(kept, other)) {
-            return null;
-        }
         Epoch theirs = other.epoch().equals(Epoch.NONE) ? Epoch.NONE.next(source) : other.epoch();
         return !kept.epoch().isAfter(theirs) ? null : "cannot replace this copy: its epoch " + kept.epoch() + " belongs to an unrelated history, and would "
                 + "override epoch " + theirs + " on " + source + "; to discard this history, stop every server that has it, move its DATABASE.understudy "
@@ -339,8 +343,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
             return "this server has no source to copy from; restart it with --sync-from=REMOTE and without --active, "
                     + "or run the control commands ovsdb-server/set-active-ovsdb-server REMOTE and ovsdb-server/connect-active-ovsdb-server";
         }
-        return routes.links().stream().filter(link -> link.isDialled() || !isShared).map(link -> laterEpoch(database, kept, link))
-                .filter(Objects::nonNull).findFirst().orElse(null);
+        return routes.links().stream().filter(link -> (link.isDialled() || !isShared) && hasLaterEpoch(database, kept, link))
+                .map(link -> epochObstacle(database, kept, link)).filter(Objects::nonNull).findFirst().orElse(null);
     }
 
     @Override

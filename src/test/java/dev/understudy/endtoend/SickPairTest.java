@@ -314,8 +314,14 @@ class SickPairTest {
     void aFileWhoseSyncFailedIsWrittenAgainAlsoBeforeARestart() throws IOException {
         startManualPair();
         Node backup = otherThan(active());
-        backup.disk.fail();
-        backup.await("failed", "sync failed");
+        // If the state file's sync fails first, replication waits for it, and the database file is never synced. Try again then.
+        Waiting.until(LIMIT, () -> {
+            backup.disk.heal();
+            backup.await("ok", "");
+            backup.disk.fail();
+            backup.await("failed", "");
+            return backup.status().contains("sync failed");
+        }, this::report);
         backup.server.kill();
         backup.disk.heal();
         backup.server.start();

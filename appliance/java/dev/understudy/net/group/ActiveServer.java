@@ -3,7 +3,7 @@ package dev.understudy.net.group;
 import java.util.List;
 
 /**
- * Who is active for a database, according to the latest epoch that any member has published.
+ * Who is active for a database, according to the latest epoch that any member has published. An active server of this server's history comes first.
  *
  * @param name the name of the server, which need not be a member
  * @param epoch the number of its epoch

@@ -145,6 +145,7 @@ final class Roster {
         if (entry != null && !entry.member.isSelf() && run.equals(entry.run) && entry.member.presence() != Presence.LEFT) {
             LOG.info("member {} has left", entry.member.name());
             change(entry, Presence.LEFT);
+            findActives();
         }
     }
 
@@ -169,6 +170,7 @@ final class Roster {
         if (entry != null && run.equals(entry.run) && entry.member.presence() == Presence.SUSPECTED) {
             LOG.info("member {} is responding again", entry.member.name());
             change(entry, Presence.PRESENT);
+            findActives();
         }
     }
 
@@ -188,6 +190,7 @@ final class Roster {
         entry.cause = suspicion.cause();
         if (isNew) {
             change(entry, Presence.SUSPECTED);
+            findActives();
         }
         tellAll(listener -> listener.suspected(suspicion));
     }
@@ -241,12 +244,12 @@ final class Roster {
         members = Map.copyOf(shown);
     }
 
-    /** The latest epoch of each database counts, whoever tells of it: a server that was deposed unawares still calls itself active. */
+    /** The latest epoch of each database counts, whichever member reports it: a server that was deposed unawares still calls itself active. */
     private void findActives() {
         Map<String, ActiveServer> found = new HashMap<>();
         for (Entry entry : entries.values()) {
             for (DatabaseReport report : entry.member.publication().databases()) {
-                if (!report.active().isEmpty()) {
+                if (!report.active().isEmpty() && !isUnrelatedRival(report)) {
                     found.merge(report.database(), new ActiveServer(report.active(), report.epoch(), List.of()), Roster::later);
                 }
             }
@@ -259,6 +262,17 @@ final class Roster {
                 tellAll(listener -> listener.activeChanged(database, active));
             }
         });
+    }
+
+    /**
+     * Whether a report is of an unrelated history, while another member is active in this server's. Epochs of different histories are not comparable.
+     * Without such a member, every report counts, so that a backup finds the server whose copy is to replace its own.
+     */
+    private boolean isUnrelatedRival(DatabaseReport report) {
+        DatabaseReport own = entries.get(settings.name()).member.publication().report(report.database());
+        return own != null && !own.lineage().equals(report.lineage()) && entries.values().stream().map(entry -> entry.member)
+                .filter(member -> !member.isSelf() && member.presence() == Presence.PRESENT).map(member -> member.publication().report(own.database()))
+                .anyMatch(other -> other != null && other.role() == DatabaseReport.Role.ACTIVE && other.epoch() > 0 && other.lineage().equals(own.lineage()));
     }
 
     private static ActiveServer later(ActiveServer one, ActiveServer other) {

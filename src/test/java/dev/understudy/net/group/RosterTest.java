@@ -3,6 +3,7 @@ package dev.understudy.net.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.understudy.net.group.DatabaseReport.Role;
 import dev.understudy.net.group.PublicationCodec.Kind;
 import dev.understudy.net.group.PublicationCodec.Told;
 import java.nio.file.Path;
@@ -53,6 +54,25 @@ class RosterTest {
 
     private static Told publication(String name, long epoch, String active) {
         return new Told(Kind.PUBLICATION, Lab.publication(name, epoch, active, 5));
+    }
+
+    private static Publication copy(Role role, String lineage, long epoch, String active) {
+        return new Publication(List.of(), "manual",
+                List.of(new DatabaseReport("D", role, lineage, epoch, active, 5, 5, true, "sync:1", Health.GOOD, "", 0, "", "", true)));
+    }
+
+    @Test
+    void anUnrelatedHistoryCountsOnlyWhileThisOneHasNoActiveServer() {
+        roster.published(copy(Role.BACKUP, "ours", 1, "b"));
+        roster.told(b, new Told(Kind.PUBLICATION, copy(Role.ACTIVE, "ours", 1, "b")));
+        roster.told(c, new Told(Kind.PUBLICATION, copy(Role.ACTIVE, "unrelated", 3, "c")));
+        assertEquals("b", roster.active("D").name());
+        roster.suspected(b, silence("b"));
+        assertEquals("c", roster.active("D").name());
+        roster.heard(b);
+        assertEquals("b", roster.active("D").name());
+        roster.told(b, new Told(Kind.PUBLICATION, copy(Role.BACKUP, "ours", 1, "b")));
+        assertEquals("c", roster.active("D").name());
     }
 
     @Test

@@ -388,11 +388,6 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     }
 
     @Override
-    public boolean isPartial(String database) {
-        return pair(database).isPartial();
-    }
-
-    @Override
     public void connectWith(Connections keeper) {
         connections = keeper;
     }

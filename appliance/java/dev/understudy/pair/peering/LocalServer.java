@@ -68,9 +68,6 @@ public interface LocalServer {
     /** Whether a server to follow is configured for a database, connected or not. */
     boolean hasSource(String database);
 
-    /** Whether a database is a backup of some tables only. */
-    boolean isPartial(String database);
-
     /** Has a database that is to be active, and has no part in replication yet, be a backup, because another server objects. */
     void giveWay(String database, ServerId to, String why);
 

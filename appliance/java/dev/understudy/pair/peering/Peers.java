@@ -337,14 +337,24 @@ public final class Peers implements Participation.Post, AutoCloseable {
     /** Why the database cannot be replaced, or null. After a switchover, the source may be a partner that has connected to this server. */
     private String obstacleToReplacing(String database, LocalServer.Kept kept) {
         boolean isShared = routes.links().stream().anyMatch(link -> routes.participation(database, link) != null);
-        if (home.isPartial(database)) {
-            return "this backup excludes tables (--sync-exclude-tables), so it cannot take a full copy; it downloads the other tables whenever it connects";
-        } else if (kept.isStandalone() || !isShared && !home.hasSource(database)) {
-            return "this server has no source to copy from; restart it with --sync-from=REMOTE and without --active, "
-                    + "or run the control commands ovsdb-server/set-active-ovsdb-server REMOTE and ovsdb-server/connect-active-ovsdb-server";
+        if (kept.isApart()) {
+            return "this backup follows row by row (it excludes tables, or its source does not offer pair replication), so it cannot take a full copy; "
+                    + "it downloads the rows whenever it connects";
+        } else if (!isShared && !home.hasSource(database)) {
+            return "this server has no source to copy from; restart it with --sync-from=REMOTE and without --active, or run the control commands "
+                    + "ovsdb-server/set-active-ovsdb-server REMOTE and ovsdb-server/connect-active-ovsdb-server; either can replace all of its databases";
+        } else if (kept.isStandalone()) {
+            return "this server is active, and its source is not connected or not active; start and promote the source, then run this command again";
         }
         return routes.links().stream().filter(link -> (link.isDialled() || !isShared) && hasLaterEpoch(database, kept, link))
                 .map(link -> epochObstacle(database, kept, link)).filter(Objects::nonNull).findFirst().orElse(null);
+    }
+
+    /** A promotion cancels a pending replacement. */
+    private boolean isPromoted(String database) {
+        LocalServer.Kept kept = home.find(database);
+        RoleStatus roleStatus = kept == null || kept.participation() == null ? null : kept.participation().roleStatus();
+        return roleStatus != null && roleStatus.isActive();
     }
 
     @Override
@@ -369,6 +379,9 @@ public final class Peers implements Participation.Post, AutoCloseable {
         // Time in which this process did not run does not count as silence.
         awakeMs += Math.min(clockMs.getAsLong() - lookedMs, LOOK_GAP_LIMIT_MS);
         lookedMs = clockMs.getAsLong();
+        if (replacing.removeIf(this::isPromoted)) {
+            announce();
+        }
         for (PeerLink link : routes.links()) {
             if (link.hasNews()) {
                 link.announce();

@@ -219,6 +219,15 @@ class BadCompanyTest {
         awaitTrouble(one, "move its DATABASE.understudy file away");
         write(other, 111, 120);
         assertEquals(numbers(1, 10), serials(one));
+
+        // The operator keeps this copy after all. Its promotion cancels the replacement.
+        control(one, "understudy/promote", "--force");
+        write(one, 11, 20);
+        Waiting.until("the other copy is replaced", () -> {
+            other.control("understudy/demote");
+            return other.control("understudy/rejoin", "--replace").contains("following a");
+        });
+        awaitSerials(other, numbers(1, 20));
     }
 
     @Test
@@ -242,6 +251,20 @@ class BadCompanyTest {
         active.start(List.of());
         partial.start(List.of("--sync-from=" + active.remote(), "--sync-exclude-tables=Ledger:Entry"));
         assertReplaceIsRefused(partial, "excludes tables");
+    }
+
+    @Test
+    void aBackupOfOpenVswitchCanBePromotedAfterARefusedReplacement() throws IOException {
+        Member source = stage.member(Product.PEER, "a");
+        Member mirror = stage.member(Product.OURS, "b");
+        source.start(List.of());
+        mirror.start(List.of("--sync-from=" + source.remote()));
+        write(source, 1, 10);
+        awaitSerials(mirror, numbers(1, 10));
+        assertReplaceIsRefused(mirror, "row by row");
+        control(mirror, "ovsdb-server/disconnect-active-ovsdb-server");
+        write(mirror, 11, 20);
+        assertEquals(numbers(1, 20), serials(mirror));
     }
 
     private List<String> ofGroup(Member member, String secret, Member... all) throws IOException {

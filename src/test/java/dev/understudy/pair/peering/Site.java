@@ -268,11 +268,6 @@ final class Site implements LocalServer, AutoCloseable {
     }
 
     @Override
-    public boolean isPartial(String database) {
-        return false;
-    }
-
-    @Override
     public void giveWay(String database, ServerId to, String why) {}
 
     @Override

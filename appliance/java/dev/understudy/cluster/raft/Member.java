@@ -143,7 +143,7 @@ public final class Member implements AutoCloseable {
         this.proposer = new Proposer(starting, log);
         this.asLeader = new RatisLeader(starting, internals, log, delivery);
         try {
-            log.onProposed(entry -> proposed(entry, starting));
+            log.onProposed(entry -> stopUnlessElected(entry, starting), asLeader::proposed);
             log.onMembers(entry -> machine.notifyConfigurationChanged(entry.getTerm(), entry.getIndex(), entry.getConfigurationEntry()));
             internals.install(log);
             server.start();
@@ -157,10 +157,8 @@ public final class Member implements AutoCloseable {
         }
     }
 
-    private void proposed(LogEntryProto entry, RaftServer.Division leader) {
-        if (ballots.hasWon(entry.getTerm(), leader.getRaftConf())) {
-            asLeader.proposed(entry);
-        } else {
+    private void stopUnlessElected(LogEntryProto entry, RaftServer.Division leader) {
+        if (!ballots.hasWon(entry.getTerm(), leader.getRaftConf())) {
             disconnect();
             listener.failed("internal error: this server acted as the leader of term " + entry.getTerm() + " without having won its election"
                     + "; report it as a bug");

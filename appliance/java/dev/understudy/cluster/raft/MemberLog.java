@@ -45,7 +45,8 @@ final class MemberLog extends RaftLogBase {
     private final Consumer<String> onViolation;
     /** The highest commit index that was seen. */
     private final AtomicLong committed = new AtomicLong(INVALID_LOG_INDEX);
-    private volatile Consumer<LogEntryProto> onProposed;
+    private volatile Consumer<LogEntryProto> beforeProposed;
+    private volatile Consumer<LogEntryProto> afterProposed;
     private volatile Consumer<LogEntryProto> onMembers;
     /** The last entries, with all that are not on the disk yet. */
     private final List<LogEntryProto> recent = new ArrayList<>();
@@ -90,9 +91,10 @@ final class MemberLog extends RaftLogBase {
         updateCommitIndex(files.committed(), 0, false);
     }
 
-    /** Has somebody told of each entry that this member adds as a leader. Before it starts. */
-    void onProposed(Consumer<LogEntryProto> action) {
-        onProposed = action;
+    /** Sets what runs before and after this member adds an entry as a leader. Other threads can sync or send it in between. Call before the member starts. */
+    void onProposed(Consumer<LogEntryProto> before, Consumer<LogEntryProto> after) {
+        beforeProposed = before;
+        afterProposed = after;
     }
 
     /** Sets who is told of a committed change of members, if the store saves them and Ratis therefore does not see it. Before the member starts. */
@@ -223,8 +225,9 @@ final class MemberLog extends RaftLogBase {
     @Override
     protected CompletableFuture<Long> appendEntryImpl(LogEntryProto entry, TransactionContext context) {
         checkLogState();
+        beforeProposed.accept(entry);
         add(entry);
-        onProposed.accept(entry);
+        afterProposed.accept(entry);
         return CompletableFuture.completedFuture(entry.getIndex());
     }
 

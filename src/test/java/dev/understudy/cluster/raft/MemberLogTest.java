@@ -86,7 +86,7 @@ class MemberLogTest {
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         MemberLog log = new MemberLog(RaftGroupMemberId.valueOf(RaftPeerId.valueOf("one"), RaftGroupId.randomId()), properties, outline,
                 new LogFiles(current, segments, SyncedMark.open(directory)), new VoteFile(directory, LogKind.DATABASE), onFailure, onFailure);
-        log.onProposed(entry -> { });
+        log.onProposed(entry -> { }, entry -> { });
         log.open(snapshot.getIndex(), entry -> { });
         return log;
     }

@@ -145,8 +145,10 @@ class MemberTest {
             long term = first.term.get(LIMIT_SECONDS, TimeUnit.SECONDS);
             add(founder, joiner);
             long index = founder.log().getNextIndex();
+            CompletableFuture<Long> nextAtFailure = first.failure.thenApply(reason -> founder.log().getNextIndex());
             founder.log().appendEntry(EntryCodec.whole(term + 1, index, Entry.barrier().encode()));
             assertTrue(first.failure.getNow("").contains("without having won"));
+            assertEquals(index, nextAtFailure.get(), "other threads could sync or send the entry");
             assertFalse(founder.log().sync(index));
         }
     }

@@ -47,7 +47,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
     private final LocalServer home;
     private final LongSupplier clockMs;
     private final SnapshotProgress copies;
-    /** The databases that take a copy of another in their place, whatever they are. */
+    /** The databases that may take a full copy of an unrelated history. */
     private final Set<String> replacing = ConcurrentHashMap.newKeySet();
     private final Routes routes = new Routes();
     private final PeerTrust trust;
@@ -313,7 +313,9 @@ public final class Peers implements Participation.Post, AutoCloseable {
         if (obstacle != null) {
             return CompletableFuture.completedFuture(new RequestOutcome(false, obstacle));
         }
-        replacing.add(database);
+        if (!hasOnlyRelatedSources(database, kept)) {
+            replacing.add(database);
+        }
         if (rival != null) {
             home.giveWay(database, rival, "an operator is replacing it with a full copy");
         }
@@ -321,6 +323,14 @@ public final class Peers implements Participation.Post, AutoCloseable {
         Participation participation = home.participation(database, true);
         return participation == null ? CompletableFuture.completedFuture(new RequestOutcome(false, "no such database"))
                 : participation.rejoin(true);
+    }
+
+    /** Whether a full copy would come from this server's own history now. If it is interrupted, it must not continue from an unrelated one. */
+    private boolean hasOnlyRelatedSources(String database, LocalServer.Kept kept) {
+        List<Hello.Described> sources = routes.links().stream().filter(link -> link.isDialled() || routes.participation(database, link) != null)
+                .map(link -> link.hello().databases().get(database)).filter(Objects::nonNull).toList();
+        return !sources.isEmpty()
+                && sources.stream().allMatch(other -> other.position().index() > 0 && other.position().lineage().equals(kept.last().lineage()));
     }
 
     /** The configured source, if it is connected and takes writes in an unrelated history; otherwise null. */
@@ -344,7 +354,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
             return "this server has no source to copy from; restart it with --sync-from=REMOTE and without --active, or run the control commands "
                     + "ovsdb-server/set-active-ovsdb-server REMOTE and ovsdb-server/connect-active-ovsdb-server; either can replace all of its databases";
         } else if (kept.isStandalone()) {
-            return "this server is active, and its source is not connected or not active; start and promote the source, then run this command again";
+            return "this server is active, and its source is not connected or not active; start and promote the source, then run this command again; "
+                    + "if the source runs Open vSwitch, use the control command ovsdb-server/connect-active-ovsdb-server, which can replace all databases";
         }
         return routes.links().stream().filter(link -> (link.isDialled() || !isShared) && hasLaterEpoch(database, kept, link))
                 .map(link -> epochObstacle(database, kept, link)).filter(Objects::nonNull).findFirst().orElse(null);

@@ -231,6 +231,30 @@ class BadCompanyTest {
     }
 
     @Test
+    void anInterruptedReplacementDoesNotContinueFromAnUnrelatedServer() throws IOException {
+        Member active = stage.member(Product.OURS, "a");
+        Member backup = stage.member(Product.OURS, "b");
+        Member stranger = stage.member(Product.OURS, "c");
+        active.start(List.of("--server-name=a"));
+        stranger.start(List.of("--server-name=c"));
+        backup.start(List.of("--server-name=b", "--sync-from=" + active.remote()));
+        write(active, 1, 10);
+        write(stranger, 101, 110);
+        awaitSerials(backup, numbers(1, 10));
+        active.pause();
+        assertReplaceIsRefused(backup, "it may still complete");
+        follow(backup, stranger);
+        awaitDialled(backup, stranger);
+        assertEquals(numbers(1, 10), serials(backup));
+
+        active.resume();
+        follow(backup, active);
+        write(active, 11, 20);
+        awaitSerials(backup, numbers(1, 20));
+        assertEquals(1, files(backup, ".replaced-").size());
+    }
+
+    @Test
     void aFormerActiveServerIsReplacedOverItsPartnersConnection() throws IOException {
         Member one = stage.member(Product.OURS, "a");
         Member other = stage.member(Product.OURS, "b");

@@ -89,6 +89,7 @@ final class MemberLog extends RaftLogBase {
         outline.dropBefore(snapshot + 1);
         flushed = outline.next() - 1;
         updateCommitIndex(files.committed(), 0, false);
+        files.reserve();
     }
 
     /** Sets what runs before and after this member adds an entry as a leader. Other threads can sync or send it in between. Call before the member starts. */
@@ -339,6 +340,8 @@ final class MemberLog extends RaftLogBase {
     protected CompletableFuture<Long> purgeImpl(long snapshot) {
         updateSnapshotIndex(snapshot);
         savedCommit = INVALID_LOG_INDEX;
+        // The file that came with the snapshot has no spare space yet.
+        files.reserve();
         // A file at a time, since writes wait meanwhile.
         AtomicBoolean hasMore = new AtomicBoolean(true);
         while (hasMore.get()) {

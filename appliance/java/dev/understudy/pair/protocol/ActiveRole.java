@@ -277,9 +277,10 @@ final class ActiveRole implements Role {
         return index >= self.log.first().index() ? self.log.at(index) : known;
     }
 
+    /** The register cannot name a position that was compacted away, and without one it would not reveal that this follower was restored. */
     private boolean hasCaughtUp(Follower follower) {
         return self.policy() instanceof CommitPolicy.Async(long maximumLag)
-                ? self.log.last().index() - follower.held <= maximumLag / 2
+                ? self.log.last().index() - follower.held <= maximumLag / 2 && follower.held >= self.log.first().index()
                 : follower.held >= Math.max(self.released(), begin);
     }
 

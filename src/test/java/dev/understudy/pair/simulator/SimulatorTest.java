@@ -55,6 +55,12 @@ class SimulatorTest {
         assertEquals(0, Simulation.play(834_125, 1).lost());
     }
 
+    /** With async, a backup is restored whole, and its last reports arrive after the active server has compacted past them. */
+    @Test
+    void aRestoredBackupIsNotPromotedOnReportsFromBeforeACompaction() {
+        assertEquals(0, Simulation.play(139_581_967, 1).lost());
+    }
+
     @Test
     void aSeedAlwaysTellsTheSameStory() {
         for (long seed = 1; seed <= 50; seed++) {

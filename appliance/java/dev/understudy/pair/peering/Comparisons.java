@@ -17,7 +17,9 @@ final class Comparisons {
     private final Peers peers;
     private final PeerLink link;
     private final AtomicLong numbers = new AtomicLong();
-    private final Map<Long, CompletableFuture<byte[]>> open = new ConcurrentHashMap<>();
+    private final Map<Long, Question> open = new ConcurrentHashMap<>();
+
+    private record Question(String database, CompletableFuture<byte[]> answer) {}
 
     Comparisons(Peers peers, PeerLink link) {
         this.peers = peers;
@@ -30,10 +32,20 @@ final class Comparisons {
         }
         long number = numbers.incrementAndGet();
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        open.put(number, answer);
+        open.put(number, new Question(database, answer));
         answer.whenComplete((text, failure) -> open.remove(number));
-        send(PeerMethod.COMPARE, database, number, question);
+        if (peers.participation(link, database) == null) {
+            forget(database);
+        } else {
+            send(PeerMethod.COMPARE, database, number, question);
+        }
         return answer;
+    }
+
+    /** This connection is not used for a database any more, so the other side will not answer on it. */
+    void forget(String database) {
+        open.values().stream().filter(question -> question.database().equals(database))
+                .forEach(question -> question.answer().completeExceptionally(new IOException("the connection to it was lost or replaced")));
     }
 
     void heard(JsonRpcMessage message) {
@@ -49,7 +61,7 @@ final class Comparisons {
         }
         byte[] text = JsonText.canonical(params);
         if (message.method().equals(PeerMethod.COMPARED)) {
-            Optional.ofNullable(open.get(number)).ifPresent(answer -> answer.complete(text));
+            Optional.ofNullable(open.get(number)).ifPresent(question -> question.answer().complete(text));
         } else if (peers.participation(link, database) != null) {
             peers.home().answerVerification(database, text).thenAccept(answer -> send(PeerMethod.COMPARED, database, number, answer));
         }

@@ -117,6 +117,7 @@ final class Routes {
         if (before != null) {
             used.remove(key);
             before.link().copies().forget(key.database());
+            posted.add(() -> before.link().comparisons().forget(key.database()));
             posted.add(before.participation().put(new Event.Disconnected(key.server())));
         }
         if (best != null) {

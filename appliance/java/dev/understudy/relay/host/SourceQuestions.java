@@ -34,19 +34,24 @@ final class SourceQuestions implements Copies.Channel {
     void setSource(Connection connection) {
         refusal = null;
         source = connection;
+        if (connection == null) {
+            open.values().forEach(answer -> answer.completeExceptionally(new IOException("the connection to it was lost")));
+        }
     }
 
     @Override
     public CompletableFuture<byte[]> ask(byte[] question) {
+        long id = requestIds.getAsLong();
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        // Registered before the source is read, so that a loss of the source cannot miss it.
+        open.put(id, answer);
+        answer.whenComplete((text, failure) -> open.remove(id));
         Connection connection = source;
         String obstacle = connection == null ? "not connected" : refusal;
         if (obstacle != null) {
-            return CompletableFuture.failedFuture(new IOException(obstacle));
+            answer.completeExceptionally(new IOException(obstacle));
+            return answer;
         }
-        long id = requestIds.getAsLong();
-        CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        open.put(id, answer);
-        answer.whenComplete((text, failure) -> open.remove(id));
         JsonWriter request = new JsonWriter();
         JsonRpcWriter.beginRequest(request, id, Follower.VERIFY);
         request.beginArray().value(database).raw(question).endArray();

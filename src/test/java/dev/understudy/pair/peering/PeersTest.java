@@ -14,7 +14,9 @@ import dev.understudy.serve.role.ServerId;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +48,27 @@ class PeersTest {
             PeerStatus peer = a.status().peers().getFirst();
             assertEquals(new ServerId("b"), peer.id());
             assertTrue(peer.inSync() && peer.following().isStreaming());
+        }
+    }
+
+    @Test
+    void aComparisonFailsWhenItsConnectionIsReplacedOrLost() throws Exception {
+        byte[] question = "{}".getBytes(StandardCharsets.UTF_8);
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            AutoCloseable first = b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            a.isMute = true;
+            Function<byte[], CompletableFuture<byte[]>> replaced = b.peers.comparable(Site.DATABASE).get("a");
+            CompletableFuture<byte[]> before = replaced.apply(question);
+            AutoCloseable second = a.dial(b);
+            Site.await("the open question fails", before::isCompletedExceptionally);
+            assertTrue(replaced.apply(question).isCompletedExceptionally());
+
+            CompletableFuture<byte[]> lost = b.peers.comparable(Site.DATABASE).get("a").apply(question);
+            assertFalse(lost.isDone());
+            first.close();
+            second.close();
+            Site.await("the question fails with its connection", lost::isCompletedExceptionally);
         }
     }
 

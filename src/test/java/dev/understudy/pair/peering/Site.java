@@ -100,6 +100,8 @@ final class Site implements LocalServer, AutoCloseable {
     volatile boolean newcomer;
     /** By what others know it again. */
     volatile String key;
+    /** Whether it leaves questions about its contents unanswered. */
+    volatile boolean isMute;
 
     private Site(Path directory, String name, Position start, InitialRole lazily, boolean isReplica, int rows, String schemaText) {
         this.directory = directory;
@@ -305,7 +307,7 @@ final class Site implements LocalServer, AutoCloseable {
 
     @Override
     public CompletableFuture<byte[]> answerVerification(String database, byte[] question) {
-        return CompletableFuture.completedFuture(question);
+        return isMute ? new CompletableFuture<>() : CompletableFuture.completedFuture(question);
     }
 
     @Override

@@ -288,7 +288,7 @@ class ActiveBackupTest {
         Waiting.until(LIMIT, () -> {
             try (JsonRpcClient client = backup.connect()) {
                 return client.call("get_schema", Json.of("['D']")).expectResult().get("version").asText().equals("1.1.0") && rows(backup, "T").size() == 1;
-            } catch (AssertionError closed) {
+            } catch (UncheckedIOException | AssertionError closed) {
                 return false;
             }
         }, backup::tail);
@@ -360,13 +360,7 @@ class ActiveBackupTest {
         ServerProcess backup = server(ServerKind.OURS, "b", SCHEMA, from(active));
         ServerProcess relay = started(ServerProcess.plan(relayKind, directory).name("r").option("relay:D:" + backup.remote()).start());
         awaitStatus(backup, replicating(active));
-        Waiting.until(LIMIT, () -> {
-            try (JsonRpcClient client = relay.connect()) {
-                return client.call("get_schema", Json.of("['D']")).error() == null;
-            } catch (UncheckedIOException closed) {
-                return false;
-            }
-        }, relay::tail);
+        Waiting.until(LIMIT, () -> relay.serves("D"), relay::tail);
         insert(active, 2);
         awaitSame(active, relay);
         assertEquals(REFUSED, transact(relay, "{'op':'insert','table':'T','row':{'n':9}}").get(0).get("details").asText());

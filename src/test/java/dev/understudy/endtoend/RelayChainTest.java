@@ -11,7 +11,6 @@ import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.Waiting;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +69,7 @@ class RelayChainTest {
             relays.add(upstream);
         }
         ServerProcess end = upstream;
-        Waiting.until(LIMIT, () -> isAvailable(end), end::tail);
+        Waiting.until(LIMIT, () -> end.serves("chain"), end::tail);
         for (int i = 0; i < CLIENTS; i++) {
             WatchingClient client = new WatchingClient(List.of("monitor_cond_since", "monitor_cond_since", "monitor_cond", "monitor").get(i % 4),
                     "chain", "Entry", COLUMNS);
@@ -78,15 +77,6 @@ class RelayChainTest {
             client.declareAllUntouched();
             assertEquals(UNTOUCHED_ROWS, client.rows().size());
             clients.add(client);
-        }
-    }
-
-    private static boolean isAvailable(ServerProcess relay) {
-        try (JsonRpcClient client = relay.connect()) {
-            return client.call("get_schema", Json.array(Json.text("chain"))).error() == null;
-        } catch (UncheckedIOException closed) {
-            // Who came just before the contents did is told of them by being closed.
-            return false;
         }
     }
 

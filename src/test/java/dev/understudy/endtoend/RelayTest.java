@@ -61,15 +61,7 @@ class RelayTest {
     }
 
     private static void awaitAvailable(ServerProcess relay) {
-        Waiting.until(LIMIT, () -> {
-            try (JsonRpcClient client = relay.connect()) {
-                JsonRpcClient.Reply reply = client.replyUnlessClosed(client.request("get_schema", Json.of("['D']")));
-                return reply != null && reply.error() == null;
-            } catch (UncheckedIOException closed) {
-                // Who came just before the contents did is told of them by being closed.
-                return false;
-            }
-        }, relay::tail);
+        Waiting.until(LIMIT, () -> relay.serves("D"), relay::tail);
     }
 
     private static Set<JsonNode> rows(ServerProcess server) {

@@ -231,6 +231,16 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
+    /** Whether a database has its schema. A relay closes the connections that are open when it gets one, which counts as not yet. */
+    public boolean serves(String database) {
+        try (JsonRpcClient client = connect()) {
+            JsonRpcClient.Reply reply = client.replyUnlessClosed(client.request("get_schema", Json.array(Json.text(database))));
+            return reply != null && reply.error() == null;
+        } catch (UncheckedIOException closed) {
+            return false;
+        }
+    }
+
     /** Ends the server as an init system does, with SIGTERM. */
     public void stop() {
         process.destroy();

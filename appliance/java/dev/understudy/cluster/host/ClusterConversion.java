@@ -20,7 +20,9 @@ import dev.understudy.serve.transact.Transactor;
 import dev.understudy.store.record.Position;
 import dev.understudy.store.storage.LoggedDatabase;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Brings a clustered database under another schema: whoever is asked tries it, and if the contents fit, the leader has the log say so and every member does it.
@@ -77,22 +79,25 @@ final class ClusterConversion {
      * Has the database converted. Any thread.
      *
      * @param expected what serves it now
-     * @return done, on the writer, with what serves it then, or with null if another request has brought the same schema meanwhile;
-     *     or fails with an {@link OvsdbException}
+     * @param installed gets what serves it then, on the writer; unless another request has brought the same schema meanwhile
+     * @return done after that; or fails with an {@link OvsdbException}
      */
-    CompletableFuture<ServedDatabase> convert(ServedDatabase expected, DatabaseSchema schema) {
-        return begin(expected, schema, false, Long.MAX_VALUE);
+    CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema schema, Consumer<ServedDatabase> installed) {
+        return begin(expected, schema, false, Long.MAX_VALUE, installed);
     }
 
     /** The same for another member, which has tried it; returns what is to be said to that. */
     CompletableFuture<byte[]> convert(DatabaseSchema schema, long seenIndex) {
-        return begin(writer.served(), schema, true, seenIndex).handle((now, failure) -> failure == null ? ClusterMessage.YES : ClusterMessage.NO);
+        return begin(writer.served(), schema, true, seenIndex, _ -> { }).handle((_, failure) -> failure == null ? ClusterMessage.YES : ClusterMessage.NO);
     }
 
-    private CompletableFuture<ServedDatabase> begin(ServedDatabase expected, DatabaseSchema schema, boolean isPassedOn, long seenIndex) {
+    private CompletableFuture<Void> begin(ServedDatabase expected, DatabaseSchema schema, boolean isPassedOn, long seenIndex,
+            Consumer<ServedDatabase> installed) {
         Wish wish = new Wish(expected, schema, isPassedOn, seenIndex, writer.nowMs() + WAIT_LIMIT_MS, new CompletableFuture<>());
+        // Attached before the writer starts: otherwise it could run on the caller's thread, after the next conversion.
+        CompletableFuture<Void> result = wish.done.thenAccept(converted -> Optional.ofNullable(converted).ifPresent(installed));
         writer.execution().executeLong(() -> attempt(wish));
-        return wish.done;
+        return result;
     }
 
     private void attempt(Wish wish) {

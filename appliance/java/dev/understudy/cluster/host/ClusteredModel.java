@@ -18,7 +18,6 @@ import dev.understudy.serve.transact.ServiceModel;
 import dev.understudy.store.record.StoredRecords;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -126,7 +125,7 @@ final class ClusteredModel implements ServiceModel {
 
     @Override
     public CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema next, Consumer<ServedDatabase> installed) {
-        return parts.conversion().convert(expected, next).thenAccept(converted -> Optional.ofNullable(converted).ifPresent(installed));
+        return parts.conversion().convert(expected, next, installed);
     }
 
     @Override

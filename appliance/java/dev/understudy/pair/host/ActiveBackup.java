@@ -128,7 +128,10 @@ final class ActiveBackup implements ServiceModel {
 
     @Override
     public CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema next, Consumer<ServedDatabase> installed) {
-        return host.convert(expected, next).thenAccept(installed).thenCompose(nothing -> host.settled());
+        return host.convert(expected, next, converted -> {
+            installed.accept(converted);
+            return host.settled();
+        });
     }
 
     @Override

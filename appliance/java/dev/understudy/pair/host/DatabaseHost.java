@@ -51,6 +51,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** Keeps a database that is served from a file: opens the file, compacts it when it is time, and closes it. */
@@ -430,13 +431,16 @@ public final class DatabaseHost implements AutoCloseable {
      * Brings the database under another schema, in the file and in memory, at once or not at all.
      *
      * @param before what serves the database now; when that is another already, nothing happens
-     * @return done, on the database's writer, with what serves the database then; or fails with an {@link OvsdbException}
+     * @param then gets what serves the database afterwards, on the writer and before the next transaction
+     * @return the result of {@code then}; or fails with an {@link OvsdbException} as its cause
      */
-    CompletableFuture<ServedDatabase> convert(ServedDatabase before, DatabaseSchema schema) {
+    CompletableFuture<Void> convert(ServedDatabase before, DatabaseSchema schema, Function<ServedDatabase, CompletableFuture<Void>> then) {
         CompletableFuture<ServedDatabase> done = new CompletableFuture<>();
+        // Attached before the writer starts: otherwise it could run late, on the caller's thread.
+        CompletableFuture<Void> result = done.thenCompose(then);
         long deadlineMs = clockMs.getAsLong() + CONVERSION_WAIT_LIMIT_MS;
         model.execution().executeLong(() -> convert(before, schema, deadlineMs, done));
-        return done;
+        return result;
     }
 
     private void convert(ServedDatabase expected, DatabaseSchema schema, long deadlineMs, CompletableFuture<ServedDatabase> done) {

@@ -16,6 +16,7 @@ import dev.understudy.store.storage.DatabaseFile;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -164,13 +165,13 @@ final class OfflineChange {
         if (expected == null || !expected.equals(SchemaSum.of(served.schema()))) {
             return;
         }
-        host.convert(served, after).whenComplete((converted, failure) -> {
-            if (failure == null) {
-                owner.replaced(served, converted);
-            } else {
-                LOG.error("{}: cannot repeat the offline conversion to schema version {}: {}"
-                        + "; convert it online with: ovsdb-client convert", served.name(), after.version(), failure.getMessage());
-            }
+        host.convert(served, after, converted -> {
+            owner.replaced(served, converted);
+            return CompletableFuture.completedFuture(null);
+        }).exceptionally(failure -> {
+            LOG.error("{}: cannot repeat the offline conversion to schema version {}: {}"
+                    + "; convert it online with: ovsdb-client convert", served.name(), after.version(), failure.getCause().getMessage());
+            return null;
         });
     }
 }

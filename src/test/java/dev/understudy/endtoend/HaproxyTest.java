@@ -44,6 +44,9 @@ class HaproxyTest {
                         Waiting.until(PairStage.LIMIT, () -> isWritten(writers, serial), () -> "no writer gets through: " + proxy.errSoFar());
                     }
                     assertEquals(PairStage.numbers(1, turn * 10), PairStage.serials(pair.active()));
+                    // Until then the proxy may send a client to the backup, and close it later.
+                    String backup = "Server writers/" + (pair.activeNumber() == 0 ? "b" : "a");
+                    Waiting.until(PairStage.LIMIT, () -> isDown(proxy.errSoFar(), backup), () -> "the proxy still uses the backup: " + proxy.errSoFar());
                     try (Client staying = Client.open(writers, LIMIT)) {
                         staying.call("list_dbs", "[]", LIMIT);
                         pair.switchOver();
@@ -63,6 +66,10 @@ class HaproxyTest {
         } catch (IOException e) {
             return false;
         }
+    }
+
+    private static boolean isDown(String log, String server) {
+        return log.lastIndexOf(server + " is DOWN") > log.lastIndexOf(server + " is UP");
     }
 
     private static boolean isClosed(Client client) {

@@ -64,6 +64,7 @@ public final class AgentMain {
             case "is-forced" -> {
                 return pacemaker.isForced(node) ? 0 : 1;
             }
+            case "clear-forced" -> pacemaker.clearForced(pacemaker.members().keySet());
             default -> throw new FatalException("unknown action '" + action + "'; check that the resource agent and the server come from the same package");
         }
         return 0;

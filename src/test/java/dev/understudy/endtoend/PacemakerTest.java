@@ -1,6 +1,7 @@
 package dev.understudy.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -181,6 +182,17 @@ class PacemakerTest {
         cluster.awaitReady();
         assertNotEquals(last, cluster.promoted());
         checkPresent(written);
+    }
+
+    @Test
+    void aRequestToForceDoesNotOutlastTheActiveServer() throws IOException {
+        String active = cluster.promoted();
+        cluster.lab().on(active, "attrd_updater", "--name", FORCED, "--node", backups(active).getFirst(), "--update", "yes");
+        changeAndWait(active, "stop");
+        String requests = cluster.lab().on(active, "attrd_updater", "--name", FORCED, "--query", "--all");
+        cluster.lab().on(active, "crm", "resource", "start", CLONE);
+        cluster.awaitReady();
+        assertFalse(requests.contains("yes"), requests);
     }
 
     @Test

@@ -56,7 +56,7 @@ final class Machine implements AutoCloseable {
         keyboard.write("eval '" + command.replace("'", "'\\''") + "' < /dev/null 2>&1; printf '\\0%s\\0' $?\n");
         keyboard.flush();
         CompletableFuture<Void> limit =
-                CompletableFuture.runAsync(terminal::destroyForcibly, CompletableFuture.delayedExecutor(COMMAND_LIMIT_SECONDS, TimeUnit.SECONDS));
+                CompletableFuture.runAsync(this::killTerminal, CompletableFuture.delayedExecutor(COMMAND_LIMIT_SECONDS, TimeUnit.SECONDS));
         try {
             return new Answer(read(), Integer.parseInt(read()));
         } finally {
@@ -78,6 +78,12 @@ final class Machine implements AutoCloseable {
         keyboard.write("exec systemctl exit\n");
         keyboard.flush();
         machine.onExit().orTimeout(COMMAND_LIMIT_SECONDS, TimeUnit.SECONDS).join();
+    }
+
+    /** The shell is a child of nsenter, and would keep the output open. */
+    private void killTerminal() {
+        terminal.descendants().forEach(ProcessHandle::destroyForcibly);
+        terminal.destroyForcibly();
     }
 
     private String read() throws IOException {

@@ -72,10 +72,9 @@ public final class Connection {
         this.name = name;
         this.reconnect = reconnect;
         this.owner = owner;
-        this.account = loops.limits().budget().open(reason -> loop.execute(
-                () -> overLimit(reason, "if this repeats, check that client, or " + WireLimits.LARGER_HEAP)));
-        account.add(Use.CONNECTIONS, IDLE_BYTES);
         this.inbox = new Inbox(this, loops, new PendingEchoes(this, loop, tape.isLive()));
+        this.account = loops.limits().budget().open(this::evict);
+        account.add(Use.CONNECTIONS, IDLE_BYTES);
         this.probes = new ProbeTimer(this, loop, reconnect, tape.isLive());
         this.outbox = new Outbox(this, loop, inbox, probes, tape.isLive());
         this.receiver = new Receiver(this, loop, inbox, outbox, probes);
@@ -232,6 +231,12 @@ public final class Connection {
         }
         outbox.queue().flush();
         close(CloseReason.PROTOCOL_ERROR);
+    }
+
+    /** The budget already counts this connection's memory as free, so an unfinished message must not wait for a busy loop. From any thread. */
+    private void evict(String reason) {
+        inbox.abandon();
+        loop.execute(() -> overLimit(reason, "if this repeats, check that client, or " + WireLimits.LARGER_HEAP));
     }
 
     /** The other side made us hold too much: says so and closes. From any thread. */

@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 /**
  * The way of messages from the socket to the handler of one connection. While the handler is paused, or a very long message is being
  * checked on another thread, messages wait here in order, and so does a request, with what follows it, while much output waits; when more
- * than {@link WireLimits#INBOX_LIMIT_BYTES} wait, the socket is not read. On the loop only.
+ * than {@link WireLimits#INBOX_LIMIT_BYTES} wait, the socket is not read. On the loop only, except for {@link #abandon}.
  *
  * <p>Output that waits holds up requests alone, because they make more of it. If it held up reading as such, two servers that send each
  * other much at the same time would wait for each other for ever.
@@ -118,6 +118,11 @@ final class Inbox implements MessageAssembler.Sink {
             toldEnd = true;
             connection.endInput();
         }
+    }
+
+    /** As {@link MessageAssembler#abandon}. Thread-safe. */
+    void abandon() {
+        assembler.abandon();
     }
 
     void close() {

@@ -6,15 +6,18 @@ import dev.understudy.data.json.JsonFramer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntSupplier;
 
 /**
  * Cuts the byte stream of one connection into JSON texts. What it holds of a text that has not ended is never more than twice what
- * was received. Used by one thread.
+ * was received. Used by one thread, except for {@link #abandon}.
  */
 final class MessageAssembler {
     private static final int CHUNK_LEAST_BYTES = 256;
-    private static final int CHUNK_MOST_BYTES = 256 << 10;
+    /** G1 wastes the end of each 1 MiB region that a chunk does not fit into, and the memory budget does not count that. */
+    private static final int CHUNK_MOST_BYTES = 16 << 10;
 
     /** Takes the texts, in order; false stops the cutting because the connection is closed. */
     interface Sink {
@@ -51,7 +54,8 @@ final class MessageAssembler {
 
     private final JsonFramer framer = new JsonFramer();
     private final IntSupplier limitBytes;
-    private List<byte[]> chunks;
+    private final Queue<byte[]> chunks = new ConcurrentLinkedQueue<>();
+    private volatile boolean isAbandoned;
     private byte[] tail;
     private int tailUsed;
     private int length;
@@ -95,16 +99,22 @@ final class MessageAssembler {
             if (length > WireLimits.LARGE_MESSAGE_BYTES) {
                 throw refused; // To say it as the peer does takes too long here.
             }
-            byte[] begun = length == 0 ? new byte[0] : new LargeText(chunks, length).join();
+            byte[] begun = length == 0 ? new byte[0] : new LargeText(List.copyOf(chunks), length).join();
             byte[] text = Arrays.copyOf(begun, begun.length + to - from);
             System.arraycopy(bytes, from, text, begun.length, to - from);
-            throw JsonDiagnosis.of(text, 0, text.length, refused);
+            throw isAbandoned ? refused : JsonDiagnosis.of(text, 0, text.length, refused);
         }
+    }
+
+    /** Frees the unfinished text at once, for a connection that is about to be closed. No text in several pieces is delivered after this. Thread-safe. */
+    void abandon() {
+        isAbandoned = true;
+        chunks.clear();
     }
 
     /** Gives up what is held. */
     void discard(Sink sink) {
-        chunks = null;
+        chunks.clear();
         tail = null;
         length = 0;
         noteHeld(sink);
@@ -117,11 +127,12 @@ final class MessageAssembler {
         if (!keep(bytes, from, to, sink)) {
             return false;
         }
-        LargeText text = new LargeText(chunks, length);
-        chunks = null;
-        tail = null;
-        length = 0;
-        noteHeld(sink);
+        LargeText text = new LargeText(new ArrayList<>(chunks), length);
+        discard(sink);
+        // Read after the copy, which may otherwise lack pieces unnoticed.
+        if (isAbandoned) {
+            return false;
+        }
         return text.length() > WireLimits.LARGE_MESSAGE_BYTES ? sink.largeText(text) : sink.text(text.join());
     }
 
@@ -147,11 +158,7 @@ final class MessageAssembler {
     }
 
     private void addChunk(int needed) {
-        if (chunks == null) {
-            chunks = new ArrayList<>();
-        }
-        int room = Math.clamp(length, CHUNK_LEAST_BYTES, CHUNK_MOST_BYTES);
-        tail = new byte[Math.max(room, needed)];
+        tail = new byte[Math.clamp(Math.max(length, needed), CHUNK_LEAST_BYTES, CHUNK_MOST_BYTES)];
         tailUsed = 0;
         chunks.add(tail);
     }

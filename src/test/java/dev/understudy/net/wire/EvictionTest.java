@@ -1,0 +1,60 @@
+package dev.understudy.net.wire;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.Use;
+import dev.understudy.support.pair.Waiting;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The budget gives the memory of a disconnected client to others at once, so that memory must really be free. */
+@Timeout(60)
+class EvictionTest extends OneListener {
+    private static final int MESSAGE_MIB = 48;
+    private static final long BUDGET_BYTES = 128 << 20;
+
+    @Test
+    void anUnfinishedMessageIsFreedWhileTheLoopIsBusy() {
+        MemoryBudget budget = new MemoryBudget(BUDGET_BYTES);
+        restart(new WireLimits(WireLimits.MESSAGE_LIMIT_BYTES, budget, 100));
+        CompletableFuture<Void> isBusy = new CompletableFuture<>();
+        CompletableFuture<Void> mayContinue = new CompletableFuture<>();
+        try (RawClient client = client()) {
+            client.send(notification(0));
+            recorder.next();
+            recorder.connection.account().setClient(true);
+            client.send("{\"method\":\"note\",\"params\":[\"");
+            for (int i = 0; i < MESSAGE_MIB; i++) {
+                client.send("z".repeat(1 << 20));
+            }
+            Waiting.until("the message to be read", () -> budget.bytes(Use.REQUESTS) >= MESSAGE_MIB << 20);
+            recorder.connection.execute(() -> {
+                isBusy.complete(null);
+                mayContinue.join();
+            });
+            isBusy.join();
+            long beforeMib = liveMib();
+            budget.open().add(Use.HISTORY, BUDGET_BYTES);
+            long freedMib = beforeMib - liveMib();
+            assertEquals(1, budget.evictions());
+            assertTrue(freedMib > MESSAGE_MIB / 2, "only " + freedMib + " MiB were freed");
+        } finally {
+            mayContinue.complete(null);
+        }
+        assertEquals(CloseReason.Kind.FAILURE, recorder.awaitClosed().kind());
+    }
+
+    /** The serial collector removes all garbage only in every fourth full collection. */
+    private static long liveMib() {
+        long leastBytes = Long.MAX_VALUE;
+        for (int i = 0; i < 4; i++) {
+            System.gc();
+            leastBytes = Math.min(leastBytes, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+        }
+        return leastBytes >> 20;
+    }
+}

@@ -172,7 +172,8 @@ class BadClientsTest {
         deployment.assertAlive();
         for (int i = 0; i < tasks.size(); i++) {
             if (tasks.get(i).state() == Future.State.FAILED) {
-                throw new AssertionError(who + " " + i + " failed", tasks.get(i).exceptionNow());
+                Throwable cause = tasks.get(i).exceptionNow();
+                throw new AssertionError(who + " " + i + " failed: " + cause, cause);
             }
         }
     }

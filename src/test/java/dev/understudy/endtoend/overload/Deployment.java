@@ -166,7 +166,7 @@ final class Deployment implements AfterEachCallback {
     }
 
     void assertAlive() {
-        servers.forEach(server -> assertTrue(server.isAlive(), () -> "a server has exited: " + server.log()));
+        servers.forEach(server -> assertTrue(server.isAlive(), () -> "a server has exited: " + server.tail().strip().lines().toList().getLast()));
         assertTrue(witness == null || witness.isRunning(), "the witness has exited");
     }
 

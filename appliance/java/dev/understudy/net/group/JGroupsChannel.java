@@ -68,7 +68,7 @@ final class JGroupsChannel {
         LogFactory.setCustomLogFactory(new JGroupsLog.Factory());
         DeserializationGuard.enforce();
         verification = new SuspicionProtocol(onSilence, onHeard);
-        TCP transport = new TCP();
+        TCP transport = new MemberTransport();
         transport.setBindAddress(own.getAddress()).setBindPort(own.getPort()).setPortRange(0);
         transport.setSockConnTimeout(Links.CONNECT_LIMIT_MS).setMaxLength(MESSAGE_LIMIT_BYTES);
         // A bundler's one thread would hold up heartbeats to everybody while it connects to a host that is down.

@@ -21,7 +21,7 @@ final class JGroupsLog implements Log {
     static final class Factory implements CustomLogFactory {
         @Override
         public Log getLog(Class<?> type) {
-            return new JGroupsLog(type.getName());
+            return getLog(type.getName());
         }
 
         @Override

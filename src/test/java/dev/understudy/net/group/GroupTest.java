@@ -18,12 +18,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jgroups.JChannel;
+import org.jgroups.protocols.TCP;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -157,18 +159,40 @@ class GroupTest {
 
     /** Has the threads hang on which JGroups takes messages, as those of a machine without memory or disk may; nothing but JGroups knows them. */
     private static void hang(Group group, CountDownLatch end) throws ReflectiveOperationException {
-        Field outer = Group.class.getDeclaredField("channel");
-        Field inner = JGroupsChannel.class.getDeclaredField("channel");
-        outer.setAccessible(true);
-        inner.setAccessible(true);
-        JChannel channel = (JChannel) inner.get(outer.get(group));
-        channel.getProtocolStack().getTransport().getThreadPool().setThreadPool(task -> {
+        transport(group).getThreadPool().setThreadPool(task -> {
             try {
                 end.await();
             } catch (InterruptedException closed) {
                 Thread.currentThread().interrupt();
             }
         });
+    }
+
+    private static TCP transport(Group group) throws ReflectiveOperationException {
+        Field outer = Group.class.getDeclaredField("channel");
+        Field inner = JGroupsChannel.class.getDeclaredField("channel");
+        outer.setAccessible(true);
+        inner.setAccessible(true);
+        return (TCP) ((JChannel) inner.get(outer.get(group))).getProtocolStack().getTransport();
+    }
+
+    /** JGroups drops a connection in this way when a view is installed while the connection is being made. */
+    @Test
+    void membersHearEachOtherAfterAViewChangeDropsTheirConnection() throws Exception {
+        Lab lab = Lab.of(directory, "a", "b");
+        List<Group> groups = List.of(open(lab, "a"), open(lab, "b"));
+        Lab.awaitAll(groups);
+        for (Group group : groups) {
+            transport(group).retainAll(Set.of());
+            // The first publication may have been under way.
+            for (int i = 0; i < 2; i++) {
+                for (Group other : groups) {
+                    String name = other.self().equals("a") ? "b" : "a";
+                    long before = other.member(name).publishedMs();
+                    Waiting.until(other.self() + " hears " + name + " again", () -> other.member(name).publishedMs() > before);
+                }
+            }
+        }
     }
 
     @Test

@@ -57,10 +57,12 @@ final class Trio implements AutoCloseable {
         open.put(name, VotedRegisters.open(settings(name, SECRET)));
     }
 
+    /** Returns when every voter has a log. Two voters can decide before that, and the third, if closed then, counts as having lost its log. */
     void openAll() throws IOException {
         for (Voter voter : voters) {
             open(voter.name());
         }
+        Waiting.until("all have joined", () -> open.values().stream().noneMatch(registers -> registers.status().state() == VoteStatus.State.JOINING));
     }
 
     /** Somebody who knows where the voters are, and votes with nobody. */

@@ -138,7 +138,6 @@ class VotedRegistersTest {
         try (Trio trio = new Trio(directory)) {
             trio.openAll();
             trio.propose("a", "nb", first("a"));
-            Waiting.until("b votes", () -> RegisterVoter.isMember(trio.settings("b", new byte[32])));
             List.of("a", "b", "c").forEach(trio::close);
             Trio.wipe(trio.settings("b", new byte[32]).logDirectory());
             trio.open("b");

@@ -42,8 +42,8 @@ record ReadableLog(Path path, boolean isCopy) implements AutoCloseable {
             return new ReadableLog(copy, true);
         } catch (IOException | RuntimeException e) {
             delete(copy);
-            throw e instanceof IOException io ? IoErrors.of(file + ": cannot read this cluster member's data, or write its copy in TMPDIR", io)
-                    : (RuntimeException) e;
+            throw e instanceof IOException io ? IoErrors.of(file + ": cannot copy this cluster member's log to a temporary file"
+                    + "; check that this user can read the member's directory, and that TMPDIR is writable and has free space", io) : (RuntimeException) e;
         }
     }
 

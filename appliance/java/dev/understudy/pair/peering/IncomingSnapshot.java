@@ -78,7 +78,7 @@ final class IncomingSnapshot {
                 progress.close();
                 owner.complete(this, contents);
             } else {
-                fail(parts + " of " + expectedParts + " parts arrived");
+                fail("the sender announced " + expectedParts + " parts, but " + parts + " arrived; please report this bug");
             }
         });
     }

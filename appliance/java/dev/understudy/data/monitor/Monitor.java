@@ -266,7 +266,7 @@ public final class Monitor {
         return told(Update.later(new Dump(monitors, seen, dump -> {
             ChangeSegment.addSeen(merged, seen, from, head, monitors);
             dump.add(merged);
-        }), seen.lastId(head)));
+        }), from, seen.lastId(head)));
     }
 
     /** How many transactions up to a commit the client was not told of. */

@@ -2,55 +2,78 @@ package dev.understudy.data.monitor;
 
 import dev.understudy.base.memory.Account;
 import dev.understudy.base.memory.Use;
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
+import java.util.Comparator;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
- * A task that refers to a commit keeps all later ones in memory while it waits for its turn. The client with the oldest such task is charged for those that the
- * history has forgotten. Thread-safe.
+ * A task that refers to a commit keeps all later ones in memory while it waits for its turn. The client that refers to the oldest commit is charged for those
+ * that the history has forgotten. Thread-safe.
  */
 public final class PinnedHistory {
+    /** The start of a task that refers to no commit. */
+    static final long NO_COMMIT = Long.MAX_VALUE;
+
     private final History history;
-    private final SequencedSet<Pin> pins = new LinkedHashSet<>();
+    private final SortedSet<Pin> pins = new TreeSet<>(Comparator.comparingLong(Pin::startBytes).thenComparingLong(Pin::number));
+    private long lastNumber;
+    /** Null if no client is charged. */
+    private Pin charged;
+    private long chargedBytes;
 
-    private static final class Pin {
-        private final Account account;
-        private final long startBytes;
-        private long chargedBytes;
-
-        Pin(Account account, long startBytes) {
-            this.account = account;
-            this.startBytes = startBytes;
-        }
-    }
+    /** @param startBytes the {@link Commit#retainedBytes} of the commit */
+    private record Pin(Account account, long startBytes, long number) {}
 
     PinnedHistory(History history) {
         this.history = history;
     }
 
-    /** Announces a task. Run the result when it has ended. */
-    public synchronized Runnable pin(Account account) {
-        Pin pin = new Pin(account, history.releasedBytes());
+    /** Announces a task that may refer to any remembered commit. Run the result when it has ended. */
+    public Runnable pin(Account account) {
+        return pin(account, history.releasedBytes());
+    }
+
+    /** The same for a task that prepares a text. */
+    public Runnable pin(Account account, TextParts parts) {
+        return pin(account, parts.historyStartBytes());
+    }
+
+    private synchronized Runnable pin(Account account, long startBytes) {
+        Pin pin = new Pin(account, startBytes, ++lastNumber);
         pins.add(pin);
         return () -> release(pin);
     }
 
     private synchronized void release(Pin pin) {
         pins.remove(pin);
-        pin.account.add(Use.SNAPSHOTS, -pin.chargedBytes);
+        if (pin.equals(charged)) {
+            refund();
+        }
+    }
+
+    private void refund() {
+        if (charged != null) {
+            charged.account.add(Use.SNAPSHOTS, -chargedBytes);
+            charged = null;
+            chargedBytes = 0;
+        }
     }
 
     /** Call as the history advances. */
     public synchronized void charge() {
         while (!pins.isEmpty()) {
             Pin oldest = pins.getFirst();
-            long bytes = history.forgottenBytes(oldest.startBytes);
-            oldest.account.add(Use.SNAPSHOTS, bytes - oldest.chargedBytes);
-            oldest.chargedBytes = bytes;
+            if (!oldest.equals(charged)) {
+                refund();
+                charged = oldest;
+            }
+            long moreBytes = history.forgottenBytes(oldest.startBytes) - chargedBytes;
+            chargedBytes += moreBytes;
+            oldest.account.add(Use.SNAPSHOTS, moreBytes);
             if (!oldest.account.isClosed()) {
                 return;
             }
-            pins.removeFirst();
+            pins.remove(oldest);
         }
     }
 }

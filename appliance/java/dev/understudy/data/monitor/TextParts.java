@@ -7,6 +7,11 @@ public interface TextParts {
     /** Does the work that must not wait for the client, because it keeps the history in memory until then. Not for an I/O loop. */
     default void prepare() {}
 
+    /** The {@link Commit#retainedBytes} of the oldest commit that this refers to until it is prepared. */
+    default long historyStartBytes() {
+        return PinnedHistory.NO_COMMIT;
+    }
+
     /**
      * The next part, or null after the last. It is empty if some work was done that gave no text. A part in the heap is valid until the next call.
      *

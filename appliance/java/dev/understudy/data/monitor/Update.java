@@ -21,12 +21,18 @@ public final class Update {
     private final List<byte[]> pieces;
     private final SharedMemory memory;
     private final Dump dump;
+    private final long historyStartBytes;
     private final UuidAtom lastId;
 
     private Update(List<byte[]> pieces, SharedMemory memory, Dump dump, UuidAtom lastId) {
+        this(pieces, memory, dump, PinnedHistory.NO_COMMIT, lastId);
+    }
+
+    private Update(List<byte[]> pieces, SharedMemory memory, Dump dump, long historyStartBytes, UuidAtom lastId) {
         this.pieces = pieces;
         this.memory = memory;
         this.dump = dump;
+        this.historyStartBytes = historyStartBytes;
         this.lastId = lastId;
     }
 
@@ -39,9 +45,9 @@ public final class Update {
         return new Update(pieces, memory, null, lastId);
     }
 
-    /** An update whose rows are found by {@link TextParts#prepare}. There may be none. */
-    static Update later(Dump dump, UuidAtom lastId) {
-        return new Update(List.of(), null, dump, lastId);
+    /** An update whose rows are found by {@link TextParts#prepare}, in the commits after {@code from}. There may be none. */
+    static Update later(Dump dump, Commit from, UuidAtom lastId) {
+        return new Update(List.of(), null, dump, from.retainedBytes(), lastId);
     }
 
     /** Finds the rows of a dump and encodes the first. Returns null if there are none. */
@@ -61,7 +67,7 @@ public final class Update {
     }
 
     Update withLastId(UuidAtom id) {
-        return new Update(pieces, memory, dump, id);
+        return new Update(pieces, memory, dump, historyStartBytes, id);
     }
 
     /** Whether the {@link #pieces} are all of its text. */
@@ -132,6 +138,11 @@ public final class Update {
             if (dump != null) {
                 dump.prepare();
             }
+        }
+
+        @Override
+        public long historyStartBytes() {
+            return historyStartBytes;
         }
 
         @Override

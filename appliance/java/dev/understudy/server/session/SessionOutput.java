@@ -80,7 +80,7 @@ final class SessionOutput {
     void send(TextParts parts, ServedDatabase database, Runnable onSent) {
         Transfer transfer = new Transfer(parts, onSent);
         transfer.charge();
-        offLoop(database, () -> {
+        offLoop(database.monitors().pinnedHistory().pin(connection.account(), parts), () -> {
             if (!connection.account().isClosed()) {
                 parts.prepare();
                 transfer.charge();
@@ -125,7 +125,10 @@ final class SessionOutput {
 
     /** Runs long work in this session's turn. Once the connection is closed, it runs on any thread and must be short. Any thread may call. */
     void offLoop(ServedDatabase database, Runnable work) {
-        Runnable unpin = database.monitors().pinnedHistory().pin(connection.account());
+        offLoop(database.monitors().pinnedHistory().pin(connection.account()), work);
+    }
+
+    private void offLoop(Runnable unpin, Runnable work) {
         submit(() -> {
             guarded(work).run();
             unpin.run();

@@ -33,7 +33,12 @@ public final class PinnedHistory {
         return pin(account, history.releasedBytes());
     }
 
-    /** The same for a task that prepares a text. */
+    /** Announces a task that refers to no commit before that of a moment. */
+    public Runnable pin(Account account, HistorySnapshot moment) {
+        return pin(account, moment.commit().retainedBytes());
+    }
+
+    /** Announces the task that prepares a text. */
     public Runnable pin(Account account, TextParts parts) {
         return pin(account, parts.historyStartBytes());
     }

@@ -7,7 +7,7 @@ public interface TextParts {
     /** Does the work that must not wait for the client, because it keeps the history in memory until then. Not for an I/O loop. */
     default void prepare() {}
 
-    /** The {@link Commit#retainedBytes} of the oldest commit that this refers to until it is prepared. */
+    /** The {@link Commit#retainedBytes} of the oldest commit that this refers to until it is prepared, or {@link PinnedHistory#NO_COMMIT}. */
     default long historyStartBytes() {
         return PinnedHistory.NO_COMMIT;
     }

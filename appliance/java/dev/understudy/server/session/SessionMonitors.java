@@ -174,7 +174,7 @@ final class SessionMonitors {
             return;
         }
         pause();
-        output.offLoop(database, () -> {
+        output.offLoop(() -> { }, () -> {
             if (connection.isClosed()) {
                 return;
             }
@@ -214,7 +214,7 @@ final class SessionMonitors {
         }
         watch.database.withMoment(moment -> {
             if (watch.monitor.beginMayTakeLong() || !watch.monitor.isSmall(moment)) {
-                output.offLoop(watch.database, () -> begin(request, watch, moment));
+                output.offLoop(watch.database.monitors().pinnedHistory().pin(connection.account()), () -> begin(request, watch, moment));
             } else {
                 output.onLoop(() -> begin(request, watch, moment));
             }
@@ -365,7 +365,7 @@ final class SessionMonitors {
         if (conditions.isSmall()) {
             finishInTurn(request, watch, conditions, conditions.run());
         } else {
-            output.offLoop(watch.database, () -> {
+            output.offLoop(watch.database.monitors().pinnedHistory().pin(connection.account(), moment), () -> {
                 int rows = connection.isClosed() ? 0 : conditions.run();
                 output.onLoop(() -> finishInTurn(request, watch, conditions, rows));
             });

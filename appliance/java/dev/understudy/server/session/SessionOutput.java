@@ -123,12 +123,12 @@ final class SessionOutput {
         connection.execute(guarded(work));
     }
 
-    /** Runs long work in this session's turn. Once the connection is closed, it runs on any thread and must be short. Any thread may call. */
-    void offLoop(ServedDatabase database, Runnable work) {
-        offLoop(database.monitors().pinnedHistory().pin(connection.account()), work);
-    }
-
-    private void offLoop(Runnable unpin, Runnable work) {
+    /**
+     * Runs long work in this session's turn. Once the connection is closed, it runs on any thread and must be short. Any thread may call.
+     *
+     * @param unpin releases the history that the work refers to
+     */
+    void offLoop(Runnable unpin, Runnable work) {
         submit(() -> {
             guarded(work).run();
             unpin.run();

@@ -10,7 +10,7 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A client whose task waits is charged only for the commits that the task keeps in memory. */
+/** Which client is charged for the forgotten commits that waiting tasks keep in memory. */
 class PinnedHistoryTest {
     private static final int HISTORY_TRANSACTIONS = 20;
     /** An update of more transactions is prepared later. */
@@ -63,6 +63,20 @@ class PinnedHistoryTest {
         pins.pin(client, updateAfter(1));
         commit(2 * HISTORY_TRANSACTIONS);
         assertEquals(0, client.bytes());
+    }
+
+    @Test
+    void theChargePassesToAnotherClientAtTheSameCommit() {
+        Account other = db.budget.open();
+        Runnable unpin = pins.pin(client, db.moment());
+        pins.pin(other, db.moment());
+        commit(HISTORY_TRANSACTIONS);
+        assertEquals(0, db.budget.bytes(Use.SNAPSHOTS));
+
+        unpin.run();
+        commit(HISTORY_TRANSACTIONS);
+        assertEquals(0, client.bytes());
+        assertTrue(other.bytes() > 0);
     }
 
     @Test

@@ -478,7 +478,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
     }
 
     public boolean isConnected(String database, ServerId server) {
-        return routes.link(database, server) != null;
+        return routes.isConnected(database, server);
     }
 
     // ---- what is shown ----

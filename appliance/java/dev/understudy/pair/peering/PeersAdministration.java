@@ -144,7 +144,7 @@ public final class PeersAdministration implements PairAdministration {
     /** Makes a backup the active server, if nothing acknowledged is lost by it. One that has just begun to follow is given a moment to come into sync. */
     public CompletableFuture<RequestOutcome> takeOver(Participation participation, String reason) {
         ServerId source = participation.roleStatus() == null ? null : participation.roleStatus().source();
-        boolean isFollowing = source != null && peers.routes().link(participation.database(), source) != null;
+        boolean isFollowing = source != null && peers.isConnected(participation.database(), source);
         return inSync(participation, server(), isFollowing ? SYNC_LIMIT_MS / SYNC_LOOK_MS : 0)
                 .thenCompose(ready -> promotion.promote(participation, false, reason));
     }

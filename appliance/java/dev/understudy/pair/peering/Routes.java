@@ -34,6 +34,11 @@ final class Routes {
         return links.size() >= MessageLimits.PEERS;
     }
 
+    /** Whether there is a connection to use. Waits for a change of connections, during which {@link #link} finds none. */
+    synchronized boolean isConnected(String database, ServerId server) {
+        return link(database, server) != null;
+    }
+
     /** The connection to use, or null. */
     PeerLink link(String database, ServerId server) {
         Sharing sharing = used.get(new Key(database, server));

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -191,6 +192,36 @@ class PeersTest {
             Site.await("one is left", () -> a.peers.routes().links().size() == 1 && b.peers.routes().links().size() == 1);
             a.copy.write("{\"T\":{\"2\":2}}");
             awaitEqual(a, b);
+        }
+    }
+
+    /** A promotion waits for the backup to come into sync only if it is connected to its source. */
+    @Test
+    void aServerCountsAsConnectedWhileOneConnectionReplacesAnother() throws Exception {
+        ServerId source = new ServerId("a");
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            AtomicBoolean isOver = new AtomicBoolean();
+            CompletableFuture<Boolean> stayedConnected = CompletableFuture.supplyAsync(() -> {
+                while (!isOver.get()) {
+                    if (!b.peers.isConnected(Site.DATABASE, source)) {
+                        return false;
+                    }
+                }
+                return true;
+            });
+            try {
+                for (int round = 0; round < 50; round++) {
+                    AutoCloseable preferred = a.dial(b);
+                    Site.await("two connections", () -> b.peers.routes().links().size() == 2);
+                    preferred.close();
+                    Site.await("one connection", () -> b.peers.routes().links().size() == 1);
+                }
+            } finally {
+                isOver.set(true);
+            }
+            assertTrue(stayedConnected.join(), "b took its source for disconnected");
         }
     }
 

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -327,7 +328,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     /** Whether a full copy would come from this server's own history now. If it is interrupted, it must not continue from an unrelated one. */
     private boolean hasOnlyRelatedSources(String database, LocalServer.Kept kept) {
-        List<Hello.Described> sources = routes.links().stream().filter(link -> link.isDialled() || routes.participation(database, link) != null)
+        List<Hello.Described> sources = Stream.concat(routes.links().stream().filter(PeerLink::isDialled), routes.linksInUse(database).stream())
                 .map(link -> link.hello().databases().get(database)).filter(Objects::nonNull).toList();
         return !sources.isEmpty()
                 && sources.stream().allMatch(other -> other.position().index() > 0 && other.position().lineage().equals(kept.last().lineage()));
@@ -346,7 +347,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     /** Why the database cannot be replaced, or null. After a switchover, the source may be a partner that has connected to this server. */
     private String obstacleToReplacing(String database, LocalServer.Kept kept) {
-        boolean isShared = routes.links().stream().anyMatch(link -> routes.participation(database, link) != null);
+        boolean isShared = !routes.linksInUse(database).isEmpty();
         if (kept.isApart()) {
             return "this backup follows row by row (it excludes tables, or its source does not offer pair replication), so it cannot take a full copy; "
                     + "it downloads the rows whenever it connects";

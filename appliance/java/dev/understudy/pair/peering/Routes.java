@@ -34,9 +34,14 @@ final class Routes {
         return links.size() >= MessageLimits.PEERS;
     }
 
-    /** Whether there is a connection to use. Waits for a change of connections, during which {@link #link} finds none. */
+    /** Whether there is a connection to use. Unlike {@link #link}, it never sees a change of connections half done. */
     synchronized boolean isConnected(String database, ServerId server) {
         return link(database, server) != null;
+    }
+
+    /** The connections that are used for a database, one for each server. */
+    synchronized List<PeerLink> linksInUse(String database) {
+        return links.stream().filter(link -> participation(database, link) != null).toList();
     }
 
     /** The connection to use, or null. */

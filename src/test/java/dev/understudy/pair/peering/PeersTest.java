@@ -195,7 +195,7 @@ class PeersTest {
         }
     }
 
-    /** A promotion waits for the backup to come into sync only if it is connected to its source. */
+    /** Promotion and replacement both depend on whether a backup is connected to its source. */
     @Test
     void aServerCountsAsConnectedWhileOneConnectionReplacesAnother() throws Exception {
         ServerId source = new ServerId("a");
@@ -205,7 +205,7 @@ class PeersTest {
             AtomicBoolean isOver = new AtomicBoolean();
             CompletableFuture<Boolean> stayedConnected = CompletableFuture.supplyAsync(() -> {
                 while (!isOver.get()) {
-                    if (!b.peers.isConnected(Site.DATABASE, source)) {
+                    if (!b.peers.isConnected(Site.DATABASE, source) || b.peers.routes().linksInUse(Site.DATABASE).size() != 1) {
                         return false;
                     }
                 }

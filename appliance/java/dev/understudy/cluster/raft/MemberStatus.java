@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -73,7 +74,7 @@ public record MemberStatus(String role, long term, String leader, String vote, l
                 member.elections().last(member.settings().self().equals(vote)), peers(member, division, info));
     }
 
-    private static List<Peer> peers(Member member, RaftServer.Division division, DivisionInfo info) {
+    static List<Peer> peers(Member member, RaftServer.Division division, DivisionInfo info) {
         Map<String, Long> silent = new HashMap<>();
         List<String> followers = new ArrayList<>();
         RoleInfoProto role = info.getRoleInfoProto();
@@ -88,8 +89,9 @@ public record MemberStatus(String role, long term, String leader, String vote, l
                 silent.put(leader.getId().getId().toStringUtf8(), leader.getLastRpcElapsedTimeMs());
             }
         }
-        long[] next = info.isLeader() ? info.getFollowerNextIndices() : new long[0];
-        long[] match = info.isLeader() ? info.getFollowerMatchIndices() : new long[0];
+        // Null unless this member leads at the moment of the call, whatever isLeader() said just before.
+        long[] next = Objects.requireNonNullElse(info.getFollowerNextIndices(), new long[0]);
+        long[] match = Objects.requireNonNullElse(info.getFollowerMatchIndices(), new long[0]);
         Address own = new Address(member.settings().address());
         List<Peer> peers = new ArrayList<>();
         for (RaftPeerRole kind : new RaftPeerRole[] {RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER}) {

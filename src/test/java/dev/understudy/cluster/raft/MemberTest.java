@@ -10,6 +10,7 @@ import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.record.Pace;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.server.DivisionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +104,26 @@ class MemberTest {
 
     private static void add(Member leader, Member joiner) throws IOException {
         leader.change(leader.members().with(joiner.settings().self(), joiner.settings().address(), true));
+    }
+
+    @Test
+    void aLeaderThatStepsDownWhileItsStatusIsReadStillListsTheMembers() throws Exception {
+        LoadingListener first = new LoadingListener(true);
+        try (Member leader = start(1, first); Member joiner = start(2, new LoadingListener(false))) {
+            first.term.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            add(leader, joiner);
+            DivisionInfo leading = leader.division().getInfo();
+            DivisionInfo following = joiner.division().getInfo();
+            DivisionInfo steppingDown = (DivisionInfo) Proxy.newProxyInstance(DivisionInfo.class.getClassLoader(), new Class<?>[] {DivisionInfo.class},
+                    (proxy, method, arguments) -> method.invoke(method.getName().endsWith("Indices") ? following : leading, arguments));
+
+            List<MemberStatus.Peer> peers = MemberStatus.peers(leader, leader.division(), steppingDown);
+
+            assertEquals(2, peers.size());
+            MemberStatus.Peer other = peers.stream().filter(peer -> peer.id().equals(joiner.settings().self())).findAny().orElseThrow();
+            assertEquals(-1, other.nextIndex());
+            assertEquals(-1, other.matchIndex());
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import dev.understudy.support.pair.Ledger;
 import dev.understudy.support.pair.Waiting;
 import dev.understudy.support.pair.Writers;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,6 +53,15 @@ class OneFileTest {
         return entries;
     }
 
+    /**
+     * A copy that overtakes a write ends within a record, and check-cluster reports that. LiveCopyTest restores such copies. A record is a header line and a
+     * line of JSON.
+     */
+    private static void dropIncompleteLastRecord(Path copy) throws IOException {
+        String text = Files.readString(copy, StandardCharsets.ISO_8859_1);
+        Files.writeString(copy, text.substring(0, text.lastIndexOf("}\n") + "}\n".length()), StandardCharsets.ISO_8859_1);
+    }
+
     @Test
     void aCopyTakenUnderWritesAndCompactionsIsAWholeDatabaseForBothTools() throws Exception {
         try (Cluster cluster = Cluster.ofLedger(directory, 1); Writers writers = new Writers(cluster.forClients(), 2, 1, 4, PATIENCE, 5)) {
@@ -65,6 +75,7 @@ class OneFileTest {
                 CompletableFuture<String> compaction = CompletableFuture.supplyAsync(() -> cluster.control(0, "ovsdb-server/compact", "Ledger"));
                 copies.put(copy, cluster.entries(0));
                 Program.of("cp", cluster.member(0).file().toString(), copy.toString()).output();
+                dropIncompleteLastRecord(copy);
                 compaction.join();
             }
             writers.stop();

@@ -52,6 +52,8 @@ public final class PeerLink implements ConnectionHandler {
     private boolean warned;
     /** What this side has said last. A hello may catch a refusal that ends before anybody else has seen it. */
     private volatile Hello told;
+    /** How many of this server's announcements {@link #told} includes. */
+    private volatile long toldAnnouncements;
     /** Whether the other side has reason to speak several times in a second: it is active, or gets records. */
     private volatile boolean speaks;
     /** What had come and gone when something last did, and when. */
@@ -169,17 +171,18 @@ public final class PeerLink implements ConnectionHandler {
     }
 
     private Hello describe(Collection<String> names, boolean follows) {
+        toldAnnouncements = peers.announcements();
         Hello now = peers.describe(names, follows);
         told = now;
         return now;
     }
 
     /**
-     * Whether a database has begun or ceased to refuse writes since the other side was told of it, or has a new epoch, which a copy with an unrelated
-     * history cannot learn from the protocol. Any thread may call.
+     * Whether the other side has missed an announcement, or a database has begun or ceased to refuse writes since the other side was told of it, or has a
+     * new epoch, which a copy with an unrelated history cannot learn from the protocol. Any thread may call.
      */
     boolean hasNews() {
-        return told.databases().entrySet().stream().anyMatch(database -> {
+        return toldAnnouncements != peers.announcements() || told.databases().entrySet().stream().anyMatch(database -> {
             LocalServer.Kept kept = peers.home().find(database.getKey());
             Hello.Described other = hello.databases().get(database.getKey());
             return kept != null && (!Objects.equals(kept.refusal(), database.getValue().refusal())

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -50,6 +51,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
     private final SnapshotProgress copies;
     /** The databases that may take a full copy of an unrelated history. */
     private final Set<String> replacing = ConcurrentHashMap.newKeySet();
+    private final AtomicLong announcements = new AtomicLong();
     private final Routes routes = new Routes();
     private final PeerTrust trust;
     private long lookedMs;
@@ -298,8 +300,13 @@ public final class Peers implements Participation.Post, AutoCloseable {
         routes.remove(link).forEach(Runnable::run);
     }
 
-    /** Databases were added or removed, or take part in another way: says so to everybody. */
+    long announcements() {
+        return announcements.get();
+    }
+
+    /** Databases were added or removed, or take part in another way: says so to everybody. {@link #look} tells those that are still in the handshake. */
     public void announce() {
+        announcements.incrementAndGet();
         for (PeerLink link : routes.links()) {
             link.announce();
             changed(link);

@@ -455,6 +455,19 @@ class PeersTest {
     }
 
     @Test
+    void aReplacementRequestedDuringTheHandshakeReachesTheSource() throws Exception {
+        try (Site a = Site.active(directory, "a", Site.start(1, 5), 3); Site b = Site.backup(directory, "b", Site.start(2, 5), Site.SCHEMA)) {
+            b.raw(a, connection -> {
+                ConnectionHandler link = b.peers.greet(Site.DATABASE, connection, plain -> null, trouble -> { });
+                b.peers.replace(Site.DATABASE);
+                return link;
+            });
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            assertEquals(1, b.copy.installed);
+        }
+    }
+
+    @Test
     void whoHasAnotherSchemaGetsACopy() throws Exception {
         try (Site a = Site.active(directory, "a");
                 Site b = Site.backup(directory, "b", Site.start(2, 0), Site.SCHEMA.replace("1.0.0", "2.0.0"))) {

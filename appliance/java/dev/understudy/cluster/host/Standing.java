@@ -28,7 +28,10 @@ record Standing(Listing listing, History history, long voters, List<String> addr
     /** In both confirmed cases, a majority without the server has stored an entry that the leader appended after the question came. */
     enum Listing { UNCONFIRMED, LISTED, UNLISTED }
 
-    /** It is unknown if a snapshot has replaced the entry, or if the server cannot read its log. */
+    /**
+     * It is unknown if a snapshot has replaced the entry, or if the server cannot read its log. It is also unknown if the leader's log never lists the server:
+     * after a crash, the last entry that a server knows to be committed can be from before it joined, and an old file has that entry too.
+     */
     enum History { UNKNOWN, CONTAINED, CONTRADICTED }
 
     private static Standing referral(List<String> addresses) {
@@ -63,7 +66,8 @@ record Standing(Listing listing, History history, long voters, List<String> addr
         }
         LogMark own = theirs == null ? null : member.mark(theirs.index());
         History history = own == null ? History.UNKNOWN
-                : theirs.contradicts(own, Long.MAX_VALUE) ? History.CONTRADICTED : theirs.equals(own) ? History.CONTAINED : History.UNKNOWN;
+                : theirs.contradicts(own, Long.MAX_VALUE) ? History.CONTRADICTED
+                : theirs.equals(own) && member.hasListed(server) ? History.CONTAINED : History.UNKNOWN;
         return new Standing(isListed ? Listing.LISTED : Listing.UNLISTED, history, members.voters().size(), addresses);
     }
 

@@ -399,6 +399,11 @@ public final class Member implements AutoCloseable {
         return settings.file() != null || settings.wasMember() || division.getInfo().getLifeCycleState().isRunning();
     }
 
+    /** Whether a server is a member, or was one at any time since the snapshot. */
+    public boolean hasListed(String server) throws IOException {
+        return log.hasListed(RaftPeerId.valueOf(server));
+    }
+
     /** Whether a server that was a member is none any more, by a set of members that is agreed on and not older than the newest that it knows of. */
     public boolean hasRemoved(String server, long newestKnown) {
         try {

@@ -12,11 +12,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.metrics.RaftLogMetrics;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogEntryHeader;
@@ -160,6 +162,13 @@ final class MemberLog extends RaftLogBase {
             throw new IOException("entry " + (snapshot + 1) + " is no longer in the Raft log, which has just been compacted");
         }
         return outline.configurations().stream().filter(entry -> entry.getIndex() > snapshot).findFirst();
+    }
+
+    /** Whether the snapshot or a later entry names a server as a member. */
+    synchronized boolean hasListed(RaftPeerId server) throws IOException {
+        return Stream.concat(Stream.ofNullable(files.firstMembers()), outline.configurations().stream()).map(LogEntryProto::getConfigurationEntry)
+                .flatMap(members -> Stream.concat(members.getPeersList().stream(), members.getListenersList().stream()))
+                .anyMatch(peer -> peer.getId().equals(server.toByteString()));
     }
 
     /** The newest list of members, if it is not committed yet; else null. */

@@ -3,6 +3,7 @@ package dev.understudy.cluster.simulator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.understudy.cluster.host.ClusterState;
 import dev.understudy.serve.role.MemberCondition;
 import dev.understudy.store.disk.Quarantine;
 import dev.understudy.support.Program;
@@ -49,11 +50,35 @@ class StaleFilesTest extends Scenario {
         assertEquals(hasHint, a.state(X).condition() == MemberCondition.FAILED);
         b.start();
         if (!hasHint && !hasRun) {
-            await("b doubts the founder", () -> b.state(X) != null && String.valueOf(b.state(X).obstacle()).contains("old file"));
+            await("b doubts the founder", () -> doubtsTheFounder(b));
         }
         c.start();
         cluster.settle();
         write(a);
+    }
+
+    /** A crash can lose the commit index. All that the member then knows to be committed is from before it joined, and so is in the old file too. */
+    @Test
+    void aRevertedFounderDismissesNoMemberThatLostItsCommitIndex() throws IOException {
+        begin(1);
+        byte[] alone = a.image(X).file();
+        cluster.grow(3);
+        write(a);
+        cluster.settle();
+        b.kill(1);
+        c.kill(1);
+        String file = new String(b.image(X).file(), StandardCharsets.UTF_8).replaceAll(".*\\n\\{\"commit_index\":\\d+}\\n", "");
+        cluster.put(b, X, new SimulatedDisk.Image(file.getBytes(StandardCharsets.UTF_8), null));
+        putBack(a, alone, false);
+        b.start();
+        await("b doubts the founder", () -> doubtsTheFounder(b));
+        c.start();
+        cluster.settle();
+    }
+
+    private static boolean doubtsTheFounder(Node node) {
+        ClusterState state = node.state(X);
+        return state != null && String.valueOf(state.obstacle()).contains("may be running on an old file");
     }
 
     @Test

@@ -41,6 +41,7 @@ import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.Siblings;
 import dev.understudy.serve.transact.WorkerThreads;
+import dev.understudy.serve.transact.Writer;
 import dev.understudy.store.disk.DiskWatch;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -116,7 +117,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         this.hosts = hosts;
         this.peers = new Peers(this::self, instance, threads.encoders(), Participations::nowMs, this);
         this.first = new FirstEpoch(threads.timer(), this::hasPartnerAnswered, this::serveFirst, open);
-        threads.timer().scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        threads.timer().scheduleWithFixedDelay(() -> Writer.guarded(this::look), LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
         this.overview = new PairingOverview(hosts, this::pair, states, this::group, peers::troubled);
         this.pairing = new PeersAdministration(peers, hosts::keySet, this::promote, overview::complete);
         this.stopListening = DiskWatch.listen(() -> {

@@ -134,16 +134,20 @@ public final class Peers implements Participation.Post, AutoCloseable {
         for (String name : names) {
             LocalServer.Kept kept = home.find(name);
             if (kept != null) {
-                RoleStatus roleStatus = kept.participation() == null ? null : kept.participation().roleStatus();
-                String role = replacing.contains(name) || follows && (kept.isMirror() || home.isNewcomer(name)) ? Hello.Described.REPLACING
-                        : roleStatus != null ? roleStatus.role().toString()
-                        : kept.isMirror() ? Hello.Described.MIRROR
-                        : kept.role();
-                described.put(name, new Hello.Described(roleStatus == null ? kept.last() : roleStatus.last(), SchemaSum.of(kept.schema()),
-                        kept.schema().version(), kept.epoch(), role, kept.refusal()));
+                described.put(name, describe(name, kept, follows));
             }
         }
         return new Hello(Hello.PROTOCOL, self(), instance, follows ? home.key() : null, follows ? null : PeerIdentity.fingerprint(home.key()), described);
+    }
+
+    private Hello.Described describe(String name, LocalServer.Kept kept, boolean follows) {
+        RoleStatus roleStatus = kept.participation() == null ? null : kept.participation().roleStatus();
+        String role = replacing.contains(name) || follows && (kept.isMirror() || home.isNewcomer(name)) ? Hello.Described.REPLACING
+                : roleStatus != null ? roleStatus.role().toString()
+                : kept.isMirror() ? Hello.Described.MIRROR
+                : kept.role();
+        return new Hello.Described(roleStatus == null ? kept.last() : roleStatus.last(), SchemaSum.of(kept.schema()), kept.schema().version(), kept.epoch(),
+                role, kept.refusal());
     }
 
     /** Why a server that says this cannot be spoken with, or null. */
@@ -196,6 +200,27 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     /** What a server has, or what is wanted of it, may have changed. */
     void changed(PeerLink link) {
+        untilCurrent(link, () -> route(link));
+    }
+
+    private void announce(PeerLink link) {
+        untilCurrent(link, link::announce);
+        changed(link);
+    }
+
+    /** Repeats a step if either side has announced a change meanwhile. The step may have overwritten what another thread made of that change. */
+    private void untilCurrent(PeerLink link, Runnable step) {
+        long announced;
+        Hello theirs;
+        do {
+            announced = announcements.get();
+            theirs = link.hello();
+            step.run();
+        } while (announced != announcements.get() || theirs != link.hello());
+    }
+
+    /** Decides which databases a connection may be used for. */
+    private void route(PeerLink link) {
         Hello theirs = link.hello();
         Map<String, String> troubles = new HashMap<>();
         Map<String, Participation> shared = new HashMap<>();
@@ -229,7 +254,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         } else if (other == null) {
             return "server " + theirs.server() + " has no such database";
         }
-        String objection = describe(List.of(name), link.isDialled()).databases().get(name).objection(theirs.server(), other);
+        String objection = describe(name, kept, link.isDialled()).objection(theirs.server(), other);
         if (objection == null && replacing.contains(name) && hasLaterEpoch(name, kept, link)) {
             // A standalone source must begin its first epoch before it hears of this copy's. It announces that, so waiting is no error.
             return epochObstacle(name, kept, link);
@@ -307,10 +332,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
     /** Databases were added or removed, or take part in another way: says so to everybody. {@link #look} tells those that are still in the handshake. */
     public void announce() {
         announcements.incrementAndGet();
-        for (PeerLink link : routes.links()) {
-            link.announce();
-            changed(link);
-        }
+        routes.links().forEach(this::announce);
     }
 
     /** Takes a copy of the active server's database in the place of the one here, whatever that is. A refusal changes nothing. */
@@ -403,8 +425,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         }
         for (PeerLink link : routes.links()) {
             if (link.hasNews()) {
-                link.announce();
-                changed(link);
+                announce(link);
             }
         }
         for (PeerLink link : routes.links()) {

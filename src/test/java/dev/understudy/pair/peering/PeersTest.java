@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers in one process, over real sockets, with copies in memory. */
 @Tag("long")
@@ -464,6 +467,40 @@ class PeersTest {
             });
             Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
             assertEquals(1, b.copy.installed);
+        }
+    }
+
+    /** An announcement describes the database twice: for the other side, and then to decide whether the two can share it. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aReplacementRequestedDuringAnotherAnnouncementIsNotUndoneByIt(int description) throws Exception {
+        try (Site a = Site.active(directory, "a", Site.start(1, 5), 3); Site b = Site.backup(directory, "b", Site.start(2, 5), Site.SCHEMA)) {
+            a.participation(Site.DATABASE, false);
+            Site.await("a is active", a::isActive);
+            b.dial(a);
+            Site.await("b is refused", () -> !b.troubles.isEmpty());
+            AtomicInteger descriptions = new AtomicInteger();
+            b.whileDescribing = () -> {
+                if (descriptions.incrementAndGet() == description) {
+                    b.peers.replace(Site.DATABASE);
+                }
+            };
+            b.peers.announce();
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            assertEquals(1, b.copy.installed);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aDatabaseMayBeRemovedDuringAnAnnouncement(int finds) throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            b.findsLeft.set(finds);
+            b.peers.announce();
+            b.peers.announce();
+            assertFalse(b.peers.isConnected(Site.DATABASE, new ServerId("a")));
         }
     }
 

@@ -38,6 +38,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /** One server of a test, with one database, whose copy is in memory; it listens on a UNIX socket unless it is told to use TLS. */
@@ -102,6 +103,10 @@ final class Site implements LocalServer, AutoCloseable {
     volatile String key;
     /** Whether it leaves questions about its contents unanswered. */
     volatile boolean isMute;
+    /** Runs in the middle of each description that it makes as a follower, so that a test can do there what another thread might. */
+    volatile Runnable whileDescribing = () -> { };
+    /** How many more times its database is found before it is removed. */
+    final AtomicLong findsLeft = new AtomicLong(Long.MAX_VALUE);
 
     private Site(Path directory, String name, Position start, InitialRole lazily, boolean isReplica, int rows, String schemaText) {
         this.directory = directory;
@@ -235,7 +240,7 @@ final class Site implements LocalServer, AutoCloseable {
     @Override
     public Kept find(String database) {
         String role = lazily == InitialRole.ACTIVE ? "standalone" : isReplica ? "replica" : "backup";
-        return database.equals(DATABASE) ? new Kept(copy.last(), schema, role, false, failure, participation) : null;
+        return database.equals(DATABASE) && findsLeft.getAndDecrement() > 0 ? new Kept(copy.last(), schema, role, false, failure, participation) : null;
     }
 
     @Override
@@ -274,6 +279,7 @@ final class Site implements LocalServer, AutoCloseable {
 
     @Override
     public boolean isNewcomer(String database) {
+        whileDescribing.run();
         return newcomer && participation == null;
     }
 

@@ -117,8 +117,8 @@ final class MemberRepair {
             supervisor.failed(damage.getMessage() + (isAllowed ? "; this server will try to repair itself from the other members" : ""), true);
         } else if (standing.listing() == Standing.Listing.UNLISTED && hasJoined) {
             // One old file makes a majority of one, so a sole voter must show that its log continues this one, unless the removal is known here too.
-            boolean isCredible = standing.history() == Standing.History.CONTAINED || standing.voters() > 1 || owner.isLeaving()
-                    || member.members().address(id) == null;
+            boolean isCredible = standing.history() == Standing.History.CONTAINED || standing.history() == Standing.History.UNKNOWN && standing.voters() > 1
+                    || owner.isLeaving() || member.members().address(id) == null;
             if (isCredible && !isContradicted) {
                 owner.removed();
             } else {

@@ -28,11 +28,17 @@ record Standing(Listing listing, History history, long voters, List<String> addr
     /** In both confirmed cases, a majority without the server has stored an entry that the leader appended after the question came. */
     enum Listing { UNCONFIRMED, LISTED, UNLISTED }
 
-    /**
-     * It is unknown if a snapshot has replaced the entry, or if the server cannot read its log. It is also unknown if the leader's log never lists the server:
-     * after a crash, the last entry that a server knows to be committed can be from before it joined, and an old file has that entry too.
-     */
-    enum History { UNKNOWN, CONTAINED, CONTRADICTED }
+    enum History {
+        /** A snapshot has replaced the entry, or the server cannot read its log. */
+        UNKNOWN,
+        CONTAINED,
+        /**
+         * The log has the entry, but does not list the server anywhere. After a crash, the last entry that a server knows to be committed can be from before
+         * it joined, and an old file has that entry too.
+         */
+        NEVER_LISTED,
+        CONTRADICTED
+    }
 
     private static Standing referral(List<String> addresses) {
         return new Standing(Listing.UNCONFIRMED, History.UNKNOWN, 0, addresses);
@@ -67,7 +73,8 @@ record Standing(Listing listing, History history, long voters, List<String> addr
         LogMark own = theirs == null ? null : member.mark(theirs.index());
         History history = own == null ? History.UNKNOWN
                 : theirs.contradicts(own, Long.MAX_VALUE) ? History.CONTRADICTED
-                : theirs.equals(own) && member.hasListed(server) ? History.CONTAINED : History.UNKNOWN;
+                : !theirs.equals(own) ? History.UNKNOWN
+                : member.hasListed(server) ? History.CONTAINED : History.NEVER_LISTED;
         return new Standing(isListed ? Listing.LISTED : Listing.UNLISTED, history, members.voters().size(), addresses);
     }
 

@@ -167,8 +167,8 @@ final class MemberLog extends RaftLogBase {
     /** Whether the snapshot or a later entry names a server as a member. */
     synchronized boolean hasListed(RaftPeerId server) throws IOException {
         return Stream.concat(Stream.ofNullable(files.firstMembers()), outline.configurations().stream()).map(LogEntryProto::getConfigurationEntry)
-                .flatMap(members -> Stream.concat(members.getPeersList().stream(), members.getListenersList().stream()))
-                .anyMatch(peer -> peer.getId().equals(server.toByteString()));
+                .flatMap(members -> Stream.of(members.getPeersList(), members.getListenersList(), members.getOldPeersList(), members.getOldListenersList()))
+                .flatMap(List::stream).anyMatch(peer -> peer.getId().equals(server.toByteString()));
     }
 
     /** The newest list of members, if it is not committed yet; else null. */

@@ -33,6 +33,10 @@ final class RaftChecker {
         this.trace = trace;
     }
 
+    void forget() {
+        facts.clear();
+    }
+
     private void fix(Object value, Object... fact) {
         Object before = facts.putIfAbsent(List.of(fact), value);
         trace.require(before == null || before.equals(value), () -> "RAFT: " + List.of(fact) + " was " + before + " and is " + value);

@@ -62,6 +62,11 @@ final class SimulatedNetwork {
         this.threads = threads;
     }
 
+    /** Lets a server on an old file replicate a log that contradicts what was committed so far. */
+    void forgetHistory() {
+        checker.forget();
+    }
+
     /** Applies a fault to the next messages whose line in the trace contains a pattern. */
     void inject(Fault fault, String pattern, int count) {
         trace.add("-- " + fault + " " + count + " of " + pattern);

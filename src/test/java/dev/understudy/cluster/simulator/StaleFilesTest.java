@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One member's old or rewritten file costs no acknowledged write and no healthy member, whether or not the hint beside it survives. */
 @Tag("long")
@@ -58,22 +59,32 @@ class StaleFilesTest extends Scenario {
     }
 
     /** A crash can lose the commit index. All that the member then knows to be committed is from before it joined, and so is in the old file too. */
-    @Test
-    void aRevertedFounderDismissesNoMemberThatLostItsCommitIndex() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRevertedFounderDismissesNoMemberThatLostItsCommitIndex(boolean hasSecondVoter) throws IOException {
         begin(1);
         byte[] alone = a.image(X).file();
         cluster.grow(3);
         write(a);
         cluster.settle();
+        awaitCommitIndex(b);
         b.kill(1);
         c.kill(1);
         String file = new String(b.image(X).file(), StandardCharsets.UTF_8).replaceAll(".*\\n\\{\"commit_index\":\\d+}\\n", "");
+        assertFalse(file.contains("commit_index"));
         cluster.put(b, X, new SimulatedDisk.Image(file.getBytes(StandardCharsets.UTF_8), null));
         putBack(a, alone, false);
+        if (hasSecondVoter) {
+            cluster.network.forgetHistory();
+            cluster.join(d);
+            await("d has joined the founder", () -> d.state(X) != null && d.state(X).condition() == MemberCondition.MEMBER);
+        }
         b.start();
         await("b doubts the founder", () -> doubtsTheFounder(b));
-        c.start();
-        cluster.settle();
+    }
+
+    private void awaitCommitIndex(Node node) throws IOException {
+        cluster.await(() -> new String(node.image(X).file(), StandardCharsets.UTF_8).lines().toList().getLast().contains("commit_index") ? null : "no commit");
     }
 
     private static boolean doubtsTheFounder(Node node) {
@@ -133,7 +144,7 @@ class StaleFilesTest extends Scenario {
         begin(3);
         IntStream.range(0, 20).forEach(_ -> write(a));
         cluster.settle();
-        cluster.await(() -> new String(c.image(X).file(), StandardCharsets.UTF_8).lines().toList().getLast().contains("commit_index") ? null : "no commit");
+        awaitCommitIndex(c);
         c.kill(1);
         byte[] compacted = compactedByOpenVSwitch(c.image(X).file());
         IntStream.range(0, missedWrites).forEach(_ -> write(a));

@@ -81,6 +81,10 @@ class StaleFilesTest extends Scenario {
         }
         b.start();
         await("b doubts the founder", () -> doubtsTheFounder(b));
+        if (!hasSecondVoter) {
+            c.start();
+            cluster.settle();
+        }
     }
 
     private void awaitCommitIndex(Node node) throws IOException {

@@ -19,6 +19,7 @@ final class Planner {
     /** A further fault may start this long after the previous one has healed, and so hit servers that are still recovering. */
     private static final int AFTERMATH_LIMIT_MS = 1_500;
     private static final List<Action> EXCHANGES = List.of(Action.EXCHANGE_BACKUP, Action.EXCHANGE_ACTIVE);
+    private static final Set<Action> START_BACKUP_ALONE = EnumSet.of(Action.START_SECOND, Action.FORCE);
     /** Earlier releases are known to fail these. */
     private static final Set<Action> RECENTLY_FIXED = EnumSet.of(Action.CHANGE_OPTIONS, Action.MISLEAD_ACTIVE, Action.MISLEAD_BACKUP, Action.WIPE_BACKUP,
             Action.WIPE_ACTIVE, Action.RESTORE_BACKUP, Action.RESTORE_ACTIVE, Action.DEMOTE, Action.KICK_LEADER, Action.ADD_LISTENER, Action.COMPACT_TWICE,
@@ -30,12 +31,14 @@ final class Planner {
     private final Deque<Step> planned = new ArrayDeque<>();
     private Situation situation = Situation.NEW;
     private boolean hasDrawnAhead;
+    /** Whether the backup has been down since it lost the active role. Started alone, it would resume that role: see "Split brain" in docs/failover.md. */
+    private boolean hasBackupMissedPromotion;
 
     Planner(Options options, Deployment deployment, Random seeds) {
         this.options = options;
         this.deployment = deployment;
         this.seeds = seeds;
-        options.steps().forEach(text -> planned.add(Step.parse(text, seeds)));
+        options.steps().forEach(text -> plan(Step.parse(text, seeds)));
     }
 
     static <T> T pick(List<T> choices, Random random) {
@@ -54,16 +57,24 @@ final class Planner {
         if (situation == Situation.WHOLE && planned.isEmpty() && !deployment.hasOldNodes()) {
             drawAhead();
         }
-        Step step = planned.isEmpty() ? draw(situation) : planned.remove();
+        if (planned.isEmpty()) {
+            plan(draw(situation));
+        }
+        Step step = planned.remove();
         situation = step.action().after;
         return step;
+    }
+
+    private void plan(Step step) {
+        planned.add(step);
+        hasBackupMissedPromotion = step.action() == Action.PROMOTE || (hasBackupMissedPromotion && step.action() == Action.STOP_LAST);
     }
 
     /** Draws all counted steps before the first one runs, so that they depend on the seed alone and not on each other's outcome. */
     private void drawAhead() {
         hasDrawnAhead = true;
         while (planned.size() < options.count()) {
-            planned.add(draw(planned.isEmpty() ? situation : planned.getLast().action().after));
+            plan(draw(planned.isEmpty() ? situation : planned.getLast().action().after));
         }
     }
 
@@ -93,7 +104,8 @@ final class Planner {
 
     /** The options restrict the choice only while all servers run, so that a round can always return to that situation. */
     private Action drawAction(Situation before, Random random) {
-        List<Action> suitable = deployment.actions().stream().filter(action -> action.before == before).toList();
+        List<Action> suitable = deployment.actions().stream().filter(action -> action.before == before)
+                .filter(action -> !(hasBackupMissedPromotion && START_BACKUP_ALONE.contains(action))).toList();
         if (before != Situation.WHOLE) {
             return pick(suitable, random);
         } else if (deployment.hasOldNodes()) {

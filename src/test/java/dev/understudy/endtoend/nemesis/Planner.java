@@ -19,7 +19,7 @@ final class Planner {
     /** A further fault may start this long after the previous one has healed, and so hit servers that are still recovering. */
     private static final int AFTERMATH_LIMIT_MS = 1_500;
     private static final List<Action> EXCHANGES = List.of(Action.EXCHANGE_BACKUP, Action.EXCHANGE_ACTIVE);
-    private static final Set<Action> START_BACKUP_ALONE = EnumSet.of(Action.START_SECOND, Action.FORCE);
+    private static final Set<Action> MAY_START_BACKUP_FIRST = EnumSet.of(Action.START_SECOND, Action.START_BOTH, Action.FORCE);
     /** Earlier releases are known to fail these. */
     private static final Set<Action> RECENTLY_FIXED = EnumSet.of(Action.CHANGE_OPTIONS, Action.MISLEAD_ACTIVE, Action.MISLEAD_BACKUP, Action.WIPE_BACKUP,
             Action.WIPE_ACTIVE, Action.RESTORE_BACKUP, Action.RESTORE_ACTIVE, Action.DEMOTE, Action.KICK_LEADER, Action.ADD_LISTENER, Action.COMPACT_TWICE,
@@ -31,7 +31,7 @@ final class Planner {
     private final Deque<Step> planned = new ArrayDeque<>();
     private Situation situation = Situation.NEW;
     private boolean hasDrawnAhead;
-    /** Whether the backup has been down since it lost the active role. Started alone, it would resume that role: see "Split brain" in docs/failover.md. */
+    /** Whether the backup's files still say that it is active. Started alone, it would resume that role: see "Split brain" in docs/failover.md. */
     private boolean hasBackupMissedPromotion;
 
     Planner(Options options, Deployment deployment, Random seeds) {
@@ -105,7 +105,7 @@ final class Planner {
     /** The options restrict the choice only while all servers run, so that a round can always return to that situation. */
     private Action drawAction(Situation before, Random random) {
         List<Action> suitable = deployment.actions().stream().filter(action -> action.before == before)
-                .filter(action -> !(hasBackupMissedPromotion && START_BACKUP_ALONE.contains(action))).toList();
+                .filter(action -> !(hasBackupMissedPromotion && MAY_START_BACKUP_FIRST.contains(action))).toList();
         if (before != Situation.WHOLE) {
             return pick(suitable, random);
         } else if (deployment.hasOldNodes()) {

@@ -33,13 +33,13 @@ class PlannerTest {
     }
 
     @Test
-    void aServerThatMissedAPromotionIsNotStartedAlone() throws IOException {
+    void aServerThatDoesNotKnowItWasReplacedIsNotStartedFirst() throws IOException {
         assertEquals(Set.of(Action.START_AGAIN, Action.STOP_LAST), drawnAfter("stop-active,promote"));
-        assertEquals(Set.of(Action.START_BOTH, Action.START_FIRST), drawnAfter("stop-active,promote,stop-last"));
+        assertEquals(Set.of(Action.START_FIRST), drawnAfter("stop-active,promote,stop-last"));
     }
 
     @Test
-    void aServerThatKnowsItIsTheBackupMayBeStartedAlone() throws IOException {
+    void aServerThatKnowsItIsTheBackupMayBeStartedFirst() throws IOException {
         assertEquals(Set.of(Action.START_AGAIN, Action.STOP_LAST, Action.FORCE), drawnAfter("stop-backup"));
         assertEquals(Set.of(Action.START_BOTH, Action.START_FIRST, Action.START_SECOND), drawnAfter("stop-active,promote,start-again,stop-backup,stop-last"));
     }

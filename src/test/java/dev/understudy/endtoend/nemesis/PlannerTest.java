@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The nemesis draws only what the manual allows an operator to do. Needs root. */
+/** The nemesis draws no start order that would split a manual pair. Needs root. */
 class PlannerTest {
     private static final int DRAWS = 200;
 

@@ -51,39 +51,39 @@ class CutLinksTest {
     }
 
     private void awaitAll() {
-        a.await("b present published", "c present published");
-        b.await("a present published", "c present published");
-        c.await("a present published", "b present published");
+        a.awaitState("b present published", "c present published");
+        b.awaitState("a present published", "c present published");
+        c.awaitState("a present published", "b present published");
     }
 
     @Test
     void whoseCableIsPulledIsSuspectedAndSuspectsAllOthers() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
             long pulled = network.pull(1);
-            print("cable of a pulled: suspected by b", pulled, b.await("suspicion of a SILENT"));
-            print("cable of a pulled: suspected by c", pulled, c.await("suspicion of a SILENT"));
-            print("cable of a pulled: a suspects both", pulled, a.await("suspicion of b SILENT", "suspicion of c SILENT"));
+            print("cable of a pulled: suspected by b", pulled, b.awaitState("suspicion of a SILENT"));
+            print("cable of a pulled: suspected by c", pulled, c.awaitState("suspicion of a SILENT"));
+            print("cable of a pulled: a suspects both", pulled, a.awaitState("suspicion of b SILENT", "suspicion of c SILENT"));
             b.say("ask a");
             b.await("answers {b=true, c=true}");
             a.say("ask b");
             a.await("answers {a=true}");
             long plugged = network.plug(1);
-            print("plugged again: a heard by b", plugged, b.await("a present published"));
-            print("plugged again: a hears both", plugged, a.await("b present published", "c present published"));
-            c.await("a present published");
+            print("plugged again: a heard by b", plugged, b.awaitState("a present published"));
+            print("plugged again: a hears both", plugged, a.awaitState("b present published", "c present published"));
+            c.awaitState("a present published");
         }
     }
 
     @Test
     void oneBadLinkIsKnownFromADeadServer() throws Exception {
         long parted = network.part(1, 2);
-        print("link of a and b cut: suspected by b", parted, b.await("suspicion of a SILENT"));
+        print("link of a and b cut: suspected by b", parted, b.awaitState("suspicion of a SILENT"));
         b.say("ask a");
         b.await("answers {b=true, c=false}");
         a.say("ask b");
         a.await("answers {a=true, c=false}");
         long united = network.unite(1, 2);
-        print("link mended: heard by b", united, b.await("a present published"));
+        print("link mended: heard by b", united, b.awaitState("a present published"));
     }
 
     private static void print(String what, long from, long to) {

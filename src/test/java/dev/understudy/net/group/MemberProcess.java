@@ -8,21 +8,28 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A {@link MemberProgram} that runs, perhaps in a network namespace. */
 final class MemberProcess implements AutoCloseable {
     private static final int PATIENCE_S = 60;
+    private static final Pattern MEMBER_REPORT = Pattern.compile("\\d+ (?:suspicion of )?([a-z]) ");
 
     private final Process process;
     private final PrintStream in;
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     private final List<String> seen = new ArrayList<>();
+    private final Map<String, String> latestByMember = new HashMap<>();
 
     private MemberProcess(Process process) {
         this.process = process;
@@ -50,21 +57,51 @@ final class MemberProcess implements AutoCloseable {
     long await(String... texts) {
         Set<String> missing = new HashSet<>(List.of(texts));
         long time = 0;
-        try {
-            while (!missing.isEmpty()) {
-                String line = lines.poll(PATIENCE_S, TimeUnit.SECONDS);
-                if (line == null) {
-                    return fail("waited in vain for " + missing + " after\n" + String.join("\n", seen));
-                }
-                seen.add(line);
-                if (missing.remove(line.substring(line.indexOf(' ') + 1))) {
-                    time = Long.parseLong(line.substring(0, line.indexOf(' ')));
-                }
+        while (!missing.isEmpty()) {
+            String line = next(missing);
+            if (missing.remove(text(line))) {
+                time = time(line);
             }
+        }
+        return time;
+    }
+
+    /**
+     * Waits until each text is the latest report about its member, however old; returns the time of the last in nanoseconds.
+     * Just after a link returns, a member can be suspected once more, so the number of reports varies.
+     */
+    long awaitState(String... texts) {
+        List<String> wanted = List.of(texts);
+        while (!lines.isEmpty() || !latestByMember.values().stream().map(MemberProcess::text).toList().containsAll(wanted)) {
+            next(wanted);
+        }
+        return latestByMember.values().stream().filter(line -> wanted.contains(text(line))).mapToLong(MemberProcess::time).max().orElseThrow();
+    }
+
+    private String next(Collection<String> wanted) {
+        String line;
+        try {
+            line = lines.poll(PATIENCE_S, TimeUnit.SECONDS);
         } catch (InterruptedException stopped) {
             throw new AssertionError(stopped);
         }
-        return time;
+        if (line == null) {
+            return fail("waited in vain for " + wanted + " after\n" + String.join("\n", seen));
+        }
+        seen.add(line);
+        Matcher report = MEMBER_REPORT.matcher(line);
+        if (report.lookingAt()) {
+            latestByMember.put(report.group(1), line);
+        }
+        return line;
+    }
+
+    private static String text(String line) {
+        return line.substring(line.indexOf(' ') + 1);
+    }
+
+    private static long time(String line) {
+        return Long.parseLong(line.substring(0, line.indexOf(' ')));
     }
 
     void say(String text) {

@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.understudy</groupId>
   <artifactId>understudy</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <packaging>jar</packaging>
   <name>Understudy</name>
   <description>An OVSDB server on the JVM: standalone, active-backup or clustered.</description>
@@ -20,7 +20,7 @@
     <!-- JVMs that run test classes side by side; at most 4 (Ports). Much of a test is waiting for servers. -->
     <forkCount>3</forkCount>
     <!-- docs/testing.md describes the tags. -->
-    <excludedGroups>long,alone,release</excludedGroups>
+    <excludedGroups>long,alone,soak,release</excludedGroups>
     <!-- For the programs that tests start. Most end within seconds, before compiling would pay.
          The Serial collector saves a tenth of a start, and so does not relocating the archive. -->
     <server.jvm.options>

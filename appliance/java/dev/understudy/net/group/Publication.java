@@ -8,20 +8,14 @@ import java.util.List;
  * @param remotes where its databases can be reached from other hosts, as active connection methods ({@code ssl:192.0.2.1:6641}), best first
  * @param failover the failover mode, in the words of the option
  * @param databases its copies; at most {@link #DATABASES_LIMIT} arrive
- * @param proves whether it can prove who it is to a server whose database it follows; earlier versions cannot
  */
-public record Publication(List<String> remotes, String failover, List<DatabaseReport> databases, boolean proves) {
+public record Publication(List<String> remotes, String failover, List<DatabaseReport> databases) {
     /** More databases are not told of. */
     public static final int DATABASES_LIMIT = 64;
     /** More remotes are not told of. */
     public static final int REMOTES_LIMIT = 8;
     /** What a member publishes that has nothing to say yet. */
     public static final Publication NONE = new Publication(List.of(), "", List.of());
-
-    /** Of a member of this version. */
-    public Publication(List<String> remotes, String failover, List<DatabaseReport> databases) {
-        this(remotes, failover, databases, true);
-    }
 
     public Publication {
         remotes = List.copyOf(remotes);
@@ -35,7 +29,7 @@ public record Publication(List<String> remotes, String failover, List<DatabaseRe
 
     /** What still holds after a restart. The copies may be others then, and have other roles. */
     Publication withoutDatabases() {
-        return new Publication(remotes, failover, List.of(), proves);
+        return new Publication(remotes, failover, List.of());
     }
 
     /** The report about a database, or null. */

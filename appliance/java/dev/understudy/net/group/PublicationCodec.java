@@ -55,7 +55,8 @@ final class PublicationCodec {
             for (DatabaseReport report : publication.databases().subList(0, count)) {
                 write(out, report);
             }
-            out.writeBoolean(publication.proves());
+            // Version 1.0.0 skips the authentication of a member that sends false.
+            out.writeBoolean(true);
             for (DatabaseReport report : publication.databases().subList(0, count)) {
                 write(out, report.source());
                 out.writeBoolean(report.isFit());
@@ -116,20 +117,17 @@ final class PublicationCodec {
         for (int left = count(in, Publication.DATABASES_LIMIT); left > 0; left--) {
             databases.add(report(in));
         }
-        boolean proves = in.available() > 0 && in.readBoolean();
-        if (in.available() > 0) {
-            for (int i = 0; i < databases.size(); i++) {
-                databases.set(i, databases.get(i).with(text(in), in.readBoolean()));
-            }
+        in.readBoolean();
+        for (int i = 0; i < databases.size(); i++) {
+            databases.set(i, databases.get(i).with(text(in), in.readBoolean()));
         }
-        return new Publication(remotes, failover, databases, proves);
+        return new Publication(remotes, failover, databases);
     }
 
-    /** As earlier versions tell it: a backup that is well follows the active server, and none says that it is fit. */
+    /** Reads all but the source and the fitness, which follow at the end of the message. */
     private static DatabaseReport report(DataInputStream in) throws IOException {
-        DatabaseReport told = new DatabaseReport(text(in), constant(DatabaseReport.Role.values(), in), text(in), in.readLong(), text(in), in.readLong(),
+        return new DatabaseReport(text(in), constant(DatabaseReport.Role.values(), in), text(in), in.readLong(), text(in), in.readLong(),
                 in.readLong(), in.readBoolean(), text(in), constant(Health.values(), in), text(in), in.readLong(), text(in), "", false);
-        return told.role() == DatabaseReport.Role.BACKUP && told.health() == Health.GOOD ? told.with(told.active(), false) : told;
     }
 
     private static int count(DataInputStream in, int limit) throws IOException {

@@ -103,12 +103,6 @@ final class GroupMembership implements Membership, AutoCloseable {
     }
 
     @Override
-    public boolean isOfEarlierVersion(ServerId server) {
-        Member member = group == null ? null : group.member(server.name());
-        return member != null && member.publishedMs() > 0 && !member.publication().proves();
-    }
-
-    @Override
     public String proof(String challenge, String text) {
         return group == null ? null : group.proof(challenge, text);
     }

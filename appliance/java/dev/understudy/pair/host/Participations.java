@@ -275,7 +275,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         });
     }
 
-    /** What is remembered of a database; earlier versions have noted a demotion in the history alone. */
+    /** What is remembered of a database. Some files of format version 1 record a demotion only in the history. */
     private static PersistentFacts remembered(FactsFile file) {
         List<RoleChange> history = file.history();
         RoleChange last = history.isEmpty() ? null : history.getLast();

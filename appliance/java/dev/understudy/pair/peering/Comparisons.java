@@ -27,9 +27,6 @@ final class Comparisons {
     }
 
     CompletableFuture<byte[]> ask(String database, byte[] question) {
-        if (link.hello().protocol() < Hello.COMPARING_PROTOCOL) {
-            return CompletableFuture.failedFuture(new IOException("it runs a release that cannot compare contents; upgrade it"));
-        }
         long number = numbers.incrementAndGet();
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         open.put(number, new Question(database, answer));

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /**
  * What a server says of itself when it meets another: {@code
- * {"protocol":1,"server":NAME,"instance":UUID,"key":K,"databases":{NAME:{"position":P,"schema":SUM,
+ * {"protocol":3,"server":NAME,"instance":UUID,"key":K,"databases":{NAME:{"position":P,"schema":SUM,
  * "version":V,"epoch":E,"role":R,"refusal":WHY},...}}}, where SUM identifies the schema whatever its spelling. In the place of the key stands a {@code
  * "fingerprint"} when the other side made the connection. Unknown members are for later protocols, and ignored.
  *
@@ -24,12 +24,8 @@ import java.util.TreeMap;
  * @param databases what it has, by name
  */
 record Hello(long protocol, ServerId server, String instance, String key, String fingerprint, Map<String, Described> databases) {
-    /** What this server speaks. */
+    /** What this server speaks, and the lowest that it accepts. */
     static final long PROTOCOL = 3;
-    /** The first protocol that has {@link PeerMethod#CALL}. */
-    static final long CALLING_PROTOCOL = 3;
-    /** The first protocol that has {@link PeerMethod#COMPARE}. */
-    static final long COMPARING_PROTOCOL = 2;
 
     /**
      * A database.

@@ -10,9 +10,6 @@ public interface Membership {
     /** Whether only servers that are named may become backups; others are replicas. */
     boolean isClosed();
 
-    /** Whether a server that is named has told the others that its version is one that cannot prove anything. */
-    boolean isOfEarlierVersion(ServerId server);
-
     /**
      * What only who knows the group's secret can say; null when there is none.
      *

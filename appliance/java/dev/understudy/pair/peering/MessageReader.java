@@ -75,7 +75,7 @@ final class MessageReader {
         long question = number();
         boolean replica = bool();
         List<Position> probes = probes();
-        return new Message.Follow(epoch, question, probes, replica, reader.nextElement() ? positionOrNullHere() : null);
+        return new Message.Follow(epoch, question, probes, replica, positionOrNull());
     }
 
     private Message.Common common(Epoch epoch) {
@@ -94,6 +94,7 @@ final class MessageReader {
             }
             probes.add(positionHere());
         }
+        require(!probes.isEmpty(), "no position");
         return probes;
     }
 
@@ -182,10 +183,6 @@ final class MessageReader {
 
     private Position positionOrNull() {
         next();
-        return positionOrNullHere();
-    }
-
-    private Position positionOrNullHere() {
         if (reader.peek() == JsonToken.NULL) {
             reader.readNull();
             return null;

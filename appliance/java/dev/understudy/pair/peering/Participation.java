@@ -58,6 +58,9 @@ public final class Participation implements CopyEvents {
         /** As {@link Effect.SendCopy}. */
         void sendCopy(Participation from, ServerId to, Epoch epoch);
 
+        /** Closes the connection that a database uses to a server. */
+        void disconnect(Participation from, ServerId server);
+
         /** A copy has taken the place of a database. */
         void installed(Participation at);
 
@@ -310,8 +313,7 @@ public final class Participation implements CopyEvents {
                     action.run();
                 }
             } catch (RuntimeException | Error failure) {
-                // A step reads the database file to feed the backups, so a disk can fail it too.
-                boolean isDiskFault = failure instanceof OvsdbException error && error.tag() == ErrorTag.IO_ERROR;
+                boolean isDiskFault = isDiskFault(failure);
                 if (isDiskFault) {
                     LOG.error("{}: replication failed: {}; check the disk: dmesg", database, failure.getMessage());
                 } else {
@@ -324,12 +326,31 @@ public final class Participation implements CopyEvents {
         };
     }
 
+    /** A step reads the database file to feed the backups, so a disk can fail it too. */
+    private static boolean isDiskFault(Throwable failure) {
+        return failure instanceof OvsdbException error && error.tag() == ErrorTag.IO_ERROR;
+    }
+
     private void step(Event event) {
         copy.advanceLog();
         watch.steps();
-        List<Effect> effects = participant.step(event, nowMs());
+        List<Effect> effects = decide(event);
         LOG.debug("{}: {}: {}", database, event, effects);
         carryOut(effects, 0);
+    }
+
+    /** A message that the participant cannot process costs its sender the connection. The tick that follows checks the participant's invariants. */
+    private List<Effect> decide(Event event) {
+        try {
+            return participant.step(event, nowMs());
+        } catch (RuntimeException failure) {
+            if (isDiskFault(failure) || !(event instanceof Event.Received(ServerId from, Message _))) {
+                throw failure;
+            }
+            LOG.error("{}: disconnecting {}, because its message could not be processed; please report this bug", database, from, failure);
+            post.disconnect(this, from);
+            return participant.step(new Event.Tick(), nowMs());
+        }
     }
 
     /** Carries out effects from one of them on; the rest elsewhere when facts must be saved and the thread must not be kept. */

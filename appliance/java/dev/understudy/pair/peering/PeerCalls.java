@@ -30,7 +30,7 @@ final class PeerCalls {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         open.put(number, answer);
         answer.orTimeout(MessageLimits.SILENCE_MS, TimeUnit.MILLISECONDS).whenComplete((_, _) -> open.remove(number));
-        if (link.connection().isClosed() || link.hello().protocol() < Hello.CALLING_PROTOCOL || !isTrusted(database)) {
+        if (link.connection().isClosed() || !isTrusted(database)) {
             fail(answer);
         } else {
             send(PeerMethod.CALL, database, number, message);

@@ -6,28 +6,11 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/**
- * By what a server is known again, whatever name it says.
- *
- * @param isProof whether only that server can show it; otherwise it told it to whoever asked
- */
-public record PeerIdentity(boolean isProof, String text) {
+/** Server keys, by which a server is recognized whatever name it gives. A server shows its key only to those that it was told to connect to. */
+public final class PeerIdentity {
     private static final int RANDOM_BYTES = 32;
 
-    /** Of who shows this key. A server shows its key only to those that it was told to connect to; everybody else is told the fingerprint. */
-    static PeerIdentity ofKey(String key) {
-        return new PeerIdentity(true, fingerprint(key));
-    }
-
-    /** Of who was found at an address that an operator named, and says that this is its fingerprint. */
-    static PeerIdentity ofFingerprint(String fingerprint) {
-        return new PeerIdentity(true, fingerprint);
-    }
-
-    /** Of a server of an earlier version, which has no key: another one each time it is started. */
-    static PeerIdentity ofInstance(String instance) {
-        return new PeerIdentity(false, instance);
-    }
+    private PeerIdentity() {}
 
     /** A text that nobody can guess, in hexadecimal digits. */
     public static String random() {

@@ -40,8 +40,8 @@ public final class PeerLink implements ConnectionHandler {
     private final Set<String> joining = ConcurrentHashMap.newKeySet();
     /** Who is there; null before the hello. */
     private volatile Hello hello;
-    /** By what the other side is known again; null before the hello. */
-    private volatile PeerIdentity identity;
+    /** The fingerprint of the other side's key; null before the hello. */
+    private volatile String fingerprint;
     /** The random text by which the other side has to prove that it knows the group's secret, before its hello is answered. */
     private String challenge;
     /** That hello, as long as there is no proof; else null. */
@@ -86,9 +86,9 @@ public final class PeerLink implements ConnectionHandler {
         return hello == null ? null : hello.server();
     }
 
-    /** By what the other side is known again. Any thread may call. */
-    PeerIdentity identity() {
-        return identity;
+    /** The fingerprint of the other side's key. Any thread may call. */
+    String fingerprint() {
+        return fingerprint;
     }
 
     /** Whether the other side has proved that it is one of the servers, by its certificate or by the group's secret. Any thread may call. */
@@ -209,9 +209,9 @@ public final class PeerLink implements ConnectionHandler {
             refuse(request, "object expected");
             return;
         }
-        identity = theirs.key() == null ? PeerIdentity.ofInstance(theirs.instance()) : PeerIdentity.ofKey(theirs.key());
+        fingerprint = theirs.key() == null ? null : PeerIdentity.fingerprint(theirs.key());
         proven = peers.trust().isCertified(this, theirs.server());
-        if (!proven && peers.trust().wantsProof(this, theirs.server())) {
+        if (!proven && peers.trust().wantsProof(theirs.server())) {
             challenge = PeerIdentity.random();
             unanswered = request;
             send(PeerMethod.CHALLENGE, out -> out.value(challenge).value(peers.self().name()));
@@ -326,7 +326,7 @@ public final class PeerLink implements ConnectionHandler {
                 } else if (peers.isRowByRow(theirs, purpose.database())) {
                     followPlain();
                 } else {
-                    identity = theirs.fingerprint() == null ? PeerIdentity.ofInstance(theirs.instance()) : PeerIdentity.ofFingerprint(theirs.fingerprint());
+                    fingerprint = theirs.fingerprint();
                     hello = theirs;
                     peers.up(this);
                 }

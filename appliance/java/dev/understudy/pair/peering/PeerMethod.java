@@ -31,11 +31,11 @@ public final class PeerMethod {
     static final String CONTENTS_END = PREFIX + "contents_end";
     /** Rows of a copy were taken, so more may come. */
     static final String TAKEN = PREFIX + "taken";
-    /** Compares contents: the database, a number, and the question. Since protocol 2. */
+    /** Compares contents: the database, a number, and the question. */
     static final String COMPARE = PREFIX + "compare";
     /** The same with the answer. */
     static final String COMPARED = PREFIX + "compared";
-    /** A message outside the failover protocol: the database, a number, and the text. Since protocol 3. */
+    /** A message outside the failover protocol: the database, a number, and the text. */
     static final String CALL = PREFIX + "call";
     /** The same with the answer, which is empty if the message was not taken. */
     static final String RETURN = PREFIX + "return";

@@ -20,7 +20,7 @@ final class PeerTrust {
 
     private final Supplier<Membership> membership;
     /** By what servers are known again: those that were found or have proved who they are, and members since they were first heard of. */
-    private final Map<ServerId, PeerIdentity> identities = new ConcurrentHashMap<>();
+    private final Map<ServerId, String> identities = new ConcurrentHashMap<>();
 
     PeerTrust(Supplier<Membership> membership) {
         this.membership = membership;
@@ -29,20 +29,20 @@ final class PeerTrust {
     /** A server has said hello: if it was found or has proved who it is, it is known again from now on. */
     void meet(PeerLink link) {
         if (link.isDialled() || link.isProven()) {
-            identities.put(link.server(), link.identity());
+            identities.put(link.server(), link.fingerprint());
         }
     }
 
     /** This server, which was told to, hands over to another: so that is known again from now on, whatever was known by its name before. */
     void handOver(PeerLink link) {
         if (!link.isRestricted()) {
-            identities.put(link.server(), link.identity());
+            identities.put(link.server(), link.fingerprint());
         }
     }
 
-    /** Whether a server is the one whose name it says, beyond doubt; a server without a key is, as long as it is the process that was found. */
+    /** Whether a server is the one whose name it says, beyond doubt. */
     boolean isKnown(PeerLink link, ServerId name) {
-        return link.isDialled() || link.isProven() || link.identity().equals(identities.get(name)) && (link.identity().isProof() || !link.isRestricted());
+        return link.isDialled() || link.isProven() || link.fingerprint().equals(identities.get(name));
     }
 
     /** Whether a server has a certificate that only servers have, and is in the group if there is one. */
@@ -50,9 +50,9 @@ final class PeerTrust {
         return link.connection().serverProof().isServer() && (!membership.get().isClosed() || membership.get().isNamed(name));
     }
 
-    /** Whether a server has to prove that it belongs to the group, as it says and as one without a key cannot. */
-    boolean wantsProof(PeerLink link, ServerId name) {
-        return link.identity().isProof() && membership.get().isNamed(name);
+    /** Whether a server has to prove that it belongs to the group. */
+    boolean wantsProof(ServerId name) {
+        return membership.get().isNamed(name);
     }
 
     /**
@@ -61,15 +61,7 @@ final class PeerTrust {
      * @param members who was ever active or in sync
      */
     private boolean believes(PeerLink link, ServerId name, Set<ServerId> members) {
-        if (link.isRestricted()) {
-            return false;
-        } else if (isKnown(link, name)) {
-            return true;
-        } else if (membership.get().isClosed()) {
-            return !link.identity().isProof() && membership.get().isOfEarlierVersion(name);
-        }
-        PeerIdentity known = identities.get(name);
-        return members.contains(name) && (known == null || !known.isProof());
+        return !link.isRestricted() && (isKnown(link, name) || !membership.get().isClosed() && members.contains(name) && !identities.containsKey(name));
     }
 
     /** Whether everything is believed that a server says of a database in which this one has no part yet. */
@@ -84,8 +76,8 @@ final class PeerTrust {
     boolean believes(PeerLink link, Participation participation) {
         boolean isKnown = isKnown(link, link.server());
         boolean isBelieved = believes(link, link.server(), participation.members()) || !isKnown && hasJoined(link, participation);
-        if (isBelieved && !isKnown && link.identity().isProof()) {
-            identities.put(link.server(), link.identity());
+        if (isBelieved && !isKnown) {
+            identities.put(link.server(), link.fingerprint());
         }
         return isBelieved;
     }

@@ -154,6 +154,10 @@ public final class Peers implements Participation.Post, AutoCloseable {
     String objection(Hello theirs, PeerLink link) {
         if (theirs.instance().equals(instance)) {
             return SELF;
+        } else if (theirs.protocol() < Hello.PROTOCOL) {
+            return "server " + theirs.server() + " runs a build before version 1.0.0; upgrade it";
+        } else if ((link.isDialled() ? theirs.fingerprint() : theirs.key()) == null) {
+            return "server " + theirs.server() + " has sent no key";
         } else if (theirs.server().equals(self())) {
             return "both servers have the name " + self() + " (see --server-name)";
         } else if (link.connection().serverProof().isOfAnother(theirs.server().name())) {
@@ -485,6 +489,14 @@ public final class Peers implements Participation.Post, AutoCloseable {
         PeerLink link = routes.link(from.database(), to);
         if (link != null) {
             link.copies().send(from, epoch);
+        }
+    }
+
+    @Override
+    public void disconnect(Participation from, ServerId server) {
+        PeerLink link = routes.link(from.database(), server);
+        if (link != null) {
+            link.connection().close(CloseReason.PROTOCOL_ERROR);
         }
     }
 

@@ -143,7 +143,7 @@ final class Routes {
             return one.link().isKnown();
         }
         int order = one.link().dialler().compareTo(other.link().dialler());
-        boolean isSame = one.link().isKnown() || one.link().identity().equals(other.link().identity());
+        boolean isSame = one.link().isKnown() || one.link().fingerprint().equals(other.link().fingerprint());
         return order < 0 || order == 0 && isSame == one.number() > other.number();
     }
 }

@@ -28,8 +28,15 @@ class FalseNameTest {
     @TempDir
     Path directory;
 
+    /** Says hello as "b", with a wrong proof of the secret. */
+    private static JsonNode hello(JsonRpcClient client, String position, String schema) {
+        JsonNode id = client.request("understudy.hello", Json.of(hello(position, schema)));
+        client.notify("understudy.proof", Json.of("['a guess']"));
+        return client.reply(id).expectResult();
+    }
+
     private static String hello(String position, String schema) {
-        return "[{'protocol':1,'server':'b','instance':'one of its own','databases':{'D':{'position':%s,'schema':%s,'epoch':[99,'b'],'role':'replica'}}}]"
+        return "[{'protocol':3,'server':'b','instance':'i','key':'a guess','databases':{'D':{'position':%s,'schema':%s,'epoch':[99,'b'],'role':'replica'}}}]"
                 .formatted(position, schema);
     }
 
@@ -58,14 +65,14 @@ class FalseNameTest {
             Waiting.until(LIMIT, () -> Files.exists(writing) && Files.exists(reading), server::toString);
             JsonNode truth;
             try (JsonRpcClient client = JsonRpcClient.connect(reading)) {
-                truth = client.call("understudy.hello", Json.of(hello(NOWHERE, "''"))).expectResult().get("databases").get("D");
+                truth = hello(client, NOWHERE, "''").get("databases").get("D");
             }
             try (JsonRpcClient client = JsonRpcClient.connect(reading); JsonRpcClient writer = JsonRpcClient.connect(writing)) {
-                client.call("understudy.hello", Json.of(hello(truth.get("position").toString(), truth.get("schema").toString()))).expectResult();
+                hello(client, truth.get("position").toString(), truth.get("schema").toString());
                 Waiting.until(LIMIT, () -> !insert(writer).has("error"), server::toString);
-                client.notify("understudy.follow", Json.of("['D',[1,'a'],1,true,[%s]]".formatted(truth.get("position"))));
+                client.notify("understudy.follow", Json.of("['D',[1,'a'],1,true,[%s],null]".formatted(truth.get("position"))));
                 client.notify("understudy.superseded", Json.of("['D',[99,'b']]"));
-                client.notify("understudy.follow", Json.of("['D',[1,'a'],2,true,[%s]]".formatted(truth.get("position"))));
+                client.notify("understudy.follow", Json.of("['D',[1,'a'],2,true,[%s],null]".formatted(truth.get("position"))));
                 JsonNode answer = client.notification(LIMIT);
                 while (!isAnswer(answer)) {
                     answer = client.notification(LIMIT);

@@ -13,9 +13,6 @@ import org.junit.jupiter.api.Test;
 
 /** Publications as bytes: the same on arrival, never larger than they may be, and nothing but an IOException for anything else. */
 class PublicationCodecTest {
-    /** Of one database, whose source has a name of one letter. */
-    private static final int SOURCE_AND_FITNESS_BYTES = 4;
-
     @Test
     void whatIsPublishedArrives() throws IOException {
         Publication publication = Lab.publication("a", Long.MAX_VALUE, "a", 1L << 40);
@@ -38,28 +35,12 @@ class PublicationCodecTest {
         assertEquals("x" + "\u20ac".repeat((DatabaseReport.TEXT_LIMIT_BYTES - 1) / 3), arrived.databases().getLast().reason());
     }
 
-    /** Their messages end before what was added since: whether they can prove who they are, then whom they follow and whether they are fit. */
-    @Test
-    void membersOfEarlierVersionsAreHeard() throws IOException {
-        byte[] whole = PublicationCodec.encode(Lab.publication("b", 1, "a", 1));
-        DatabaseReport told = Lab.publication("b", 1, "a", 1).databases().getFirst();
-        assertEquals("a", told.source());
-        for (int added : List.of(SOURCE_AND_FITNESS_BYTES, SOURCE_AND_FITNESS_BYTES + 1)) {
-            Publication earlier = decode(java.util.Arrays.copyOf(whole, whole.length - added)).publication();
-            assertEquals(List.of(told.with("a", false)), earlier.databases(), "a backup that was well followed the active server");
-            assertEquals(added == SOURCE_AND_FITNESS_BYTES, earlier.proves());
-        }
-    }
-
     @Test
     void aTruncatedMessageIsRefused() throws IOException {
         byte[] whole = PublicationCodec.encode(Lab.publication("b", 1, "a", 1));
         for (int length = 0; length < whole.length; length++) {
             byte[] cut = java.util.Arrays.copyOf(whole, length);
-            int missing = whole.length - length;
-            if (missing != SOURCE_AND_FITNESS_BYTES && missing != SOURCE_AND_FITNESS_BYTES + 1) {
-                assertThrows(IOException.class, () -> decode(cut), "cut to " + length);
-            }
+            assertThrows(IOException.class, () -> decode(cut), "cut to " + length);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.understudy.pair.peering;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.understudy.pair.protocol.Event;
@@ -45,6 +46,7 @@ class ParticipationTest {
 
     /** What the log was when others were asked where theirs parts from it. */
     private final List<Position> asked = new CopyOnWriteArrayList<>();
+    private final List<ServerId> disconnected = new CopyOnWriteArrayList<>();
 
     /** There is nobody to speak with. */
     private final class Silence implements Participation.Post {
@@ -57,6 +59,11 @@ class ParticipationTest {
 
         @Override
         public void sendCopy(Participation from, ServerId to, Epoch epoch) {}
+
+        @Override
+        public void disconnect(Participation from, ServerId server) {
+            disconnected.add(server);
+        }
 
         @Override
         public void installed(Participation at) {}
@@ -113,6 +120,18 @@ class ParticipationTest {
         end.countDown();
         Site.await("asked", () -> !asked.isEmpty());
         assertEquals(last, asked.getFirst());
+    }
+
+    /** The reader refuses this message, so it stands for any that the participant does not expect. */
+    @Test
+    void aMessageThatCannotBeProcessedCostsOnlyItsConnection() {
+        beActive();
+        Site.await("the epoch is shown", () -> participation.roleStatus() != null && participation.roleStatus().isActive());
+        participation.tell(new Event.Received(OTHER, new Message.Follow(participation.roleStatus().epoch(), 1, List.of(), true, null)));
+        copy.write("{}");
+        Site.await("the write is released", () -> copy.released == copy.last().index());
+        assertEquals(List.of(OTHER), disconnected);
+        assertInstanceOf(ClientService.Active.class, copy.service);
     }
 
     @Test

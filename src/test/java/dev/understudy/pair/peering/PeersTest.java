@@ -14,6 +14,7 @@ import dev.understudy.serve.role.ServerId;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -239,7 +240,7 @@ class PeersTest {
             Site.await("a goes on without b", () -> !a.hasInSync("b"));
             Stranger mallory = stranger(a, elsewhere, "b")[0];
             mallory.send("{'id':null,'method':'understudy.superseded','params':['D',[9,'b']]}");
-            mallory.send("{'id':null,'method':'understudy.follow','params':['D',[1,'a'],7,true,[" + ZERO + "]]}");
+            mallory.send("{'id':null,'method':'understudy.follow','params':['D',[1,'a'],7,true,[" + ZERO + "],null]}");
             Site.await("it is answered as a replica", () -> mallory.heard.stream().anyMatch(text -> text.contains("understudy.common")));
             assertTrue(a.isActive());
             mallory.connection.close(CloseReason.local("enough"));
@@ -311,7 +312,7 @@ class PeersTest {
     private static final String ZERO = "['00000000-0000-0001-0000-000000000001',0,'00000000-0000-0001-0000-000000000000']";
 
     private static String hello(String server, String position) {
-        return "{'id':1,'method':'understudy.hello','params':[{'protocol':1,'server':'" + server + "','instance':'i','databases':{'D':{'position':"
+        return "{'id':1,'method':'understudy.hello','params':[{'protocol':3,'server':'" + server + "','instance':'i','key':'k','databases':{'D':{'position':"
                 + position + ",'schema':'s','version':'','epoch':[9,'" + server + "'],'role':'active'}}}]}";
     }
 
@@ -329,17 +330,45 @@ class PeersTest {
             b.dial(a);
             Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
             Stranger mallory = stranger(a, elsewhere, "mallory")[0];
-            for (String message : List.of("superseded','params':['D',[9,'mallory']]}", "follow','params':['D',[9,'mallory'],1,false,[" + ZERO + "]]}",
+            for (String message : List.of("superseded','params':['D',[9,'mallory']]}", "follow','params':['D',[9,'mallory'],1,false,[" + ZERO + "],null]}",
                     "committed','params':['D',[9,'mallory'],0,true,[9,[9,'mallory'],['mallory'],null]]}",
                     "hand_over','params':['D',[1,'a'],[9,[2,'a'],['a'],null]," + ZERO + "]}")) {
                 mallory.send("{'id':null,'method':'understudy." + message);
             }
-            mallory.send("{'id':null,'method':'understudy.follow','params':['D',[1,'a'],7,true,[" + ZERO + "]]}");
+            mallory.send("{'id':null,'method':'understudy.follow','params':['D',[1,'a'],7,true,[" + ZERO + "],null]}");
             Site.await("but it may follow", () -> mallory.heard.stream().anyMatch(text -> text.contains("understudy.common")));
             a.copy.write("{\"T\":{}}");
             awaitEqual(a, b);
             assertTrue(a.isActive());
             assertEquals(1, a.participation.roleStatus().epoch().number());
+        }
+    }
+
+    @Test
+    void aQuestionWithoutPositionsCostsOnlyItsConnection() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b"); Site elsewhere = Site.backup(directory, "x")) {
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            Stranger replica = stranger(a, elsewhere, "r")[0];
+            replica.send("{'id':null,'method':'understudy.follow','params':['D',[1,'a'],1,true,[],null]}");
+            Site.await("it is disconnected", () -> replica.heard.contains("closed"));
+            a.copy.write("{\"T\":{}}");
+            awaitEqual(a, b);
+            assertTrue(a.isActive());
+        }
+    }
+
+    @Test
+    void aServerWithAnOldProtocolOrWithoutAKeyIsRefused() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site elsewhere = Site.backup(directory, "x")) {
+            Map.of(hello("b", ZERO).replace("'protocol':3", "'protocol':2"), "before version 1.0.0", hello("b", ZERO).replace("'key':'k',", ""), "no key")
+                    .forEach((hello, error) -> {
+                        Stranger[] made = new Stranger[1];
+                        elsewhere.raw(a, connection -> made[0] = new Stranger(connection, hello));
+                        Site.await("hello is answered", () -> made[0] != null && !made[0].heard.isEmpty());
+                        assertTrue(made[0].heard.getFirst().contains(error), made[0].heard.toString());
+                    });
+            assertEquals("none", a.role());
         }
     }
 

@@ -51,11 +51,6 @@ class PretendersTest {
             }
 
             @Override
-            public boolean isOfEarlierVersion(ServerId server) {
-                return false;
-            }
-
-            @Override
             public String proof(String challenge, String text) {
                 return secret + challenge + text;
             }
@@ -94,12 +89,8 @@ class PretendersTest {
         }
     }
 
-    /**
-     * Says hello as a server of that name, with everything that whoever asks can learn of the true one.
-     *
-     * @param key what it shows as a proof; null for nothing, like a server of an earlier version
-     */
-    private static Stranger connect(Site to, Site from, Site pretended, String name, String role, String key) {
+    /** Says hello as a server of that name, with everything that whoever asks can learn of the true one. */
+    private static Stranger connect(Site to, Site from, Site pretended, String name, String role) {
         Stranger stranger = new Stranger();
         from.raw(to, connection -> {
             stranger.connection = connection;
@@ -109,7 +100,7 @@ class PretendersTest {
         Hello truth = pretended.peers.describe(List.of(Site.DATABASE), false);
         Hello.Described there = truth.databases().get(Site.DATABASE);
         JsonWriter hello = new JsonWriter();
-        new Hello(truth.protocol(), new ServerId(name), truth.instance(), key, truth.fingerprint(), java.util.Map.of(Site.DATABASE,
+        new Hello(truth.protocol(), new ServerId(name), truth.instance(), "a guess", truth.fingerprint(), java.util.Map.of(Site.DATABASE,
                 new Hello.Described(there.position(), there.schema(), there.version(), new Epoch(99, new ServerId(name)), role, null))).write(hello);
         stranger.connection.send(("{\"id\":1,\"method\":\"understudy.hello\",\"params\":[" + new String(hello.toByteArray(), StandardCharsets.UTF_8) + "]}")
                 .getBytes(StandardCharsets.UTF_8));
@@ -260,10 +251,9 @@ class PretendersTest {
     /** @param isOpen whether whoever may write may become a backup, which is then one under a name of its own and not said here */
     private static void sayAll(Site target, Site pretended, String name, Site elsewhere, boolean isOpen) throws Exception {
         List<Epoch> epochs = List.of(new Epoch(99, new ServerId(name)), new Epoch(99, new ServerId("a")), new Epoch(1, new ServerId("a")), Epoch.NONE);
-        int turn = 0;
         for (String role : List.of("replica", "backup", "active")) {
             for (Class<?> kind : Message.class.getPermittedSubclasses()) {
-                Stranger stranger = connect(target, elsewhere, pretended, name, role, turn++ % 2 == 0 ? null : "a guess");
+                Stranger stranger = connect(target, elsewhere, pretended, name, role);
                 if (stranger.hasHeard("\"error\":\"")) {
                     break;
                 }

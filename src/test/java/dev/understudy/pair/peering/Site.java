@@ -60,11 +60,6 @@ final class Site implements LocalServer, AutoCloseable {
         }
 
         @Override
-        public boolean isOfEarlierVersion(ServerId server) {
-            return false;
-        }
-
-        @Override
         public String proof(String challenge, String text) {
             return null;
         }

@@ -16,8 +16,15 @@ import java.util.List;
 
 /** The snapshot of a running member's file, and the transactions after it up to one that is committed. */
 public record MemberRecords(ClusterFile file, UuidAtom last) implements StoredRecords {
-    /** @param number of its record, from 1 */
-    private record Transaction(long number, long index, boolean isConversion) {}
+    /** An entry that replaces those before it from its index on. Its record has a number, from 1. */
+    private record Replacement(long number, long index) {}
+
+    /** The records up to a number, without the entries that later ones have replaced. */
+    private record Extent(long lastNumber, List<Replacement> replacements) {
+        boolean keeps(long number, long index) {
+            return replacements.stream().noneMatch(later -> later.number() > number && later.index() <= index);
+        }
+    }
 
     @Override
     public boolean read(TransactionVisitor visitor, Runnable afterRecord) throws IOException {
@@ -29,40 +36,43 @@ public record MemberRecords(ClusterFile file, UuidAtom last) implements StoredRe
             }
             records.verify();
             CompactFile snapshot = log.snapshot().layout();
-            List<Transaction> transactions = snapshot.position().id().equals(last) ? List.of() : list(records);
-            if (transactions == null || transactions.stream().anyMatch(Transaction::isConversion)) {
+            Extent extent = snapshot.position().id().equals(last) ? new Extent(0, List.of()) : extent(records);
+            if (extent == null) {
                 return false;
             }
             snapshot.visit(channel, visitor);
             afterRecord.run();
             records.rewind();
-            long number = -1;
-            for (Transaction transaction : transactions) {
-                for (; number < transaction.number(); number++) {
-                    records.next();
+            records.next();
+            for (long number = 1; number <= extent.lastNumber() && records.next(); number++) {
+                if (ClusterReader.record(records.text()) instanceof ClusterRecord.Entry entry && entry.data() != null && entry.data().transaction() != null
+                        && extent.keeps(number, entry.index())) {
+                    RecordFile.visit(entry.data().transaction(), visitor);
+                    afterRecord.run();
                 }
-                RecordFile.visit(((ClusterRecord.Entry) ClusterReader.record(records.text())).data().transaction(), visitor);
-                afterRecord.run();
             }
             return true;
         }
     }
 
-    /** Without those that later entries have replaced. Null if the last one is not there: the snapshot is later, or it is not written yet. */
-    private List<Transaction> list(RecordFile records) {
-        List<Transaction> transactions = new ArrayList<>();
+    /** Null if a conversion comes first, or if the last transaction is not there: the snapshot is later, or it is not written yet. */
+    private Extent extent(RecordFile records) {
+        List<Replacement> replacements = new ArrayList<>();
+        long index = 0;
+        long conversionIndex = Long.MAX_VALUE;
         for (long number = 1; records.next(); number++) {
             if (!(ClusterReader.record(records.text()) instanceof ClusterRecord.Entry entry)) {
                 continue;
             }
-            while (!transactions.isEmpty() && transactions.getLast().index() >= entry.index()) {
-                transactions.removeLast();
+            if (entry.index() <= index) {
+                replacements.add(new Replacement(number, entry.index()));
             }
-            if (entry.data() != null && (entry.data().schema() != null || entry.data().transaction() != null)) {
-                transactions.add(new Transaction(number, entry.index(), entry.data().schema() != null));
+            index = entry.index();
+            if (index <= conversionIndex) {
+                conversionIndex = entry.data() != null && entry.data().schema() != null ? index : Long.MAX_VALUE;
             }
             if (entry.data() != null && entry.data().id().equals(last)) {
-                return transactions;
+                return conversionIndex == Long.MAX_VALUE ? new Extent(number, replacements) : null;
             }
         }
         return null;

@@ -58,9 +58,11 @@ final class Buckets {
     }
 
     void apply(Changes changes) {
-        for (RowDelta row : RowDelta.of(changes)) {
-            add(of(row.uuid()), hash.of(row));
-        }
+        RowDelta.of(changes).forEach(this::apply);
+    }
+
+    void apply(RowDelta row) {
+        add(of(row.uuid()), hash.of(row));
     }
 
     private void add(int bucket, long value) {

@@ -22,7 +22,7 @@ public record Check(String subject, Outcome outcome, String text) {
     public enum Outcome { SAME, UNKNOWN, DIFFERENT }
 
     /** How many rows are named. */
-    private static final int NAMED_ROWS = 10;
+    static final int NAMED_ROWS = 10;
 
     /** The answer of the command verify, for the checks of each database. */
     public static String report(SortedMap<String, List<Check>> checks, boolean isJson) {

@@ -1,7 +1,6 @@
 package dev.understudy.serve.verify;
 
 import dev.understudy.base.vlog.LongWork;
-import dev.understudy.data.monitor.HistorySnapshot;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.WorkerThreads;
@@ -26,9 +25,10 @@ import org.slf4j.LoggerFactory;
 /** Compares one database with its other copies and with its file, in the background and on request. Thread-safe. */
 public final class Verifier implements AutoCloseable {
     private static final int COMPARE_PERIOD_SECONDS = 10;
-    /** A slice of the file is checked after this many periods, or after as many for each slice of a large database, since each check reads the whole file. */
-    private static final int FILE_MIN_PERIODS = 60;
-    private static final int FILE_PERIODS_PER_SLICE = 12;
+    /** A slice of the file is checked after this many periods. */
+    private static final int FILE_PERIODS = 60;
+    /** A check of the file holds rows of up to this fraction of the limit on data. */
+    private static final int FILE_CHECK_DIVISOR = 8;
     /** A slice that differs is checked again after this many. */
     private static final int RECHECK_PERIODS = 6;
     /** How long the command waits for a server that computes its digest, and for one that is far behind or ahead, or for a compaction. */
@@ -36,7 +36,6 @@ public final class Verifier implements AutoCloseable {
     private static final int PATIENCE_MS = 3_000;
     private static final int RETRY_MS = 100;
     private static final int QUESTIONS_LIMIT = 64;
-    private static final int MOMENT_LIMIT_MS = 5_000;
     private static final Logger LOG = LoggerFactory.getLogger("verify");
 
     private final Copies copies;
@@ -64,7 +63,8 @@ public final class Verifier implements AutoCloseable {
     private volatile int outvotedRounds;
     /** What the file's check has found, and where; or null. */
     private volatile Check fileFault;
-    private volatile FileCheck.Slice slice = new FileCheck.Slice(0, 1);
+    /** The bucket at which the next check of the file begins. */
+    private volatile int nextBucket;
     /** Used by the timer. */
     private int periodsSinceFile;
 
@@ -109,7 +109,7 @@ public final class Verifier implements AutoCloseable {
 
     private void tick() {
         once(isComparing, comparisons, () -> compare(false));
-        int periods = fileFault != null ? RECHECK_PERIODS : Math.max(FILE_MIN_PERIODS, FILE_PERIODS_PER_SLICE * slice.count());
+        int periods = fileFault != null ? RECHECK_PERIODS : FILE_PERIODS;
         if (hasFile && ++periodsSinceFile >= periods) {
             periodsSinceFile = 0;
             once(isReading, files, this::checkNextSlice);
@@ -219,17 +219,14 @@ public final class Verifier implements AutoCloseable {
         }
     }
 
-    private int sliceCount() {
-        HistorySnapshot moment = digest.database().model().hasContents() ? digest.database().awaitMoment(MOMENT_LIMIT_MS) : null;
-        return moment == null ? 1 : FileCheck.Slice.count(moment.snapshot());
+    private void checkNextSlice() {
+        noteFile(checkSlice(new Pace(this::isUrgent)));
     }
 
-    private void checkNextSlice() {
-        if (fileFault == null) {
-            int count = sliceCount();
-            slice = new FileCheck.Slice((slice.index() + 1) % count, count);
-        }
-        noteFile(FileCheck.run(digest.database(), slice, new Pace(this::isUrgent)));
+    private Check checkSlice(Pace pace) {
+        FileCheck.Result result = new FileCheck(digest.database(), dataLimitBytes / FILE_CHECK_DIVISOR, pace).run(nextBucket % Buckets.COUNT);
+        nextBucket = result.next();
+        return result.check();
     }
 
     private Check noteFile(Check check) {
@@ -249,17 +246,17 @@ public final class Verifier implements AutoCloseable {
 
     /** Stops at the first slice that is not the same. */
     private Check checkFile() {
-        int count = sliceCount();
-        Check check = null;
-        try (LongWork work = LongWork.begin("verifying the file of " + digest.database().name(), count)) {
-            for (int index = 0; index < count && (check == null || check.outcome() == Check.Outcome.SAME); work.reach(++index)) {
-                slice = new FileCheck.Slice(index, count);
-                check = FileCheck.run(digest.database(), slice, Pace.full());
+        nextBucket = 0;
+        Check check;
+        try (LongWork work = LongWork.begin("verifying the file of " + digest.database().name(), Buckets.COUNT)) {
+            do {
+                check = checkSlice(Pace.full());
                 for (int waitedMs = 0; check.outcome() == Check.Outcome.UNKNOWN && waitedMs < PATIENCE_MS; waitedMs += RETRY_MS) {
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
-                    check = FileCheck.run(digest.database(), slice, Pace.full());
+                    check = checkSlice(Pace.full());
                 }
-            }
+                work.reach(nextBucket);
+            } while (check.outcome() == Check.Outcome.SAME && nextBucket < Buckets.COUNT);
         }
         return noteFile(check);
     }

@@ -123,11 +123,6 @@
       <version>${ratis.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
       <!-- For src/test/bin/lint. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_core</artifactId>

@@ -125,15 +125,8 @@ final class ClusterContacts implements AutoCloseable {
         long newestMembers = reader.readLong();
         if (member != null && member.hasRemoved(server, newestMembers)) {
             return ClusterMessage.NO;
-        } else if (reader.nextElement() && isListed(server)) {
-            return ClusterMessage.LISTED;
         }
         return leads.getAsBoolean() ? Long.toString(electionTimer.ms()).getBytes(StandardCharsets.US_ASCII) : ClusterMessage.YES;
-    }
-
-    private boolean isListed(String server) {
-        MemberStatus status = status();
-        return status != null && status.members().stream().anyMatch(peer -> peer.id().equals(server));
     }
 
     /** Whether all other members have answered for some seconds. */

@@ -22,12 +22,11 @@ enum ClusterMessage {
     POSITION("position"),
     /** The database is to be brought under a schema; answered by {@link #YES} when it is, or {@link #NO}. */
     CONVERT("convert"),
-    /** Another member compares its contents with those here. Earlier releases answer {@link #NO}. */
+    /** Another member compares its contents with those here. */
     VERIFY("verify"),
-
-    /** Another member probes this one, and gets its profile. Earlier releases answer {@link #NO}. */
+    /** Another member probes this one, and gets its profile. */
     PROFILE("profile"),
-    /** Another member drains or rebalances. Earlier releases answer {@link #NO}. */
+    /** Another member drains or rebalances. */
     LOAD(Siblings.LOAD),
     /** A server wants to be a member; answered by {@link #YES} when that is under way, or by why it cannot be. */
     JOIN("join"),
@@ -35,17 +34,15 @@ enum ClusterMessage {
     REMOVE("remove"),
     /** A member is to have the database without a vote; answered as {@link #JOIN}. */
     LISTEN("listen"),
-    /** A member listens at another address; answered as {@link #JOIN}. Earlier releases answer {@link #NO}. */
+    /** A member listens at another address; answered as {@link #JOIN}. */
     MOVE("move"),
-    /** Whether the other member is changing its address, or is about to. Earlier releases answer {@link #NO}. */
+    /** Whether the other member is changing its address, or is about to. */
     MOVING("moving"),
-    /** A server asks for its {@link Standing}. Earlier releases answer {@link #NO}. */
+    /** A server asks for its {@link Standing}. */
     STANDING("standing");
 
     static final byte[] YES = ForwardMessage.verdict(true);
     static final byte[] NO = ForwardMessage.verdict(false);
-    /** The answer to {@link #inquiry} if the server is a member. The first releases answer as to any greeting. */
-    static final byte[] LISTED = {'l'};
 
     private final String word;
 
@@ -81,11 +78,6 @@ enum ClusterMessage {
     /** @param newestMembers the number of the newest set of members that the server knows of */
     static byte[] greeting(String server, long newestMembers) {
         return new JsonWriter().beginObject().name(GREETING.word).beginArray().value(server).value(newestMembers).endArray().endObject().toByteArray();
-    }
-
-    /** A greeting that asks a release without {@link #STANDING} whether a server is a member. */
-    static byte[] inquiry(String server) {
-        return new JsonWriter().beginObject().name(GREETING.word).beginArray().value(server).value(0).value(true).endArray().endObject().toByteArray();
     }
 
     /** Reads an array of words. */

@@ -8,6 +8,7 @@ import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.value.UuidAtom;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -84,7 +85,11 @@ record Standing(Listing listing, History history, long voters, List<String> addr
         return text.endArray().toByteArray();
     }
 
+    /** A server that does not know the question confirms nothing. */
     static Standing decode(byte[] text) {
+        if (Arrays.equals(text, ClusterMessage.NO)) {
+            return NONE;
+        }
         List<String> words = ClusterMessage.words(new JsonReader(text));
         return new Standing(Listing.valueOf(words.get(0)), History.valueOf(words.get(1)), Long.parseLong(words.get(2)), words.subList(3, words.size()));
     }

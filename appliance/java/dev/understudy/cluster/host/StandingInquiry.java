@@ -1,20 +1,16 @@
 package dev.understudy.cluster.host;
 
 import dev.understudy.cluster.file.LogMark;
-import dev.understudy.cluster.file.MemberSummary;
 import dev.understudy.cluster.raft.CallerWatch;
 import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.cluster.raft.MemberSettings;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,24 +72,10 @@ final class StandingInquiry {
 
     private Standing ask(MemberClient members, String address, LogMark committed) {
         try {
-            byte[] answer = members.ask(address, Standing.question(self.id(), committed));
-            return Arrays.equals(answer, ClusterMessage.NO) ? askEarlierRelease(members, address) : Standing.decode(answer);
+            return Standing.decode(members.ask(address, Standing.question(self.id(), committed)));
         } catch (IOException e) {
             LOG.debug("{}: {} did not answer a membership query: {}", self.database(), address, e.getMessage());
             return Standing.NONE;
         }
-    }
-
-    /** Such a leader cannot confirm its majority or compare logs, so its word counts, as it does for members of its own release. */
-    private Standing askEarlierRelease(MemberClient members, String address) throws IOException {
-        // A follower does not name its leader. Its own word is enough for a server that has nothing to lose.
-        boolean isEmpty = self.file().form() == MemberSummary.Form.JOINING;
-        if (!isEmpty && Arrays.equals(members.ask(address, ClusterMessage.POSITION.alone()), ClusterMessage.NO)) {
-            return Standing.NONE;
-        }
-        byte[] answer = members.ask(address, ClusterMessage.inquiry(self.id()));
-        boolean isListed = isEmpty ? Arrays.equals(answer, ClusterMessage.LISTED) : !Arrays.equals(answer, ClusterMessage.NO);
-        List<String> others = Stream.concat(Stream.of(address), self.file().identity().otherAddresses().stream()).distinct().toList();
-        return new Standing(isListed ? Standing.Listing.LISTED : Standing.Listing.UNLISTED, Standing.History.UNKNOWN, others.size() + 1L, others);
     }
 }

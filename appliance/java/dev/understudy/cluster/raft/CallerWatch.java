@@ -35,7 +35,7 @@ public final class CallerWatch implements Responder {
     public CompletableFuture<byte[]> answer(Call call, byte[] request) throws IOException {
         Envelope envelope = Envelope.of(request);
         MessageGate.requireAddressed(settings, call, envelope, request);
-        if (envelope != null && !envelope.sender().isEmpty()) {
+        if (!envelope.sender().isEmpty()) {
             caller.offer(envelope.address());
         }
         throw new IOException("that server is waiting to repair its file");

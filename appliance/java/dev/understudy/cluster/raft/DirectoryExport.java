@@ -6,7 +6,7 @@ import dev.understudy.cluster.file.MemberIdentity;
 import dev.understudy.cluster.file.MemberLogFile;
 import dev.understudy.cluster.file.Vote;
 import dev.understudy.net.rpc.Address;
-import dev.understudy.net.rpc.QuietGrpc;
+import dev.understudy.net.wire.DeserializationGuard;
 import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.store.record.Pace;
@@ -39,7 +39,7 @@ public final class DirectoryExport {
      * @throws DamagedFileException when the directory is missing
      */
     public DirectoryExport(Path file, MemberIdentity identity, boolean wasMember) throws IOException {
-        QuietGrpc.settle();
+        DeserializationGuard.enforce();
         ClusterHeader header = identity.header();
         Path place = MemberDirectory.of(file, header.serverId());
         this.identity = identity;

@@ -9,15 +9,18 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * What each request states beyond Ratis' own header, which names the cluster. It travels as a protobuf field in front of the request, which earlier releases
- * skip. A later release may append to it.
+ * What each request states beyond Ratis' own header, which names the cluster. It travels as a protobuf field in front of the request, which Ratis skips.
+ * A later release may append to it.
  *
  * @param sender the sender's id; empty for a server that does not act as a member
  * @param address where the sender listens
@@ -30,6 +33,8 @@ record Envelope(String sender, String address, long run, long ticket, Subject su
     static final long ANY_TERM = Long.MAX_VALUE;
 
     private static final int FIELD = 2_000;
+    private static final AtomicBoolean HAS_REPORTED_MISSING = new AtomicBoolean();
+    private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     /**
      * The part that differs from request to request.
@@ -58,10 +63,17 @@ record Envelope(String sender, String address, long run, long ticket, Subject su
         return prepend(bytes.toByteArray(), request);
     }
 
-    /** Null for a request of an earlier release. */
+    /** Refuses a request that has none, since nothing shows that it is not stale. */
     static Envelope of(byte[] request) throws IOException {
         DataInputStream in = field(request);
-        return in == null ? null : new Envelope(in.readUTF(), in.readUTF(), in.readLong(), in.readLong(), new Subject(in.readUTF(), in.readLong(),
+        if (in == null) {
+            String reason = "the request does not state its sender's run and term; if that server runs a 0.1.0 build, upgrade it";
+            if (!HAS_REPORTED_MISSING.getAndSet(true)) {
+                LOG.warn("refused a Raft request, and will not log further ones of its kind: {}", reason);
+            }
+            throw new IOException(reason);
+        }
+        return new Envelope(in.readUTF(), in.readUTF(), in.readLong(), in.readLong(), new Subject(in.readUTF(), in.readLong(),
                 in.readBoolean() ? new LogMark(in.readLong(), in.readLong(), in.readLong(), UuidAtom.of(in.readLong(), in.readLong())) : null));
     }
 

@@ -14,7 +14,7 @@ import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.rpc.Address;
-import dev.understudy.net.rpc.QuietGrpc;
+import dev.understudy.net.wire.DeserializationGuard;
 import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.FileLocks;
 import dev.understudy.store.disk.FilePaths;
@@ -65,7 +65,7 @@ public final class FileConversion {
      * @throws DamagedFileException when the member may lack something that it has promised
      */
     public void open() throws IOException {
-        QuietGrpc.settle();
+        DeserializationGuard.enforce();
         MemberSummary.Form form = file.form();
         Path directory = MemberDirectory.of(file.path(), file.header().serverId());
         try {

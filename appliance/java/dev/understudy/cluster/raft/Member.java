@@ -3,7 +3,7 @@ package dev.understudy.cluster.raft;
 import dev.understudy.cluster.file.LogMark;
 import dev.understudy.cluster.file.MemberLogFile;
 import dev.understudy.net.rpc.Address;
-import dev.understudy.net.rpc.QuietGrpc;
+import dev.understudy.net.wire.DeserializationGuard;
 import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.DiskWatch;
 import dev.understudy.store.disk.IoErrors;
@@ -113,7 +113,7 @@ public final class Member implements AutoCloseable {
         this.listener = listener;
         this.ballots = new Ballots(self);
         this.electionTimerMs = settings.electionTimerMs();
-        QuietGrpc.settle();
+        DeserializationGuard.enforce();
         Map<RatisAccess, AccessibleObject> accesses = RatisAccess.resolveAll(Member.class.getClassLoader());
         this.storage = MemberStorage.open(settings, listener);
         this.elections = new ElectionHistory(RaftGroupMemberId.valueOf(self, group), storage.votes(), settings.kind());

@@ -3,7 +3,7 @@ package dev.understudy.cluster.raft;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.rpc.Address;
 import dev.understudy.net.rpc.Call;
-import dev.understudy.net.rpc.QuietGrpc;
+import dev.understudy.net.wire.DeserializationGuard;
 import dev.understudy.store.disk.DiskWatch;
 import java.io.IOException;
 import java.util.List;
@@ -52,7 +52,7 @@ public final class MemberClient implements AutoCloseable {
 
     /** @param settings of the server that asks */
     public MemberClient(MemberSettings settings) {
-        QuietGrpc.settle();
+        DeserializationGuard.enforce();
         this.settings = settings;
         this.connections = new MemberCalls(settings, false);
     }

@@ -59,9 +59,6 @@ final class MessageGate implements Responder {
         long term = member.division().getInfo().getCurrentTerm();
         Envelope envelope = Envelope.of(request);
         RaftRpcRequestProto header = requireAddressed(member.settings(), call, envelope, request);
-        if (envelope == null) {
-            return responder.answer(call, request);
-        }
         if (!envelope.sender().isEmpty()) {
             long ticket = ticketFor(envelope);
             if (ticket != envelope.ticket()) {
@@ -80,15 +77,10 @@ final class MessageGate implements Responder {
         return responder.answer(call, request);
     }
 
-    /**
-     * Checks the cluster and the recipient, and returns the request's header.
-     *
-     * @param envelope null for an earlier release, which names no recipient in two kinds of call
-     */
+    /** Checks the cluster and the recipient, and returns the request's header. */
     static RaftRpcRequestProto requireAddressed(MemberSettings self, Call call, Envelope envelope, byte[] request) throws IOException {
         RaftRpcRequestProto header = header(request);
-        String recipient = envelope != null ? envelope.subject().recipient()
-                : call == Call.MESSAGE || call == Call.CLUSTER ? "" : header.getReplyId().toStringUtf8();
+        String recipient = envelope.subject().recipient();
         if (!recipient.isEmpty() && !recipient.equals(self.self())) {
             throw new IOException("the request reached the wrong server, " + Member.shortName(self.self()) + " instead of " + Member.shortName(recipient)
                     + "; that member has been replaced, or its address is wrong");

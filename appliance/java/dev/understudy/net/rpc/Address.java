@@ -47,7 +47,7 @@ public record Address(String text) {
         return ((Remote.FilePlace) Remote.parse(text, runDirectory).place()).path();
     }
 
-    /** As it stands in the log, which is how gRPC writes it. */
+    /** The form in which logs store it and members send it. */
     public String target() {
         if (isUnix()) {
             try {

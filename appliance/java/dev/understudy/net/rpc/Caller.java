@@ -1,9 +1,9 @@
 package dev.understudy.net.rpc;
 
-import dev.understudy.net.tls.TlsEngines;
 import dev.understudy.net.tls.TlsErrors;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.ProtocolException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -12,15 +12,12 @@ import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Calls the member at one address, over as many connections as calls are under way. Any thread may call, and waits. */
 public final class Caller implements Network.Peer {
-    /** After what time a member of the first version is greeted again, since it may have been upgraded. */
-    private static final int UPGRADE_LOOK_SECONDS = 5;
     /** Of which the log has said that; they are called several times a second. */
     private static final Set<Address> REFUSING = ConcurrentHashMap.newKeySet();
     private static final Logger LOG = LoggerFactory.getLogger("raft");
@@ -30,10 +27,7 @@ public final class Caller implements Network.Peer {
     private final Credentials credentials;
     private final Deque<Link> idle = new ConcurrentLinkedDeque<>();
     private final Set<Link> busy = ConcurrentHashMap.newKeySet();
-    private volatile long grpcUntilNs = System.nanoTime();
     private volatile boolean isClosed;
-    private GrpcCaller grpc;
-    private TlsEngines grpcEngines;
 
     /** @param credentials null for no TLS */
     public Caller(Address address, Path runDirectory, Credentials credentials) {
@@ -56,12 +50,7 @@ public final class Caller implements Network.Peer {
     public byte[] call(Call call, byte[] request, Runnable meanwhile) throws IOException {
         Link.Frame answer = overIdleLink(call, request, meanwhile);
         if (answer == null) {
-            Link link = System.nanoTime() - grpcUntilNs < 0 ? null : connect();
-            if (link == null) {
-                meanwhile.run();
-                return overGrpc(call, request);
-            }
-            answer = exchange(link, call, request, meanwhile);
+            answer = exchange(connect(), call, request, meanwhile);
         }
         if (answer.kind() != Link.ANSWER) {
             throw new RefusedCallException(new String(answer.body(), StandardCharsets.UTF_8));
@@ -105,10 +94,6 @@ public final class Caller implements Network.Peer {
 
     private void use(Link link) throws IOException {
         busy.add(link);
-        requireOpen();
-    }
-
-    private void requireOpen() throws IOException {
         if (isClosed) {
             throw new IOException(address.text() + ": connection closed");
         }
@@ -120,19 +105,19 @@ public final class Caller implements Network.Peer {
         return link.hasTimedOut() ? new SocketTimeoutException(address.text() + " does not answer") : cause;
     }
 
-    /** Null when the member is of the first version: that begins with HTTP/2, or hangs up because it expects TLS. */
     private Link connect() throws IOException {
         Link link = Link.toward(address);
         try {
             use(link);
             link.connect(address, runDirectory);
             link.greet(credentials);
-            if (link.firstByte() == Link.GREETING) {
-                link.begin(credentials, true);
-                REFUSING.remove(address);
-                closeGrpc();
-                return link;
+            if (link.firstByte() != Link.GREETING) {
+                throw new ProtocolException("the other side closed the connection or does not speak the members' protocol; check that it is "
+                        + "Understudy 1.0.0 or later, and that this is its member address");
             }
+            link.begin(credentials, true);
+            REFUSING.remove(address);
+            return link;
         } catch (SSLHandshakeException e) {
             if (REFUSING.add(address)) {
                 LOG.warn("{} and this server do not accept each other as members: {}; {}", address.text(), TlsErrors.text(e),
@@ -143,30 +128,6 @@ public final class Caller implements Network.Peer {
         } catch (IOException e) {
             throw giveUp(link, e);
         }
-        busy.remove(link);
-        link.close();
-        grpcUntilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(UPGRADE_LOOK_SECONDS);
-        return null;
-    }
-
-    private byte[] overGrpc(Call call, byte[] request) throws IOException {
-        try {
-            return grpc().call(call, request);
-        } catch (IOException e) {
-            grpcUntilNs = System.nanoTime();
-            throw e;
-        }
-    }
-
-    private synchronized GrpcCaller grpc() throws IOException {
-        requireOpen();
-        TlsEngines engines = Grpc.engines(credentials);
-        if (grpc == null || engines != grpcEngines) {
-            closeGrpc();
-            grpcEngines = engines;
-            grpc = new GrpcCaller(address, runDirectory, credentials);
-        }
-        return grpc;
     }
 
     /** Opens a connection and completes its handshake, without making a call. */
@@ -192,19 +153,11 @@ public final class Caller implements Network.Peer {
         }
     }
 
-    private synchronized void closeGrpc() {
-        if (grpc != null) {
-            grpc.close();
-            grpc = null;
-        }
-    }
-
     /** Calls that are under way fail. */
     @Override
     public void close() {
         isClosed = true;
         busy.forEach(Link::close);
         closeIdle();
-        closeGrpc();
     }
 }

@@ -9,22 +9,21 @@ import javax.net.ssl.TrustManager;
 /**
  * What a member shows the others over TLS, and whom it accepts.
  *
- * @param key with {@code trust} for gRPC, which does TLS itself
  * @param isSecret whether it applies to {@code tcp:} addresses too
  */
-public record Credentials(Engines engines, KeyManager key, TrustManager trust, boolean isSecret) {
+public record Credentials(Engines engines, boolean isSecret) {
     /** Called for each connection, because files may have changed. */
     public interface Engines {
         TlsEngines get() throws IOException;
     }
 
     public static Credentials ofCertificates(Tls tls) {
-        return new Credentials(tls::memberEngines, tls.keyManager(), tls.trustManager(), false);
+        return new Credentials(tls::memberEngines, false);
     }
 
     static Credentials ofSecret(KeyManager key, TrustManager trust) {
         TlsEngines engines = TlsEngines.ofJdk(key, trust);
-        return new Credentials(() -> engines, key, trust, true);
+        return new Credentials(() -> engines, true);
     }
 
     /** Returns null if connections to an address use no TLS. The listening member's address decides, never the network's answer. */

@@ -44,7 +44,7 @@ final class Link implements Closeable {
 
     /** Later versions are to speak as the lower of the two. */
     private static final byte VERSION = 1;
-    /** So much a server of gRPC reads before it says that this is no TLS. */
+    /** Three are used, and the rest are zero. */
     private static final int GREETING_BYTES = 8;
     private static final int HEADER_BYTES = 1 + Integer.BYTES;
     private static final int PART_BYTES = 64 << 10;
@@ -64,8 +64,6 @@ final class Link implements Closeable {
     private DataInputStream in;
     private OutputStream out;
     private volatile TlsChannel tls;
-    /** Closes the connection in place of this object, once it has been {@linkplain #lend lent}; or null. */
-    private volatile Runnable borrower;
 
     record Frame(int kind, byte[] body) {}
 
@@ -177,26 +175,9 @@ final class Link implements Closeable {
         return silentMs.get() > limitMs;
     }
 
-    /**
-     * Lets another protocol use the connection. The silence limit still applies, so the borrower must call {@link #limitSilence} when bytes arrive.
-     *
-     * @param close called in place of closing the channel
-     */
-    void lend(Runnable close) {
-        borrower = close;
-    }
-
-    SocketChannel channel() {
-        return channel;
-    }
-
     @Override
     public void close() {
         WATCHED.remove(this);
-        if (borrower != null) {
-            borrower.run();
-            return;
-        }
         try (TlsChannel _ = tls) {
             channel.close();
         } catch (IOException e) {

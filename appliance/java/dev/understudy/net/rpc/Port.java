@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,10 +45,10 @@ public final class Port implements Network.Listener {
     private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("raft-port").factory());
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private final Queue<Link> greeting = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean hasReportedStranger = new AtomicBoolean();
     private volatile boolean isClosed;
     private volatile Thread acceptor;
     private ServerSocketChannel listener;
-    private GrpcPort grpc;
 
     private interface Attempt {
         void run() throws IOException;
@@ -181,7 +182,6 @@ public final class Port implements Network.Listener {
     }
 
     private void greet(Link link) {
-        boolean isLent = false;
         try {
             int first = link.firstByte();
             if (first == Link.GREETING) {
@@ -189,26 +189,17 @@ public final class Port implements Network.Listener {
                 link.begin(credentials, false);
                 greeting.remove(link);
                 serve(link);
-            } else if (GrpcPort.accepts(first, credentials != null)) {
-                GrpcPort earlier = grpc();
-                // Loading gRPC is not the caller's silence.
-                link.limitSilence(Link.GREETING_LIMIT_MS);
-                earlier.adopt(link, (byte) first, () -> greeting.remove(link), () -> forget(link));
-                isLent = true;
+            } else if (first >= 0 && !hasReportedStranger.getAndSet(true)) {
+                LOG.warn("{}: closed a connection that does not speak the members' protocol, and will not log further ones; if a member runs a 0.1.0 build, "
+                        + "upgrade it; otherwise check that no client uses this port", address.text());
             }
         } catch (IOException e) {
             LOG.debug("{}: a connection has ended: {}", address.text(), e.toString());
         } finally {
-            if (!isLent) {
-                forget(link);
-            }
+            greeting.remove(link);
+            links.remove(link);
+            link.close();
         }
-    }
-
-    private void forget(Link link) {
-        greeting.remove(link);
-        links.remove(link);
-        link.close();
     }
 
     private void serve(Link link) throws IOException {
@@ -217,7 +208,7 @@ public final class Port implements Network.Listener {
             while (!isClosed) {
                 Link.Frame request = link.read();
                 Call call = Call.of(request.kind());
-                responder.around(call, () -> send(link, answer(responder, call, request.body()).handle(Port::frame)));
+                responder.around(call, () -> send(link, answer(call, request.body()).handle(Port::frame)));
             }
         } finally {
             responder.disconnected();
@@ -225,7 +216,7 @@ public final class Port implements Network.Listener {
     }
 
     /** Whatever goes wrong is part of the answer. */
-    static CompletableFuture<byte[]> answer(Responder responder, Call call, byte[] request) {
+    private CompletableFuture<byte[]> answer(Call call, byte[] request) {
         try {
             return call == null ? CompletableFuture.failedFuture(new IOException("unknown call")) : responder.answer(call, request);
         } catch (IOException | RuntimeException e) {
@@ -247,16 +238,6 @@ public final class Port implements Network.Listener {
         }
     }
 
-    private synchronized GrpcPort grpc() throws IOException {
-        if (isClosed) {
-            throw new IOException("the port is closed");
-        }
-        if (grpc == null || grpc.closeIfStale()) {
-            grpc = new GrpcPort(credentials, responder, threads);
-        }
-        return grpc;
-    }
-
     /** Returns when the address is free. */
     @Override
     public synchronized void close() {
@@ -274,8 +255,5 @@ public final class Port implements Network.Listener {
             }
         }
         links.forEach(Link::close);
-        if (grpc != null) {
-            grpc.close();
-        }
     }
 }

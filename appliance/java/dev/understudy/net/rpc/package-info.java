@@ -4,9 +4,6 @@
  * <p>A connection carries one call at a time, and the caller's own thread writes and reads it. So a call changes threads nowhere, and a long one keeps no other
  * waiting: that takes another connection. A request may arrive twice.
  *
- * <p>The first version spoke gRPC on the same port. Its members are told apart by the first byte of a connection, and are spoken to in gRPC, so that a cluster
- * can be upgraded one member after the other. Nothing of gRPC runs until such a member appears.
- *
  * <p>This package must not know what the bytes mean.
  */
 package dev.understudy.net.rpc;

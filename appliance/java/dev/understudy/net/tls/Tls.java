@@ -3,20 +3,17 @@ package dev.understudy.net.tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * TLS for all remotes of the process. The files that the settings name are looked at before each handshake and read again when one of
- * them has changed; open connections stay, unless revoked or made by gRPC. Files that cannot be used are complained about, and what was read before
+ * them has changed; open connections stay, unless revoked. Files that cannot be used are complained about, and what was read before
  * stays in use. Nothing of TLS is loaded into the program before settings name a key or a TLS connection begins. Any thread may call.
  */
 public final class Tls {
@@ -68,17 +65,6 @@ public final class Tls {
     /** The engines for a handshake between members of a cluster. Reads files. */
     public TlsEngines memberEngines() throws IOException {
         return Optional.ofNullable(current()).orElseThrow(() -> new IOException(obstacle())).memberEngines();
-    }
-
-    /** A member's key at each handshake, for a library that does TLS itself. */
-    public KeyManager keyManager() {
-        return TlsIdentity.of(() -> Optional.ofNullable(current()).map(TlsContext::identity).orElse(null));
-    }
-
-    /** Checks other members at each handshake, for a library that does TLS itself. */
-    public TrustManager trustManager() {
-        return new ChainTrust((chain, isClient) -> Optional.ofNullable(current()).orElseThrow(() -> new CertificateException(obstacle())).memberCheck()
-                .check(chain, isClient));
     }
 
     /** Reads changed files, and retries unusable ones, whose fault may not have been in the file. Call regularly. Blocks. */

@@ -200,10 +200,6 @@ public final class TlsContext {
         return identity;
     }
 
-    ChainTrust.Check memberCheck() {
-        return memberCheck;
-    }
-
     /** When our certificate expires. */
     Date notAfter() {
         return identity.getCertificateChain(null)[0].getNotAfter();

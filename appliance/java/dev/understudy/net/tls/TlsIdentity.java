@@ -5,7 +5,6 @@ import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
@@ -15,31 +14,16 @@ import javax.net.ssl.X509ExtendedKeyManager;
 final class TlsIdentity extends X509ExtendedKeyManager {
     private static final String ALIAS = "identity";
 
-    private final Supplier<Pair> present;
-
-    /** A key and the chain of its certificate. */
-    private record Pair(PrivateKey key, X509Certificate[] chain) {}
-
-    private TlsIdentity(Supplier<Pair> present) {
-        this.present = present;
-    }
+    private final PrivateKey key;
+    private final X509Certificate[] chain;
 
     TlsIdentity(PrivateKey key, X509Certificate[] chain) {
-        Pair pair = new Pair(key, chain);
-        this(() -> pair);
-    }
-
-    /** The one that {@code source} gives whenever it is asked for; nobody is presented while that is null. */
-    static TlsIdentity of(Supplier<TlsIdentity> source) {
-        return new TlsIdentity(() -> {
-            TlsIdentity now = source.get();
-            return now == null ? null : now.present.get();
-        });
+        this.key = key;
+        this.chain = chain;
     }
 
     private String aliasFor(String... keyTypes) {
-        Pair pair = present.get();
-        String ours = pair == null ? null : pair.chain[0].getPublicKey().getAlgorithm();
+        String ours = chain[0].getPublicKey().getAlgorithm();
         for (String keyType : keyTypes) {
             if (keyType.equals(ours) || keyType.startsWith("EC") && "EC".equals(ours)) {
                 return ALIAS;
@@ -97,13 +81,11 @@ final class TlsIdentity extends X509ExtendedKeyManager {
 
     @Override
     public X509Certificate[] getCertificateChain(String alias) {
-        Pair pair = present.get();
-        return pair == null ? null : pair.chain;
+        return chain;
     }
 
     @Override
     public PrivateKey getPrivateKey(String alias) {
-        Pair pair = present.get();
-        return pair == null ? null : pair.key;
+        return key;
     }
 }

@@ -13,6 +13,7 @@ import dev.understudy.net.rpc.Address;
 import dev.understudy.net.rpc.Call;
 import dev.understudy.net.rpc.Caller;
 import dev.understudy.net.rpc.Network;
+import dev.understudy.net.rpc.RefusedCallException;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.store.disk.FileLocks;
 import dev.understudy.store.disk.LocalDisk;
@@ -36,6 +37,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -136,9 +138,14 @@ class LateMessagesTest {
         }
     }
 
+    /** In an envelope that the gate admits in any term, so that the checks behind it are tested. */
+    private byte[] seal(MessageLite request) throws IOException {
+        return new Envelope("", "", 0, 0, new Envelope.Subject(settings.self(), Envelope.ANY_TERM, null)).seal(request);
+    }
+
     private InstallSnapshotReplyProto send(InstallSnapshotRequestProto.Builder part) throws IOException {
         try (Caller caller = new Caller(new Address(ADDRESS), directory, null)) {
-            return InstallSnapshotReplyProto.parseFrom(caller.call(Call.SNAPSHOT, part.build().toByteArray()));
+            return InstallSnapshotReplyProto.parseFrom(caller.call(Call.SNAPSHOT, seal(part.build())));
         }
     }
 
@@ -147,7 +154,7 @@ class LateMessagesTest {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.newBuilder().setServerRequest(header()).setLeaderTerm(term)
                 .setPreviousLog(TermIndex.valueOf(TERM, index - 1).toProto()).addEntries(members(term, index)).setLeaderCommit(START).build();
         try (Caller caller = new Caller(new Address(ADDRESS), directory, null)) {
-            AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(caller.call(Call.APPEND, request.toByteArray()));
+            AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(caller.call(Call.APPEND, seal(request)));
             assertEquals(AppendEntriesReplyProto.AppendResult.SUCCESS, reply.getResult());
             assertEquals(index, reply.getMatchIndex());
             assertEquals(index + 1, reply.getNextIndex());
@@ -171,6 +178,18 @@ class LateMessagesTest {
 
     @ParameterizedTest
     @EnumSource
+    void aRequestWithoutAnEnvelopeIsRefused(LogKind kind) throws IOException {
+        begin(kind);
+        byte[] bare = snapshot(START + 1).build().toByteArray();
+        try (Caller caller = new Caller(new Address(ADDRESS), directory, null)) {
+            String reason = assertThrows(RefusedCallException.class, () -> caller.call(Call.SNAPSHOT, bare)).getMessage();
+            assertTrue(reason.contains("0.1.0"), reason);
+        }
+        assertMembersOf(START);
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void anOlderSnapshotOfTheSameTermChangesNothing(LogKind kind) throws IOException {
         begin(kind);
         assertEquals(InstallSnapshotResult.ALREADY_INSTALLED, send(snapshot(START - 1)).getResult());
@@ -187,7 +206,7 @@ class LateMessagesTest {
         assertMembersOf(START + 2);
     }
 
-    /** A leader of an earlier release sends a list that lies beyond its snapshot. */
+    /** A snapshot that a 0.1.0 build has stored can have a list that lies beyond it. */
     @Test
     void aCompactionKeepsTheLoggedListAndNotOneBeyondTheLog() throws IOException {
         begin(LogKind.DATABASE);

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.value.UuidAtom;
-import dev.understudy.net.rpc.QuietGrpc;
 import dev.understudy.support.Seed;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -63,7 +62,6 @@ class MemberLogTest {
 
     /** Makes a new member's files; returns where its log will be. */
     static Path prepare(Path directory) throws IOException {
-        QuietGrpc.settle();
         Path current = Files.createDirectory(directory.resolve("current"));
         Files.writeString(current.resolve("raft-meta"), "#\n#as Ratis writes it\nterm=0\nvotedFor=\n");
         return current;
@@ -203,7 +201,7 @@ class MemberLogTest {
     }
 
     @Test
-    void theFirstVersionReadsItsFiles() throws IOException {
+    void ratisReadsItsFiles() throws IOException {
         for (; term < 4; term++) {
             receive(List.of(members("one"), data(10), data(EntryChunks.LIMIT_BYTES), data(EntryChunks.LIMIT_BYTES)));
         }

@@ -3,7 +3,6 @@ package dev.understudy.cluster.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.understudy.data.value.UuidAtom;
-import dev.understudy.net.rpc.QuietGrpc;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -47,7 +46,6 @@ class RatisStateMachineTest {
 
     @Test
     void aDatabaseThatCannotBeReadIsTold() throws IOException {
-        QuietGrpc.settle();
         try (RaftStorage storage = RaftStorage.newBuilder().setDirectory(directory.toFile()).setOption(RaftStorage.StartupOption.RECOVER)
                 .setStorageFreeSpaceMin(SizeInBytes.ONE_MB).build()) {
             storage.initialize();

@@ -171,10 +171,11 @@ class SnapshotMembersTest {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.newBuilder().setLeaderTerm(server.member.term()).setPreviousLog(previous.toProto())
                 .addEntries(entry).setServerRequest(RaftRpcRequestProto.newBuilder().setRequestorId(ByteString.copyFromUtf8(leader.id))
                         .setReplyId(ByteString.copyFromUtf8(server.id)).setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(server.settings.group()))).build();
+        byte[] sealed = new Envelope("", "", 0, 0, new Envelope.Subject(server.settings.self(), Envelope.ANY_TERM, null)).seal(request);
         try (Caller caller = new Caller(new Address(server.settings.address()), server.settings.runDirectory(), null)) {
             // A member refuses entries until the installation of its snapshot has ended.
             Waiting.until("the entry is accepted",
-                    () -> AppendEntriesReplyProto.parseFrom(caller.call(Call.APPEND, request.toByteArray())).getMatchIndex() == entry.getIndex());
+                    () -> AppendEntriesReplyProto.parseFrom(caller.call(Call.APPEND, sealed)).getMatchIndex() == entry.getIndex());
         }
     }
 

@@ -10,14 +10,13 @@ import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsSettings;
 import dev.understudy.support.Pki;
 import dev.understudy.support.pair.Ports;
-import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls to a port, by members of this version and of the first. */
+/** Calls to a port. */
 @Timeout(120)
 class CallerTest {
     private static final Credentials SECRET = SecretKeys.of(() -> List.of("known to the members".getBytes(StandardCharsets.UTF_8)), "members");
@@ -67,46 +66,60 @@ class CallerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "tls", "unix"})
-    void bothVersionsAreAnsweredOnOnePort(String way) throws IOException {
+    void callsOfAnySizeAreAnswered(String way) throws IOException {
         Address address = way.equals("unix") ? new Address("unix:member.raft") : tcp;
         Credentials credentials = way.equals("tls") ? SECRET : null;
         hasSlowCall.complete(null);
-        GrpcCaller first = new GrpcCaller(address, directory, credentials);
         try (Port _ = open(address, credentials); Caller caller = new Caller(address, directory, credentials)) {
-            Waiting.until("gRPC has loaded, which can outlast the limit of a call", () -> Arrays.equals(WORD, first.call(Call.MESSAGE, WORD)));
             for (int length : new int[] {0, 1, 65_536, 65_537, 3_000_000}) {
                 byte[] request = new byte[length];
                 IntStream.range(0, length).forEach(i -> request[i] = (byte) (i % 251));
                 // Only a snapshot may take as long as TLS needs for megabytes on a busy machine.
                 for (Call call : length > 1_000_000 ? List.of(Call.SNAPSHOT) : List.of(Call.APPEND, Call.MESSAGE, Call.CLUSTER)) {
                     assertArrayEquals(request, caller.call(call, request));
-                    assertArrayEquals(request, first.call(call, request));
                 }
             }
             assertEquals("not today", assertThrows(IOException.class, () -> caller.call(Call.VOTE, WORD)).getMessage());
-            assertTrue(assertThrows(IOException.class, () -> first.call(Call.VOTE, WORD)).getMessage().contains("not today"));
-        } finally {
-            first.close();
         }
     }
 
     @Test
-    void gRpcIsNoWayAroundTheSecret() throws IOException {
-        GrpcCaller plain = new GrpcCaller(tcp, directory, null);
-        Credentials guess = Credentials.ofSecret(SecretKeys.of(() -> List.of(WORD), "members").key(), SECRET.trust());
-        GrpcCaller guessing = new GrpcCaller(tcp, directory, guess);
-        try (Port _ = open(tcp, SECRET); Caller caller = new Caller(tcp, directory, guess)) {
+    void aCallerWithoutTheSecretIsRefused() {
+        try (Port _ = open(tcp, SECRET); Caller plain = new Caller(tcp, directory, null);
+                Caller guessing = new Caller(tcp, directory, SecretKeys.of(() -> List.of(WORD), "members"))) {
             assertThrows(IOException.class, () -> plain.call(Call.MESSAGE, WORD));
             assertThrows(IOException.class, () -> guessing.call(Call.MESSAGE, WORD));
-            assertThrows(IOException.class, () -> caller.call(Call.MESSAGE, WORD));
-        } finally {
-            plain.close();
-            guessing.close();
+        }
+    }
+
+    /** As HTTP/2 and TLS begin. */
+    @ParameterizedTest
+    @ValueSource(ints = {'P', 0x16})
+    void anotherProtocolEndsOnlyThatConnection(int firstByte) throws IOException {
+        try (Port _ = open(tcp, SECRET); Caller caller = new Caller(tcp, directory, SECRET); Socket other = new Socket()) {
+            other.connect(tcp.socket());
+            other.getOutputStream().write(firstByte);
+            assertEquals(-1, other.getInputStream().read());
+            assertArrayEquals(WORD, caller.call(Call.APPEND, WORD));
         }
     }
 
     @Test
-    void gRpcIsNoWayAroundARevocation() throws IOException {
+    void aServerOfAnotherProtocolIsNamedAsTheCause() throws Exception {
+        try (ServerSocket other = new ServerSocket(); Caller caller = new Caller(tcp, directory, null);
+                ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            other.bind(tcp.socket());
+            Future<IOException> failure = thread.submit(() -> assertThrows(IOException.class, () -> caller.call(Call.APPEND, WORD)));
+            try (Socket connection = other.accept()) {
+                connection.getOutputStream().write(0);
+                String reason = failure.get().getMessage();
+                assertTrue(reason.contains("does not speak the members' protocol"), reason);
+            }
+        }
+    }
+
+    @Test
+    void aRevokedMemberIsRefused() throws IOException {
         Pki pki = new Pki(directory);
         pki.revoke(pki.root("ca"));
         Function<String, Credentials> credentials = name -> {
@@ -116,17 +129,14 @@ class CallerTest {
                     null, null, null, null, null, null, name.equals("server") ? directory.resolve("ca.crl") : null));
             return Credentials.ofCertificates(tls);
         };
-        GrpcCaller revoked = new GrpcCaller(tcp, directory, credentials.apply("client"));
-        GrpcCaller other = new GrpcCaller(tcp, directory, credentials.apply("other"));
-        try (Port _ = open(tcp, credentials.apply("server"))) {
-            Waiting.until("both are answered", () -> Arrays.equals(revoked.call(Call.MESSAGE, WORD), other.call(Call.MESSAGE, WORD)));
+        Credentials client = credentials.apply("client");
+        try (Port _ = open(tcp, credentials.apply("server")); Caller revoked = new Caller(tcp, directory, client);
+                Caller other = new Caller(tcp, directory, credentials.apply("other"))) {
+            assertArrayEquals(WORD, revoked.call(Call.MESSAGE, WORD));
             pki.revoke("ca", "client");
+            revoked.closeIdle();
             assertThrows(IOException.class, () -> revoked.call(Call.MESSAGE, WORD));
-            Waiting.until("the other member has reconnected", () -> Arrays.equals(WORD, other.call(Call.MESSAGE, WORD)));
-            assertThrows(IOException.class, () -> revoked.call(Call.MESSAGE, WORD));
-        } finally {
-            revoked.close();
-            other.close();
+            assertArrayEquals(WORD, other.call(Call.MESSAGE, WORD));
         }
     }
 
@@ -142,7 +152,7 @@ class CallerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"P", "x"})
+    @ValueSource(strings = {"U", "x"})
     void strangersCannotHoldMoreConnectionsThanTheLimit(String firstByte) throws IOException {
         List<Socket> strangers = new ArrayList<>();
         try (Port _ = open(tcp, null); Caller caller = new Caller(tcp, directory, null)) {

@@ -27,17 +27,17 @@ groups:
         annotations:
           summary: "Losing {{ $labels.instance }} now would lose or stop writes to {{ $labels.database }}: no backup is in sync; run understudy status"
       - alert: UnderstudyFailed
-        expr: understudy_finding == 2
+        expr: understudy_finding_severity == 2
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.database }} has failed on {{ $labels.instance }} ({{ $labels.subject }}): run understudy status on that host"
+          summary: "{{ $labels.database }} has failed on {{ $labels.instance }} ({{ $labels.subject }}{{ with $labels.name }} {{ . }}{{ end }}): run understudy status on that host"
       - alert: UnderstudyDegraded
-        expr: understudy_finding == 1
+        expr: understudy_finding_severity == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.database }} is degraded on {{ $labels.instance }} ({{ $labels.subject }}): run understudy status on that host"
+          summary: "{{ $labels.database }} is degraded on {{ $labels.instance }} ({{ $labels.subject }}{{ with $labels.name }} {{ . }}{{ end }}): run understudy status on that host"
       - alert: UnderstudyWritesPutAside
         expr: understudy_discarded_files > 0
         labels: {severity: warning}
@@ -77,7 +77,7 @@ groups:
         annotations:
           summary: "The p99 transaction latency of {{ $labels.database }} is {{ $value | humanizeDuration }}: run understudy top"
       - alert: UnderstudyQueueFills
-        expr: understudy_queue / understudy_queue_limit > 0.8
+        expr: understudy_queue_bytes / understudy_queue_limit_bytes > 0.8 or understudy_queue_items / understudy_queue_limit_items > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:

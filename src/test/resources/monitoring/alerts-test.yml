@@ -41,10 +41,10 @@ tests:
             exp_annotations: {summary: "Losing a now would lose or stop writes to D: no backup is in sync; run understudy status"}
   - interval: 30s
     input_series:
-      - {series: 'understudy_finding{job="understudy",instance="a",database="D",subject="file"}', values: '2x20'}
-      - {series: 'understudy_finding{job="understudy",instance="a",database="D",subject="remote ptcp:6641"}', values: '1x20'}
-      - {series: 'understudy_finding{job="understudy",instance="b",database="D",subject="sync"}', values: '1x4 stale'}
-      - {series: 'understudy_finding{job="understudy",instance="b",database="D",subject="discarded"}', values: '0x20'}
+      - {series: 'understudy_finding_severity{job="understudy",instance="a",database="D",subject="file"}', values: '2x20'}
+      - {series: 'understudy_finding_severity{job="understudy",instance="a",database="D",subject="remote",name="ptcp:6641"}', values: '1x20'}
+      - {series: 'understudy_finding_severity{job="understudy",instance="b",database="D",subject="sync"}', values: '1x4 stale'}
+      - {series: 'understudy_finding_severity{job="understudy",instance="b",database="D",subject="discarded"}', values: '0x20'}
       - {series: 'understudy_discarded_files{job="understudy",instance="a",database="D"}', values: '0x20'}
       - {series: 'understudy_discarded_files{job="understudy",instance="b",database="D"}', values: '1x20'}
     alert_rule_test:
@@ -56,7 +56,7 @@ tests:
       - eval_time: 8m
         alertname: UnderstudyDegraded
         exp_alerts:
-          - exp_labels: {severity: warning, job: understudy, instance: a, database: D, subject: "remote ptcp:6641"}
+          - exp_labels: {severity: warning, job: understudy, instance: a, database: D, subject: remote, name: "ptcp:6641"}
             exp_annotations: {summary: "D is degraded on a (remote ptcp:6641): run understudy status on that host"}
       - eval_time: 1m
         alertname: UnderstudyWritesPutAside

@@ -112,8 +112,6 @@ final class ServerCommandLine {
                         Option.required("config-file", value -> configurationFile = value),
                         Option.required("cluster-secret", value -> clusterSecret = value).yielding(),
                         Option.required("durability", value -> durability = durability(value)).yielding(),
-                        // Earlier releases had a warm-up to turn off.
-                        Option.flag("no-warm-up", () -> { }).yielding(),
                         Option.flag("no-self-repair", () -> repairsItself = false).yielding()))
                 .flatMap(List::stream).toList();
     }

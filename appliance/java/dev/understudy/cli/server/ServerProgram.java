@@ -207,7 +207,6 @@ final class ServerProgram {
         commands.add(new Command("understudy/figures", "", 0, 0, (options, arguments) -> CommandReply.text(OverviewJson.json(server))));
         commands.add(new Command("understudy/clients", ClientList.USAGE, 0, 3,
                 (options, arguments) -> CommandReply.text(ClientList.answer(server.observation().sessions(), arguments))));
-        commands.add(new Command("understudy/warm-up", "", 0, 0, (options, arguments) -> CommandReply.empty()));
         ClusterCommands.register(commands, server);
         ReadinessCommands.register(commands, () -> server.check(), () -> server.resetVotes());
         AuditCommands.register(commands, () -> server.audits());

@@ -155,14 +155,13 @@ final class TimelineCommands {
             print(plan);
             if (plan.endsWith("-- " + Timeline.NOTHING_TO_CHANGE + "\n")) {
                 return 0;
-            } else if (arguments.contains("--json") || !confirms()) {
+            }
+            String fingerprint = arguments.contains("--json") ? null : fingerprint(plan);
+            if (fingerprint == null || !confirms()) {
                 throw new FatalException("nothing was changed, because the plan was not confirmed; to confirm it in advance, add --yes");
             }
-            // A server of an earlier release prints no fingerprint.
-            Stream<String> fingerprint = plan.lines().filter(line -> line.startsWith("-- " + Timeline.CONFIRMATION))
-                    .map(line -> line.substring(line.lastIndexOf(' ') + 1));
             try {
-                return print(ask(kind.word(), Stream.concat(confirmed.stream(), fingerprint).toList()).lines().toList().getLast() + "\n");
+                return print(ask(kind.word(), Stream.concat(confirmed.stream(), Stream.of(fingerprint)).toList()).lines().toList().getLast() + "\n");
             } catch (ArchiveException e) {
                 if (!e.getMessage().equals(Timeline.PLAN_CHANGED)) {
                     throw e;
@@ -172,6 +171,12 @@ final class TimelineCommands {
             }
         }
         return print(ask(kind.word(), confirmed));
+    }
+
+    /** The option with which the server commits only this plan. */
+    private static String fingerprint(String plan) {
+        return plan.lines().filter(line -> line.startsWith("-- " + Timeline.CONFIRMATION)).map(line -> line.substring(line.lastIndexOf(' ') + 1)).findFirst()
+                .orElseThrow(() -> new FatalException("nothing was changed, because the plan has no fingerprint; upgrade the server to 1.0.0 or later"));
     }
 
     private int backUp(String directory) {

@@ -397,7 +397,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
             });
             case POSITION -> onWriter(() -> !progress.leads() || !availability.isAvailable() ? ClusterMessage.NO
                     : Long.toString(progress.committed().index()).getBytes(StandardCharsets.US_ASCII));
-            case CONVERT -> conversion.convert(SchemaReader.read(reader), ForwardMessage.extra(text, ClusterConversion.TRIED_AT, Long.MAX_VALUE));
+            case CONVERT -> conversion.convert(SchemaReader.read(reader), ForwardMessage.extra(text, ClusterConversion.TRIED_AT));
             case GREETING -> CompletableFuture.completedFuture(contacts.answer(reader));
             case LOCKS -> CompletableFuture.completedFuture(locks.take(forwarding, reader));
             case HOLDERS -> {

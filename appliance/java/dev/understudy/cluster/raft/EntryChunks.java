@@ -63,7 +63,7 @@ final class EntryChunks {
             begun = new ByteArrayOutputStream(2 * LIMIT_BYTES);
             begunTerm = term;
         } else if (begun == null || term != begunTerm) {
-            // A leader of an earlier release that lost the lead and regained it could append the rest of an old entry.
+            // A log that a 0.1.0 build has stored can have the rest of an old entry, from a leader that lost the lead and regained it.
             begun = null;
             return null;
         }

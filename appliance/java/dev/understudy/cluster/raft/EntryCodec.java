@@ -64,7 +64,7 @@ final class EntryCodec {
         return LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(members).build();
     }
 
-    /** An entry with data, in one piece. Members of earlier releases want each to be a numbered request of some client. */
+    /** An entry with data, in one piece. In Ratis' format, each is a numbered request of some client. */
     static LogEntryProto whole(long term, long index, byte[] entry) {
         ByteString client = ByteString.copyFrom(ByteBuffer.allocate(2 * Long.BYTES).putLong(term).putLong(index).array());
         return LogEntryProto.newBuilder().setTerm(term).setIndex(index)

@@ -2,7 +2,7 @@ package dev.understudy.cluster.raft;
 
 import dev.understudy.data.value.UuidAtom;
 
-/** What a replicated log holds. Clusters and voters share the code, but each keeps the form that its earlier releases store and send. */
+/** What a replicated log holds. Clusters and voters share the code, but each has its own stored format. */
 public enum LogKind {
     /** A clustered database. Members are named by UUIDs, entries are cut into {@link EntryChunks}, and the log always follows a snapshot. */
     DATABASE,

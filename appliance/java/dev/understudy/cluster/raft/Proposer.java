@@ -19,7 +19,7 @@ import org.apache.ratis.util.function.CheckedSupplier;
 final class Proposer {
     private final RaftServer.Division division;
     private final RaftLog log;
-    /** Members of earlier releases want each entry to be a numbered request of some client. */
+    /** In Ratis' format, each entry is a numbered request of some client. */
     private final ByteString client = ClientId.randomId().toByteString();
     private final AtomicInteger transfers = new AtomicInteger();
 

@@ -19,7 +19,7 @@ import java.io.IOException;
 record Greeting(Purpose purpose, String name, Incarnation incarnation, String members, String subject) {
     /** No greeting is longer. */
     static final int LIMIT_BYTES = 8_192;
-    /** The subject of a probe that requests the member's profile. Earlier releases take it for a plain probe. */
+    /** The subject of a probe that requests the member's profile. */
     static final String PROFILE = "?";
 
     /** The first bytes, with the version of all that is said here. */
@@ -40,7 +40,7 @@ record Greeting(Purpose purpose, String name, Incarnation incarnation, String me
         return new Greeting(other, name, incarnation, members, otherSubject);
     }
 
-    /** Whether the member is leaving. Earlier releases take such a greeting for a plain probe. */
+    /** Whether the member is leaving. */
     boolean isGoodbye() {
         return purpose == Purpose.PROBE && subject.equals(name);
     }

@@ -230,7 +230,7 @@ public final class Group implements GroupView, AutoCloseable {
         profile = supplier;
     }
 
-    /** Resolves a member's name, opens a new connection, and returns its profile, which is empty for an earlier release. Blocks. */
+    /** Resolves a member's name, opens a new connection, and returns its profile, which is empty while it starts. Blocks. */
     public String inquire(MemberAddress member) throws IOException {
         return probe.inquire(member);
     }
@@ -487,7 +487,7 @@ public final class Group implements GroupView, AutoCloseable {
         } catch (Exception alone) {
             LOG.debug("cannot notify the group that this server is leaving: {}", alone.toString());
         }
-        // JGroups may drop that message, which earlier releases need: its view can lack a member, and closing discards what is not sent yet.
+        // JGroups may drop that message: its view can lack a member, and closing discards what is not sent yet.
         members().stream().filter(member -> !member.isSelf() && member.presence() == Presence.PRESENT)
                 .map(member -> CompletableFuture.runAsync(() -> probe.sayGoodbye(member.address(), PROBE_LIMIT_MS), Thread::startVirtualThread))
                 .toList().forEach(CompletableFuture::join);

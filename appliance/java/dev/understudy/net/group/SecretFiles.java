@@ -137,7 +137,7 @@ public final class SecretFiles implements AutoCloseable {
                 .map(decoded -> decoded.substring(1).getBytes(StandardCharsets.UTF_8)).findFirst().orElse(text));
     }
 
-    /** The ways in which an editor may have saved a secret. Members prove it as saved, because earlier releases accept nothing else. */
+    /** The ways in which an editor may have saved a secret. Members prove it as saved, so each of them is accepted. */
     private static Stream<byte[]> encodings(byte[] text) {
         byte[] plain = plain(text);
         return Stream.concat(Stream.of(plain),

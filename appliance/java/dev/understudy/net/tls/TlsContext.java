@@ -196,10 +196,6 @@ public final class TlsContext {
         return nativeObstacle;
     }
 
-    TlsIdentity identity() {
-        return identity;
-    }
-
     /** When our certificate expires. */
     Date notAfter() {
         return identity.getCertificateChain(null)[0].getNotAfter();

@@ -38,8 +38,6 @@ public final class PersistentFactsText {
         write(writer.name("committed_in"), facts.committedIn());
         writer.name("lives").value(facts.lives());
         writer.name("demoted").value(facts.demoted());
-        // To versions that do not know the member before: a server that had not "led" takes over when it is told to be active.
-        writer.name("led").value(true);
         writer.name("has_lost").value(facts.hasLost());
         writer.name("reached").beginArray();
         facts.reached().forEach(writer::value);

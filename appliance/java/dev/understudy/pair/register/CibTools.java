@@ -9,7 +9,7 @@ import java.util.Map;
 /** Reads and changes the CIB with Pacemaker's command-line tools. */
 final class CibTools implements Cib {
     /**
-     * Pacemaker evaluates {@code admin_epoch++} as a score: it stops at this value, and fails above it. Earlier releases depend on it, so only an operator
+     * Pacemaker evaluates {@code admin_epoch++} as a score: it stops at this value, and fails above it. Only an operator
      * moves the counter past this value. Until then, the CIB's {@code epoch} orders the copies, which every change of the configuration raises.
      */
     static final long SCORE_MAX = 1_000_000;

@@ -5,8 +5,6 @@ import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -26,26 +24,6 @@ public final class RegisterText {
         StringBuilder text = new StringBuilder();
         proposals.forEach((database, next) -> text.append(next.version() == 0 ? "read " + database : "propose " + database + " " + value(next)).append('\n'));
         return text.toString();
-    }
-
-    /** @throws IllegalArgumentException if a line is not a question */
-    public static Map<String, Register> parseQuestions(String text) {
-        Map<String, Register> proposals = new LinkedHashMap<>();
-        for (String line : text.lines().toList()) {
-            List<String> words = List.of(line.split(" ", 3));
-            if (words.size() == 2 && words.getFirst().equals("read")) {
-                proposals.put(words.get(1), Register.NONE);
-            } else if (words.size() == 3 && words.getFirst().equals("propose")) {
-                proposals.put(words.get(1), parse(words.get(2)));
-            } else {
-                throw new IllegalArgumentException(line + ": is neither 'read DATABASE' nor 'propose DATABASE VALUE'");
-            }
-        }
-        return proposals;
-    }
-
-    public static String answer(RegisterBackend.Answer answer) {
-        return answer.value() == null ? FAULT_PREFIX + answer.fault() : value(answer.value());
     }
 
     static RegisterBackend.Answer parseAnswer(String text) {

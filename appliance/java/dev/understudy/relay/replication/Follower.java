@@ -336,7 +336,7 @@ public final class Follower {
 
     /**
      * The source may have converted the database between its replies to "get_schema" and to the monitor request. It then cancels no monitor, and
-     * earlier releases may have updated "_Server" already. Only a second request for the schema reveals that.
+     * the protocol does not say when it updates "_Server". Only a second request for the schema reveals that.
      */
     private void follow() {
         ask(id -> SourceRequests.getSchema(id, database));

@@ -1,5 +1,6 @@
 package dev.understudy.serve.forward;
 
+import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import java.util.Arrays;
 
@@ -26,8 +27,12 @@ public final class ForwardMessage {
         return new byte[] {(byte) (isTaken ? 'y' : 'n')};
     }
 
-    /** The number in a later member of a message. Earlier releases neither send nor read such a member. */
-    public static long extra(byte[] message, String name, long otherwise) {
+    /**
+     * The number in a later member of a message.
+     *
+     * @throws JsonException if the message has no such member
+     */
+    public static long extra(byte[] message, String name) {
         JsonReader reader = new JsonReader(message);
         reader.beginObject();
         while (reader.nextMember()) {
@@ -36,7 +41,7 @@ public final class ForwardMessage {
             }
             reader.skipValue();
         }
-        return otherwise;
+        throw new JsonException("the message lacks the member \"" + name + "\"");
     }
 
     /** The text of the next value. */

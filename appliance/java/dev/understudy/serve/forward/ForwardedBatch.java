@@ -12,11 +12,11 @@ import dev.understudy.data.json.JsonReader;
  */
 record ForwardedBatch(String from, String origin, long term, JsonReader transactions) {
     /**
-     * The origin of a transaction travels among its client's locks, behind this mark, because earlier releases accept no further member. No lock can have such
+     * The origin of a transaction travels among its client's locks, behind this mark, because release 1.0.0 accepts no further member. No lock can have such
      * a name. Its number is the same for all transactions of a connection, so that they share their turns.
      */
     static final String ORIGIN_MARK = "=";
-    /** The second member of a message whose sender understands {@link #REPEAT}. */
+    /** The second member of a message. Release 1.0.0 answers {@link #REPEAT} only if it is there. */
     static final String REPEATS = "repeats";
     /** In place of an answer: the transaction had no effect, and its member is to send it again with the locks that the client holds now. */
     static final byte[] REPEAT = {'0'};

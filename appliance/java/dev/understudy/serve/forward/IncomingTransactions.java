@@ -71,15 +71,13 @@ public final class IncomingTransactions {
     private static final class Origin {
         /** Its id, which changes if it repairs itself. */
         private volatile String member;
-        private final boolean repeats;
         private final Map<Long, PendingTransaction> open = new HashMap<>();
         private final Map<Long, Lane> lanes = new HashMap<>();
         private long last;
         private int unreported;
 
-        Origin(String member, boolean repeats) {
+        Origin(String member) {
             this.member = member;
-            this.repeats = repeats;
         }
 
         /** Returns the transaction if it was open. */
@@ -136,7 +134,7 @@ public final class IncomingTransactions {
             SharedLocks.Verdict verdict = number == null ? SharedLocks.Verdict.LOST : leadership.judge(name, number, lock);
             boolean isUnreported = verdict == SharedLocks.Verdict.UNREPORTED;
             origin.unreported = isUnreported ? Math.min(origin.unreported + 1, UNREPORTED_LIMIT_REPEATS) : 0;
-            mustRepeat = origin.repeats && (hasWaited || isUnreported && origin.unreported < UNREPORTED_LIMIT_REPEATS);
+            mustRepeat = hasWaited || isUnreported && origin.unreported < UNREPORTED_LIMIT_REPEATS;
             return verdict == SharedLocks.Verdict.HOLDS && !mustRepeat;
         }
 
@@ -228,7 +226,7 @@ public final class IncomingTransactions {
         if (!origins.containsKey(batch.origin())) {
             // The member has restarted, and its earlier clients are gone.
             origins.values().stream().filter(earlier -> earlier.member.equals(batch.from())).forEach(this::cancelAll);
-            origins.put(batch.origin(), new Origin(batch.from(), message.nextMember() && message.name().equals(ForwardedBatch.REPEATS)));
+            origins.put(batch.origin(), new Origin(batch.from()));
         }
         takeAll(origins.get(batch.origin()), batch);
         return true;

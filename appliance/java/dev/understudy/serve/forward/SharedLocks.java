@@ -294,11 +294,12 @@ public final class SharedLocks {
         if (number <= other.lastReport) {
             return ForwardMessage.NO;
         }
+        long lastRequest = ForwardMessage.extra(report.text(), LAST_REQUEST);
         other.lastReport = number;
         other.server = server;
         other.heardAtMs = database.nowMs();
         enter(other, report);
-        other.lastRequest = ForwardMessage.extra(report.text(), LAST_REQUEST, other.clients.keySet().stream().reduce(other.lastRequest, Math::max));
+        other.lastRequest = lastRequest;
         other.isEntered = true;
         look();
         return answer(other);

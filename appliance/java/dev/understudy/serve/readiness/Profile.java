@@ -25,9 +25,9 @@ public record Profile(SortedMap<String, String> settings, String fault) {
 
     private static final String FAULT = "fault";
 
-    /** Anything but a JSON object is the answer of a release that has no profile. */
+    /** Anything but a JSON object is the answer of a server without a profile, such as Open vSwitch's or one that is starting. */
     public static Profile decode(String text) {
-        SortedMap<String, String> settings = new TreeMap<>(Map.of(VERSION, "an earlier release"));
+        SortedMap<String, String> settings = new TreeMap<>(Map.of(VERSION, "unknown"));
         if (text.startsWith("{")) {
             JsonReader in = new JsonReader(text.getBytes(StandardCharsets.UTF_8));
             for (in.beginObject(); in.nextMember(); ) {

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * @param differing in an answer: the buckets that differ at that position; null if they were not compared
  * @param rows in an answer: the hashes of the rows in the first {@link #LISTED_BUCKETS} of those
  * @param isMajority in an answer: whether a majority of the copies has the sender's contents
- * @param dataLimitBytes in an answer: how large the sender's databases may become; 0 from a release that has no limit
+ * @param dataLimitBytes in an answer: how large the sender's databases may become; else 0
  */
 record DigestMessage(LiveDigest.Mark mark, boolean isUrgent, List<Long> sums, Long totalThere, List<Long> differing, Map<String, Long> rows,
         boolean isMajority, long dataLimitBytes) {

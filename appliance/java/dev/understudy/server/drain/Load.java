@@ -12,7 +12,7 @@ import dev.understudy.serve.transact.Siblings;
  * @param isReady whether it serves all its databases, and does not drain
  */
 record Load(long clients, long moved, boolean isReady, boolean takesWrites) {
-    /** Of a server that does not answer, or runs an earlier release. */
+    /** Of a server that does not answer. */
     static final Load UNKNOWN = new Load(0, 0, false, false);
 
     /** Requests the load, after moving up to so many clients that connected at least so long ago. */

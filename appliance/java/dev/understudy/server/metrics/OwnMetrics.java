@@ -79,11 +79,6 @@ final class OwnMetrics {
     }
 
     private static void add(ObservedQueue queue, String database, Scrape to) {
-        to.add("understudy_queue", queue.depth(), DATABASE, database, "queue", queue.name());
-        if (queue.limit() != ObservedQueue.NO_LIMIT) {
-            to.add("understudy_queue_limit", queue.limit(), DATABASE, database, "queue", queue.name());
-        }
-        // The names above mix bytes with other things, and their labels have blanks. They stay for those who ask for them.
         boolean isBytes = queue.name().contains("bytes");
         String name = queue.name().replace(' ', '_');
         to.add(isBytes ? "understudy_queue_bytes" : "understudy_queue_items", queue.depth(), DATABASE, database, "queue", name);
@@ -96,7 +91,6 @@ final class OwnMetrics {
         to.add("understudy_failover_ready", judgement.resilience().isReady(), DATABASE, database);
         to.add("understudy_health", judgement.health().ordinal(), DATABASE, database);
         for (Finding finding : judgement.findings()) {
-            to.add("understudy_finding", finding.health().ordinal(), DATABASE, database, "subject", finding.subject());
             String[] subject = finding.subject().split(" ", 2);
             to.add("understudy_finding_severity", finding.health().ordinal(), DATABASE, database, "subject", subject[0], "name",
                     subject.length > 1 ? subject[1] : "");

@@ -10,6 +10,7 @@ import dev.understudy.endtoend.pacemaker.Agent;
 import dev.understudy.endtoend.pacemaker.Cluster;
 import dev.understudy.endtoend.pacemaker.Incident;
 import dev.understudy.endtoend.pacemaker.Trial;
+import dev.understudy.pair.register.RegisterDialogue;
 import dev.understudy.support.Seed;
 import dev.understudy.support.pair.Ledger;
 import dev.understudy.support.pair.Waiting;
@@ -292,9 +293,9 @@ class PacemakerTest {
         write();
     }
 
-    /** Asks the program that keeps the registers, for a resource of its own. */
+    /** Asks the registers, for a resource of its own. */
     private static String ask(String... questions) throws IOException {
-        return cluster.lab().on("n1", "sh", "-c", "printf '%s\\n' \"$@\" | UNDERSTUDY_RESOURCE=tried UNDERSTUDY_NODE=n1 /run/understudy/ocf/register", "ask",
+        return cluster.lab().on("n1", "sh", "-c", "printf '%s\\n' \"$@\" | " + RegisterDialogue.command("/run/understudy", "tried", "n1"), "ask",
                 String.join("\n", questions)).strip();
     }
 

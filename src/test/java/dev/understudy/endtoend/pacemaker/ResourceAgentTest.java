@@ -3,6 +3,7 @@ package dev.understudy.endtoend.pacemaker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.pair.register.RegisterDialogue;
 import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.Shell;
 import dev.understudy.support.pair.Waiting;
@@ -287,9 +288,8 @@ class ResourceAgentTest {
                 cat VALUES""".replace("VALUES", values.toString()));
         // The program keeps a file under /run, which belongs to this machine's own installation.
         ProcessBuilder builder = new ProcessBuilder("unshare", "--mount", "sh", "-c",
-                "mount -t tmpfs tmpfs /run && echo '" + question + "' | " + Path.of("ocf/register").toAbsolutePath());
+                "mount -t tmpfs tmpfs /run && echo '" + question + "' | " + RegisterDialogue.command(".", "server", "n1"));
         builder.environment().merge("PATH", directory.resolve("bin").toString(), (path, first) -> first + ":" + path);
-        builder.environment().putAll(Map.of("UNDERSTUDY_RESOURCE", "server", "UNDERSTUDY_NODE", "n1"));
         return new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 

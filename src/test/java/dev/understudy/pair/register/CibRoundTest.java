@@ -108,11 +108,11 @@ class CibRoundTest {
     }
 
     private Map<String, Answer> ask(String node, String questions) throws IOException {
-        return new CibRound(new Node(node), node, new StepFile(directory.resolve(node), () -> 0), RegisterText.parseQuestions(questions)).run();
+        return new CibRound(new Node(node), node, new StepFile(directory.resolve(node), () -> 0), RegisterDialogue.parseQuestions(questions)).run();
     }
 
     private String answers(String... questions) throws IOException {
-        return ask("n1", String.join("\n", questions)).values().stream().map(RegisterText::answer).collect(Collectors.joining("; "));
+        return ask("n1", String.join("\n", questions)).values().stream().map(RegisterDialogue::answer).collect(Collectors.joining("; "));
     }
 
     private Register valueOrNull(String node, String question) {

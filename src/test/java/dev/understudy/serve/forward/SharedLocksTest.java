@@ -78,7 +78,7 @@ class SharedLocksTest implements SharedLocks.Decider {
     }
 
     private void report(SharedLocks locks, String array) {
-        JsonReader report = new JsonReader(("{'locks':" + array + "}").replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+        JsonReader report = new JsonReader(("{'locks':" + array + ",'last_request':7}").replace('\'', '"').getBytes(StandardCharsets.UTF_8));
         report.beginObject();
         report.nextMember();
         locks.take(this, report);

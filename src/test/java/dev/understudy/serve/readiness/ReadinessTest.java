@@ -72,7 +72,7 @@ class ReadinessTest {
                 Probe.ofPeer("E", "c", () -> Profile.decode("n")))) {
             String report = new CheckReport(watch, Map::of).reply(false);
             assertEquals(List.of("--failover is vote here, and manual on b"), reasons(watch, Probe.ALL));
-            assertTrue(report.startsWith("degraded\n") && report.contains("and an earlier release on c"), report);
+            assertTrue(report.startsWith("degraded\n") && report.contains("and unknown on c"), report);
             assertTrue(report.contains("\n    code: SETTING_DIFFERS\n"), report);
         }
     }

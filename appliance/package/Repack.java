@@ -13,12 +13,18 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Rewrites jars without compression and without the native libraries of other systems. The package compresses all jars together, which makes it
- * smaller, and the JVM need not inflate what it loads.
+ * Rewrites jars without compression and without what no program loads. The package compresses all jars together, which makes it smaller, and the JVM need not
+ * inflate what it loads.
  */
 public final class Repack {
     private static final String MAIN_JAR = "understudy.jar";
-    private static final Pattern LIBRARY = Pattern.compile("META-INF/native/.*|.*/libzstd-jni.*");
+    /**
+     * Native libraries, which are shipped unpacked, and Ratis' copies of gRPC and Netty. Ratis needs those only for its own transports, data streams and
+     * log storage, none of which we use.
+     */
+    private static final Pattern UNUSED = Pattern.compile("META-INF/native/.*|.*/libzstd-jni.*|org/apache/ratis/thirdparty/io/.*");
+    /** What announces those copies to the JVM and to vulnerability scanners. */
+    private static final Pattern SHADED_METADATA = Pattern.compile("META-INF/(services/.*|(maven|native-image)/io\\.netty/.*|io\\.netty\\..*)");
 
     private Repack() {
     }
@@ -36,11 +42,12 @@ public final class Repack {
     }
 
     private static void repack(Path source, Path target) throws IOException {
+        boolean isShaded = source.getFileName().toString().startsWith("ratis-thirdparty-");
         try (ZipFile jar = new ZipFile(source.toFile()); OutputStream file = Files.newOutputStream(target);
                 ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(file))) {
             out.setMethod(ZipOutputStream.STORED);
             for (ZipEntry entry : Collections.list(jar.entries())) {
-                if (!LIBRARY.matcher(entry.getName()).matches() || entry.getName().endsWith("x86_64.so")) {
+                if (!UNUSED.matcher(entry.getName()).matches() && !(isShaded && SHADED_METADATA.matcher(entry.getName()).matches())) {
                     copy(jar, entry, out);
                 }
             }

@@ -10,6 +10,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,6 +18,8 @@ import java.util.regex.Pattern;
 public final class Sbom {
     /** The group, name and version of a library in META-INF/DEPENDENCIES, and the name and URL of its licence. */
     private static final Pattern LIBRARY = Pattern.compile("([\\w.-]+):([\\w.-]+):(?:jar|bundle):(\\S+)(?:\\s+License: (.+?) +\\((\\S+)\\))?");
+    /** Ratis lists SLF4J, but uses our copy. Repack.java drops the others. */
+    private static final Set<String> ABSENT_GROUPS = Set.of("org.slf4j", "io.grpc", "io.netty", "io.perfmark");
 
     private final ObjectNode bom;
 
@@ -47,8 +50,7 @@ public final class Sbom {
             Matcher library = LIBRARY.matcher(Files.readString(contents.getPath("META-INF/DEPENDENCIES")));
             while (library.find()) {
                 String purl = "pkg:maven/%s/%s@%s?type=jar".formatted(library.group(1), library.group(2), library.group(3));
-                // Ratis lists SLF4J, but uses our copy.
-                if (!library.group(1).equals("org.slf4j") && find("components", "purl", purl).isEmpty()) {
+                if (!ABSENT_GROUPS.contains(library.group(1)) && find("components", "purl", purl).isEmpty()) {
                     ObjectNode component = add(parent, purl).put("type", "library")
                             .put("group", library.group(1)).put("name", library.group(2)).put("version", library.group(3));
                     if (library.group(4) != null) {

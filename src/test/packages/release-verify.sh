@@ -20,7 +20,8 @@ tar --strip-components=1 -xf understudy-*.tar.gz
 sbom() { jq --exit-status --raw-output "$1" understudy-*.cdx.json; }
 bin/understudy --version | grep -Fx "Understudy $(sbom .metadata.component.version)"
 runtime/bin/java --version | grep -F "(build $(sbom '.components[] | select(.name == "openjdk") | .version'))"
-sbom '.components[] | select(.name == "grpc-core")'
+sbom '.components[] | select(.name == "protobuf-java")'
+sbom '[.components[] | select(.group == "io.grpc")] == []'
 sbom '[.components[] | select(.licenses | not) | .name] == []'
 sbom '[.dependencies[].dependsOn[]?] - [.components[]."bom-ref"] == []'
 # Only Maven's components have hashes. Those with a classifier are native libraries, which are shipped unpacked.

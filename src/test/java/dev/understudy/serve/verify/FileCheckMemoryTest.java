@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.timeline.Network;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -13,6 +14,7 @@ import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -47,6 +49,12 @@ class FileCheckMemoryTest {
         }
     }
 
+    /** A row in the last slice. */
+    private static String lastRow(JsonRpcClient client) {
+        return client.transact("['Net',{'op':'select','table':'Switch','where':[],'columns':['_uuid']}]").at("/0/rows").valueStream()
+                .map(row -> row.at("/_uuid/1").asText()).max(Comparator.comparingInt(uuid -> Buckets.of(UuidAtom.parse(uuid)))).orElseThrow();
+    }
+
     private static void assertVerifies(ServerProcess server) {
         assertEquals("Net: file has the same contents as the memory\nresult: same\n", Servers.control(server, "understudy/verify"));
         assertTrue(server.isAlive());
@@ -69,7 +77,12 @@ class FileCheckMemoryTest {
                 assertVerifies(server);
                 forEachRow(client, row -> "{'op':'mutate'," + where(row) + ",'mutations':[['config','insert',['map',[['b','1']]]]]}");
                 forEachRow(client, row -> row % 10 == 0 ? "{'op':'delete'," + where(row) + "}" : "{'op':'update'," + where(row) + ",'row':{'mtu':1400}}");
+                String last = lastRow(client);
+                client.transact("['Net',{'op':'update','table':'Switch','where':[['_uuid','==',['uuid','" + last + "']]],'row':{'mtu':7777}}]");
                 assertVerifies(server);
+                VerifyTest.alter(file, "\"mtu\":7777", "\"mtu\":7778");
+                String report = Servers.control(server, "understudy/verify");
+                assertTrue(report.contains("(" + last + ") column mtu\n"), report);
             }
         }
     }

@@ -43,7 +43,7 @@ class VerifyTest {
     }
 
     /** In place, and with the same length. */
-    private static void alter(Path file, String from, String to) throws IOException {
+    static void alter(Path file, String from, String to) throws IOException {
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
         assertTrue(text.contains(from), text);
         Files.writeString(file, RECORD.matcher(text.replace(from, to)).replaceAll(record -> Matcher.quoteReplacement(record.group(1)

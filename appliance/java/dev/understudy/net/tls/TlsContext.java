@@ -196,14 +196,6 @@ public final class TlsContext {
         return nativeObstacle;
     }
 
-    TlsIdentity identity() {
-        return identity;
-    }
-
-    ChainTrust.Check memberCheck() {
-        return memberCheck;
-    }
-
     /** When our certificate expires. */
     Date notAfter() {
         return identity.getCertificateChain(null)[0].getNotAfter();

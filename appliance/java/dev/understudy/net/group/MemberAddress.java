@@ -82,9 +82,13 @@ public record MemberAddress(String name, String host, int port) {
         throw new GroupException("\"" + part + "\": \"" + digits + "\" is not a port");
     }
 
-    /** Names go into logs, tables and file names. */
+    /** Whether a member can have this name. Names go into logs, tables and file names. */
+    public static boolean isName(String name) {
+        return !name.isEmpty() && name.length() <= NAME_LIMIT_BYTES && name.chars().allMatch(MemberAddress::isNameCharacter);
+    }
+
     private static void checkName(String name) throws GroupException {
-        if (name.length() > NAME_LIMIT_BYTES || !name.chars().allMatch(MemberAddress::isNameCharacter)) {
+        if (!isName(name)) {
             throw new GroupException("\"" + name + "\" cannot be a member's name: use at most " + NAME_LIMIT_BYTES
                     + " letters, digits, dots, hyphens and underscores");
         }

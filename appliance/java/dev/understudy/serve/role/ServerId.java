@@ -1,7 +1,26 @@
 package dev.understudy.serve.role;
 
-/** The name of a server among those that hold copies of one database. */
+import dev.understudy.net.group.MemberAddress;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The name of a server among those that hold copies of one database. The constructor takes any text, because stored files must open whatever names they
+ * hold. Check a name from the network with {@link #isValid} first.
+ */
 public record ServerId(String name) implements Comparable<ServerId> {
+    /** Release 1.0.0 also accepts spaces before a --server-name, and an equals sign and more text after it. Its servers must still be able to pair. */
+    private static final Pattern PADDED = Pattern.compile(" {0,8}([^=]*)(?:=[^\\p{C}\\p{Zl}\\p{Zp}]{0,64})?");
+
+    /**
+     * Whether a server can have this name: a {@linkplain MemberAddress#isName member's name}, which includes the UUID of a server that was given none.
+     * The empty name in {@link Epoch#NONE} is not valid.
+     */
+    public static boolean isValid(String name) {
+        Matcher padded = PADDED.matcher(name);
+        return padded.matches() && MemberAddress.isName(padded.group(1));
+    }
+
     @Override
     public int compareTo(ServerId other) {
         return name.compareTo(other.name);

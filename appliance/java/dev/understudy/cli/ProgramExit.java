@@ -1,5 +1,6 @@
 package dev.understudy.cli;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.base.vlog.Vlog;
 import dev.understudy.data.schema.OvsdbException;
 import java.util.function.IntSupplier;
@@ -31,14 +32,14 @@ public final class ProgramExit {
             return 0;
         } catch (FatalException | OvsdbException e) {
             if (!e.getMessage().isEmpty()) {
-                System.err.println(program + ": " + e.getMessage());
+                System.err.println(program + ": " + PlainText.block(e.getMessage()));
             }
             return FAILURE;
         } catch (RuntimeException | Error bug) {
             LoggerFactory.getLogger("util").debug("internal error", bug);
             boolean isHeapFull = bug instanceof OutOfMemoryError && String.valueOf(bug.getMessage()).startsWith("Java heap space");
             System.err.println(program + (isHeapFull ? ": out of memory; provide more memory, or raise the heap limit with -Xmx in UNDERSTUDY_JVM_OPTIONS"
-                    : ": internal error: " + bug + "; please report this bug"));
+                    : ": internal error: " + PlainText.line(bug.toString()) + "; please report this bug"));
             return FAILURE;
         } finally {
             System.out.flush();

@@ -1,5 +1,6 @@
 package dev.understudy.cli;
 
+import dev.understudy.base.vlog.PlainText;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -17,6 +18,8 @@ public final class ServiceManager implements AutoCloseable {
     static final long LOOK_INTERVAL_MS = 5_000;
     /** After what time a message is sent again that did not arrive, in milliseconds; each further time twice as late. */
     private static final long RETRY_MIN_MS = 50;
+    /** A longer status is cut. systemd drops a message of more than 4,096 bytes, and the watchdog's keep-alive with it. */
+    private static final int STATUS_LIMIT_CHARACTERS = 1_024;
     private static final Logger LOG = LoggerFactory.getLogger("systemd");
 
     private static final String READY = "READY=1\nMAINPID=" + ProcessHandle.current().pid();
@@ -72,7 +75,7 @@ public final class ServiceManager implements AutoCloseable {
 
     /** Says how the program is doing, if that is news; returns whether it is known now. */
     private boolean tell(Supplier<String> status) {
-        String now = line(status);
+        String now = PlainText.line(line(status), STATUS_LIMIT_CHARACTERS);
         String message = (watched ? "WATCHDOG=1\n" : "") + (now.equals(told) ? "" : "STATUS=" + now);
         if (!message.isEmpty() && !send(message)) {
             return false;

@@ -35,7 +35,7 @@ public final class EventLog {
         StringBuilder line = new StringBuilder(event);
         StringBuilder entry = new StringBuilder();
         for (int i = 0; i < fields.length; i += 2) {
-            String value = fields[i + 1].replace('\n', ' ');
+            String value = PlainText.line(fields[i + 1].replace('\n', ' '));
             line.append(' ').append(fields[i]).append('=').append(isWord(value) ? value : '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"');
             entry.append(PREFIX).append(fields[i].toUpperCase(Locale.ROOT)).append('=').append(value).append('\n');
         }

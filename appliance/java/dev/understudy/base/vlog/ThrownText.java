@@ -8,17 +8,17 @@ final class ThrownText {
     private ThrownText() {
     }
 
-    /** The message, the exception's text, and for levels ERR, EMER and DBG its stack on lines of their own. */
-    static String append(String message, Throwable thrown, Level level) {
-        StringBuilder out = new StringBuilder(message).append(" (").append(thrown).append(')');
+    /** What follows the message: the exception's text, and for levels ERR, EMER and DBG its stack on lines of their own. */
+    static String of(Throwable thrown, Level level, int limitCharacters) {
+        StringBuilder out = new StringBuilder(" (").append(PlainText.line(thrown.toString(), limitCharacters)).append(')');
         if (level != Level.WARN && level != Level.INFO) {
             Throwable cause = thrown;
             for (int i = 0; cause != null && i < CAUSES_LIMIT; i++) {
                 if (i > 0) {
-                    out.append("\n    caused by ").append(cause);
+                    out.append("\n    caused by ").append(PlainText.line(cause.toString(), limitCharacters));
                 }
                 for (StackTraceElement frame : cause.getStackTrace()) {
-                    out.append("\n    at ").append(frame);
+                    out.append("\n    at ").append(PlainText.line(frame.toString()));
                 }
                 cause = cause.getCause();
             }

@@ -26,6 +26,8 @@ public final class Vlog {
     /** What the C library's syslog(3) puts before the message. */
     private static final String LIBC_PREFIX = "%d{%h %e %T} %A: ";
     /** The part of the pattern of the system log that {@code vlog/list-pattern} shows apart. */
+    /** Warnings and errors quote bad input, whose size the sender chooses, and are cut here. Traces and the transaction log are complete. */
+    private static final int WARNING_LIMIT_CHARACTERS = 8_192;
     private static final String SYSLOG_PREFIX = "<%B> %D{%h %e %T} %E %A:";
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -287,16 +289,18 @@ public final class Vlog {
         syslog.drain();
     }
 
-    /** Writes one line to every destination that takes it. */
+    /** Writes one line to every destination that takes it. Only a stack trace adds further lines. */
     void log(LogModule module, Level level, String message, Throwable thrown) {
         if (!module.isEnabled(level)) {
             return;
         }
         module.countLine(level);
-        String text = thrown == null ? message : ThrownText.append(message, thrown, level);
+        int limitCharacters = level == Level.INFO || level == Level.DBG ? Integer.MAX_VALUE : WARNING_LIMIT_CHARACTERS;
+        String text = PlainText.line(message, limitCharacters) + (thrown == null ? "" : ThrownText.of(thrown, level, limitCharacters));
+        String thread = PlainText.line(Thread.currentThread().getName());
         lock.lock();
         try {
-            LogEvent event = new LogEvent(module.name(), level, ++sequence, wallMillis.getAsLong(), Thread.currentThread().getName(), text);
+            LogEvent event = new LogEvent(module.name(), level, ++sequence, wallMillis.getAsLong(), thread, text);
             for (Destination destination : Destination.values()) {
                 if (open[destination.ordinal()] && module.level(destination).takes(level)) {
                     write(destination, event);

@@ -1,5 +1,6 @@
 package dev.understudy.cli.appctl;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.base.vlog.Vlog;
 import dev.understudy.cli.ControlSocket;
 import dev.understudy.cli.DefaultDirectories;
@@ -21,6 +22,7 @@ import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.server.control.Version;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +147,8 @@ final class AppctlProgram {
     }
 
     private byte[] json(JsonReader value) {
-        return pretty ? JsonText.pretty(value) : JsonText.canonical(value);
+        String text = new String(pretty ? JsonText.pretty(value) : JsonText.canonical(value), StandardCharsets.UTF_8);
+        return PlainText.block(text).getBytes(StandardCharsets.UTF_8);
     }
 
     private static byte[] string(String name, JsonReader value, String what, String protocol) {

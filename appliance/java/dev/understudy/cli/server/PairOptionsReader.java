@@ -20,6 +20,7 @@ import dev.understudy.serve.configuration.PairModel;
 import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.SyncSettings;
 import dev.understudy.serve.role.CommitPolicy;
+import dev.understudy.serve.role.ServerId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -251,6 +252,9 @@ final class PairOptionsReader {
     private String name() {
         return serverName == null ? null : checked("--server-name", serverName, text -> {
             MemberAddress.parse(text + "=name:1");
+            if (!ServerId.isValid(text)) {
+                throw new GroupException("use at most " + MemberAddress.NAME_LIMIT_BYTES + " letters, digits, dots, hyphens and underscores");
+            }
             return text;
         });
     }

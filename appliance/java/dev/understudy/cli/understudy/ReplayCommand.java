@@ -1,5 +1,6 @@
 package dev.understudy.cli.understudy;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.cli.Command;
 import dev.understudy.cli.FatalException;
 import dev.understudy.data.json.JsonWriter;
@@ -51,7 +52,7 @@ final class ReplayCommand {
 
     private void print(DiscardedFile file) {
         for (DiscardedTransaction next = next(file); next != null; next = next(file)) {
-            out.writeBytes(parameters(next).put('\n').toByteArray());
+            out.println(PlainText.line(parameters(next).toString()));
         }
     }
 

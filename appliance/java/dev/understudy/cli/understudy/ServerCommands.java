@@ -1,5 +1,6 @@
 package dev.understudy.cli.understudy;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.cli.Command;
 import dev.understudy.cli.ControlSocket;
 import dev.understudy.cli.DefaultDirectories;
@@ -110,7 +111,7 @@ final class ServerCommands {
             while (answer.copy().completeOnTimeout(null, PROGRESS_PERIOD_MS, TimeUnit.MILLISECONDS).join() == null) {
                 JsonRpcMessage progress = Terminal.is(STANDARD_ERROR) ? call("understudy/progress", List.of()) : null;
                 if (progress != null && progress.hasResult()) {
-                    System.err.print(CLEAR_LINE + progress.result().readString().lines().findFirst().orElse(""));
+                    System.err.print(CLEAR_LINE + text(progress).lines().findFirst().orElse(""));
                     isDrawn = true;
                 }
             }
@@ -178,7 +179,7 @@ final class ServerCommands {
         try {
             instances.checkStarted(server);
         } catch (FatalException stopped) {
-            return new StoppedInstanceCheck(instances.read(server), directories).run(stopped.getMessage()).reply(isJson);
+            return PlainText.block(new StoppedInstanceCheck(instances.read(server), directories).run(stopped.getMessage()).reply(isJson));
         }
         return isJson ? answer(server, "understudy/check", JSON) : answer(server, "understudy/check");
     }
@@ -240,7 +241,7 @@ final class ServerCommands {
     private String roles(String server, String status) {
         JsonRpcMessage answer = call(server, "understudy/figures", List.of());
         List<TopSample.Database> databases = answer.kind() == JsonRpcMessage.Kind.ERROR ? List.of()
-                : TopSample.read(answer.result().readString().getBytes(StandardCharsets.UTF_8), 0).databases();
+                : TopSample.read(text(answer).getBytes(StandardCharsets.UTF_8), 0).databases();
         return databases.isEmpty() ? "" : " (" + String.join(", ", databases.stream().map(database -> role(database, status)).toList()) + ")";
     }
 
@@ -255,10 +256,10 @@ final class ServerCommands {
 
     private int show(String server, JsonRpcMessage answer, boolean isCheck) {
         if (answer.kind() == JsonRpcMessage.Kind.ERROR) {
-            System.err.println(program + ": " + answer.error().readString().strip());
+            System.err.println(program + ": " + text(answer).strip());
             return REFUSED;
         }
-        String text = answer.result().readString();
+        String text = text(answer);
         if (!isCheck) {
             print(text);
             return 0;
@@ -278,6 +279,11 @@ final class ServerCommands {
         };
     }
 
+    /** The text of a reply or a refusal, safe for a terminal. A server of release 1.0.0 does not escape it. */
+    static String text(JsonRpcMessage answer) {
+        return PlainText.block((answer.kind() == JsonRpcMessage.Kind.ERROR ? answer.error() : answer.result()).readString());
+    }
+
     private void print(String text) {
         out.print(text.isEmpty() || text.endsWith("\n") ? text : text + "\n");
         out.flush();
@@ -291,9 +297,9 @@ final class ServerCommands {
     private String answer(String server, String method, String... arguments) {
         JsonRpcMessage answer = call(server, method, List.of(arguments));
         if (answer.kind() == JsonRpcMessage.Kind.ERROR) {
-            throw new FatalException(server + ": " + answer.error().readString().strip());
+            throw new FatalException(server + ": " + text(answer).strip());
         }
-        return answer.result().readString();
+        return text(answer);
     }
 
     private JsonRpcMessage call(String server, String method, List<String> arguments) {

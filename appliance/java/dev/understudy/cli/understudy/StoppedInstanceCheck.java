@@ -34,9 +34,9 @@ import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.readiness.Profile;
 import dev.understudy.serve.readiness.ReadinessWatch;
 import dev.understudy.serve.readiness.RemoteProbe;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.server.session.TlsConfiguration;
-import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.record.FileKind;
 import dev.understudy.store.record.RecordFile;
 import java.io.IOException;
@@ -81,7 +81,7 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
             checkFiles();
             instance.ports().stream().filter(port -> !ThisHost.isFree(port)).forEach(port -> findings.add(
                     new Finding(FindingCode.PORT_IN_USE, port.toString(), Health.DEGRADED, "port " + port + " is in use",
-                            "see which process has it: ss -ltnp")));
+                            Remedy.of("see which process has it", "ss", "-ltnp"))));
             if (instance.kind().equals(Instance.WITNESS)) {
                 plan(WitnessSettings.read(instance.name(), directories, arguments));
             } else {
@@ -101,12 +101,12 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
         String caveat = account.isRoot() ? "" : "if the server runs as another user, repeat this check as root; otherwise ";
         FILE_OPTIONS.stream().map(instance::option).filter(name -> isFile(name) && !account.mayRead(Path.of(name))).forEach(name -> findings.add(
                 new Finding(FindingCode.FILE_INACCESSIBLE, name, Health.BROKEN, user + " cannot read " + name,
-                        caveat + "check that the file exists and is readable: ls -l " + FilePaths.shellWord(Path.of(name)))));
+                        Remedy.of(caveat + "check that the file exists and is readable", "ls", "-l", name))));
         Stream.concat(instance.databases().stream(), instance.votes(directories).stream()).map(Path::toAbsolutePath)
                 .flatMap(file -> Files.isDirectory(file) ? Stream.of(file) : Stream.of(file, file.getParent())).distinct()
                 .filter(file -> Files.exists(file) && !account.mayWrite(file)).forEach(file -> findings.add(
                         new Finding(FindingCode.FILE_INACCESSIBLE, file.toString(), Health.BROKEN, user + " cannot write to " + file,
-                                caveat + "check its owner: ls -ld " + FilePaths.shellWord(file))));
+                                Remedy.of(caveat + "check its owner", "ls", "-ld", file.toString()))));
     }
 
     private static boolean isFile(String name) {
@@ -185,8 +185,7 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
     }
 
     private void probeOwn(String address) {
-        probes.add(Probe.local(Probe.ALL, FindingCode.LISTEN_PROBE, address,
-                "check that the port is free and that this host has the address: ss -ltnp; ip address", () -> {
+        probes.add(Probe.local(Probe.ALL, FindingCode.LISTEN_PROBE, address, HealthJudgement.CHECK_PORT, () -> {
             try {
                 Port.requirePossible(address);
             } catch (IOException e) {

@@ -1,5 +1,6 @@
 package dev.understudy.cli.understudy;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.cli.Command;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
@@ -124,8 +125,7 @@ final class TimelineCommands {
             Timeline timeline = archive != null ? Timeline.of(source.directory) : Timeline.of(source.directory, source.lag);
             String answer = output == null ? timeline.answer(request) : timeline.restore(request, Path.of(output));
             ProgressBar.end();
-            out.print(answer);
-            return 0;
+            return print(answer);
         }
         return kind.writes() && !isDryRun ? change(kind, arguments) : print(ask(kind.word(), arguments));
     }
@@ -247,7 +247,7 @@ final class TimelineCommands {
     }
 
     private int print(String text) {
-        out.print(text);
+        out.print(PlainText.block(text));
         out.flush();
         return 0;
     }
@@ -256,8 +256,8 @@ final class TimelineCommands {
         Optional.ofNullable(given.get("db")).ifPresent(servers::chooseByDatabase);
         JsonRpcMessage answer = servers.callWithProgress("understudy/" + command, arguments);
         if (answer.kind() == JsonRpcMessage.Kind.ERROR) {
-            throw new ArchiveException(answer.error().readString().strip());
+            throw new ArchiveException(ServerCommands.text(answer).strip());
         }
-        return answer.result().readString();
+        return ServerCommands.text(answer);
     }
 }

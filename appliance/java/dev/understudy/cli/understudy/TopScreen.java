@@ -1,6 +1,7 @@
 package dev.understudy.cli.understudy;
 
 import dev.understudy.base.vlog.Durations;
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.server.http.NumberText;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
@@ -49,7 +50,7 @@ final class TopScreen {
                     NumberText.percent(session.cpuShare()), NumberText.bytes(session.sentBytes()), session.transactions(), session.conditionChanges(),
                     NumberText.bytes(session.queuedBytes())));
         }
-        return lines;
+        return lines.stream().map(PlainText::line).toList();
     }
 
     private static String latency(long[] replies, double part) {

@@ -9,11 +9,13 @@ import dev.understudy.pair.vote.VotedRegisters;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.health.FindingCode;
 import dev.understudy.serve.health.HealthFacts;
+import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.readiness.GroupProbes;
 import dev.understudy.serve.readiness.HostProbes;
 import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.readiness.Profile;
 import dev.understudy.serve.readiness.ReadinessWatch;
+import dev.understudy.serve.role.Remedy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +45,8 @@ final class WitnessReadiness implements ReadinessWatch.Plan {
         List<Probe> probes = new ArrayList<>(GroupProbes.local(group));
         VoteStatus vote = registers.status();
         boolean isSettled = vote.leader() != null && vote.trouble() == null;
-        probes.add(Probe.local(Probe.ALL, FindingCode.REGISTER_PROBE, "", "on each voter run: understudy check", registers.upkeep()::probeRegister)
-                .expectingPass(isSettled));
+        probes.add(Probe.local(Probe.ALL, FindingCode.REGISTER_PROBE, "", Remedy.of("on each voter run", "understudy", "check"),
+                registers.upkeep()::probeRegister).expectingPass(isSettled));
         group.settings().others().stream().filter(member -> voters.contains(member.name()))
                 .forEach(member -> probes.add(Probe.ofPeer(Probe.ALL, member.name(), () -> {
                     Profile profile = GroupProbes.inquire(group, member);
@@ -67,7 +69,7 @@ final class WitnessReadiness implements ReadinessWatch.Plan {
         warnings.addAll(HostProbes.rotation(group.secretFiles()));
         deaf.forEach(port -> warnings.add(new Finding(FindingCode.REMOTE_UNAVAILABLE, port.remote(), Health.DEGRADED,
                 "cannot listen on " + port.remote() + ": " + port.reason(),
-                "the witness keeps retrying; check that the port is free and that this host has the address: ss -ltnp; ip address")));
+                Remedy.of("the witness keeps retrying").then(HealthJudgement.CHECK_PORT))));
         return warnings;
     }
 }

@@ -1,5 +1,6 @@
 package dev.understudy.cli.witness;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.group.DatabaseReport;
 import dev.understudy.net.group.GroupView;
@@ -15,6 +16,7 @@ import dev.understudy.serve.health.FindingCode;
 import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.health.Resilience;
 import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.server.control.CommandException;
 import dev.understudy.server.control.CommandReply;
@@ -70,7 +72,8 @@ final class WitnessStatus {
     HealthJudgement judgementOfGroup() {
         HealthJudgement own = judgement();
         Stream<Finding> reported = present().flatMap(member -> promotable(member).filter(report -> report.health() != Health.GOOD).map(report ->
-                new Finding(FindingCode.PEER_PROBE, member.name(), Health.DEGRADED, fault(member, report), "on that server, run: understudy check")));
+                new Finding(FindingCode.PEER_PROBE, member.name(), Health.DEGRADED, fault(member, report),
+                        Remedy.of("on that server, run", "understudy", "check"))));
         return HealthJudgement.of(own.isServing(), Stream.concat(own.findings().stream(), reported).toList(), own.resilience());
     }
 
@@ -129,7 +132,7 @@ final class WitnessStatus {
         out.append("vote: ").append(words(vote)).append('\n');
         out.append("health: ").append(judgement.health().word());
         out.append(missing(vote).isEmpty() ? "" : ", without the vote of " + String.join(", ", missing(vote)));
-        out.append(vote.trouble() == null ? "" : ": " + vote.trouble().reason() + "; " + vote.trouble().remedy()).append('\n');
+        out.append(vote.trouble() == null ? "" : PlainText.line(": " + vote.trouble().reason() + "; " + vote.trouble().remedy())).append('\n');
         voteFindings(vote).forEach(finding -> out.append(finding.codeLine()));
         readiness.get().forEach(finding -> out.append(finding.lines()));
         out.append(judgement.resilience().line()).append("members:\n");
@@ -145,7 +148,7 @@ final class WitnessStatus {
     }
 
     private static void row(StringBuilder out, String name, String text) {
-        out.append("  ").append(name).repeat(' ', Math.max(1, NAME_WIDTH - name.length())).append(text).append('\n');
+        out.append("  ").append(name).repeat(' ', Math.max(1, NAME_WIDTH - name.length())).append(PlainText.line(text)).append('\n');
     }
 
     private static String words(VoteStatus vote) {

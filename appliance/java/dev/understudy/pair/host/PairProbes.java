@@ -21,6 +21,7 @@ import dev.understudy.serve.readiness.ReadinessWatch;
 import dev.understudy.serve.readiness.RemoteProbe;
 import dev.understudy.serve.role.CommitPolicy;
 import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.serve.role.RoleStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -82,9 +83,9 @@ public final class PairProbes {
                             .expectingPass(isSettled && member.presence() == Presence.PRESENT && member.publishedMs() > 0)));
         }
         participations.registers().ifPresent(registers -> probes.add(Probe.local(Probe.ALL, FindingCode.REGISTER_PROBE, "",
-                registers.voters().isPresent() ? "on each voter run: understudy check"
-                        : failover.registerProgram().startsWith(FailoverSettings.PACEMAKER_PREFIX) ? "check the cluster manager: crm_mon -1Arf"
-                        : "check the --register-program, " + failover.registerProgram() + ", and the store that it uses",
+                registers.voters().isPresent() ? Remedy.of("on each voter run", "understudy", "check")
+                        : failover.registerProgram().startsWith(FailoverSettings.PACEMAKER_PREFIX) ? Remedy.of("check the cluster manager", "crm_mon", "-1Arf")
+                        : Remedy.of("check the --register-program, " + failover.registerProgram() + ", and the store that it uses"),
                 () -> probe(registers)).expectingPass(isSettled)));
         return probes;
     }
@@ -126,7 +127,7 @@ public final class PairProbes {
             if (status != null && status.register().version() > 0
                     && current.completeOnTimeout(status.register(), ReadinessWatch.PROBE_LIMIT_MS, TimeUnit.MILLISECONDS).join().version() == 0) {
                 throw new Probe.Failure("the voters have no record of the active server of " + participation.database(),
-                        "on the server with the newest data run: understudy promote --force " + participation.database());
+                        Remedy.of("on the server with the newest data run", "understudy", "promote", "--force", participation.database()));
             }
         }
     }

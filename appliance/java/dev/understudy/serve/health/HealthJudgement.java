@@ -8,6 +8,7 @@ import dev.understudy.serve.health.HealthFacts.DeafRemote;
 import dev.understudy.serve.role.CommitPolicy;
 import dev.understudy.serve.role.FollowerStatus;
 import dev.understudy.serve.role.PeerStatus;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.verify.Check;
 import dev.understudy.serve.verify.Verifier;
@@ -36,6 +37,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
     public static final long UNKNOWN = -1;
     /** Of a database that has come since the judgements were made. */
     public static final HealthJudgement NOTHING_KNOWN = new HealthJudgement(false, false, UNKNOWN, List.of(), Resilience.NONE, null);
+    /** For an address on which a process cannot listen. */
+    public static final Remedy CHECK_PORT = Remedy.of("check that the port is free and that this host has the address", "ss", "-ltnp").thenRun("ip", "address");
 
     public HealthJudgement {
         findings = List.copyOf(findings);
@@ -50,7 +53,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
     /** The same for a server that drains. It can still take over, but wants no clients. */
     public HealthJudgement drained() {
         Finding drain = new Finding(FindingCode.DRAINED, Health.DEGRADED, "this server is drained",
-                "to serve clients again, restart it or run: understudy drain --cancel -t INSTANCE");
+                Remedy.of("to serve clients again, restart it or run", "understudy", "drain", "--cancel", "-t", "INSTANCE"));
         List<Finding> all = Stream.concat(findings.stream(), Stream.of(drain)).sorted(Comparator.comparing(Finding::health).reversed()).toList();
         return new HealthJudgement(false, isFit, backups, all, Resilience.NONE, archive);
     }
@@ -101,10 +104,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
 
     /** Collects what there is to say of one database. */
     private static final class Judge {
-        private static final String APPCTL = "understudy appctl -t INSTANCE ";
-        private static final String COMPACT = APPCTL + "ovsdb-server/compact ";
-        private static final String CLUSTER_STATUS = APPCTL + "cluster/status ";
-        private static final String WAIT = "no action is needed unless this persists; if it does, check this server's log";
+        private static final Remedy WAIT = Remedy.of("no action is needed unless this persists; if it does, check this server's log");
+        private static final Remedy CHECK_DISK = Remedy.of("check the disk", "dmesg").thenRun("iostat", "-x", "1");
 
         private final String database;
         private final List<Finding> findings = new ArrayList<>();
@@ -114,35 +115,56 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             this.database = database;
         }
 
-        private void add(FindingCode code, Health health, String reason, String remedy) {
+        private void add(FindingCode code, Health health, String reason, Remedy remedy) {
             add(code, "", health, reason, remedy);
         }
 
-        private void add(FindingCode code, String name, Health health, String reason, String remedy) {
+        private void add(FindingCode code, String name, Health health, String reason, Remedy remedy) {
             findings.add(new Finding(code, name, health, reason, remedy));
+        }
+
+        /** Advice that leads to an {@code understudy} command for this database. */
+        private Remedy understudy(String advice, String... words) {
+            return Remedy.of(advice, words(Stream.of("understudy"), Stream.concat(Stream.of(words), Stream.of(database))));
+        }
+
+        private static Remedy appctl(String advice, String... words) {
+            return Remedy.of(advice, words(Stream.of("understudy", "appctl", "-t", "INSTANCE"), Stream.of(words)));
+        }
+
+        private Remedy compact(String advice) {
+            return appctl(advice, "ovsdb-server/compact", database);
+        }
+
+        private Remedy clusterStatus(String advice) {
+            return appctl(advice, "cluster/status", database);
+        }
+
+        private static Remedy checkSpace(HealthFacts.Storage storage) {
+            return Remedy.of("check whether the disk is full or read-only", "df", "-h", FilePaths.directory(storage.path()).toString());
         }
 
         void disk(HealthFacts.Disk disk, HealthFacts.Part part) {
             if (disk.stall() != null) {
-                add(FindingCode.DISK_STALLED, Health.BROKEN, disk.stall(), promotion(part) + "check the disk: dmesg; iostat -x 1");
+                add(FindingCode.DISK_STALLED, Health.BROKEN, disk.stall(), promotion(part).then(CHECK_DISK));
             } else if (disk.wasStalled()) {
                 // Else a disk whose every sync takes seconds would look healthy at the start of each.
-                add(FindingCode.DISK_STALLED, Health.DEGRADED, "the disk was stalled a moment ago", "check the disk: dmesg; iostat -x 1");
+                add(FindingCode.DISK_STALLED, Health.DEGRADED, "the disk was stalled a moment ago", CHECK_DISK);
             }
             if (!disk.quarantined().isEmpty()) {
-                String files = disk.quarantined().stream().map(FilePaths::shellWord).collect(Collectors.joining(" "));
+                Stream<String> files = disk.quarantined().stream().map(Path::toString);
                 add(FindingCode.SELF_REPAIRED, Health.GOOD, "this server has repaired itself, and has kept its damaged files",
-                        "find the cause in the server's log, then remove the files: rm -r " + files);
+                        Remedy.of("find the cause in the server's log, then remove the files", words(Stream.of("rm", "-r"), files)));
             }
         }
 
         /** The advice to promote a backup, where only a person can do that; else empty. */
-        private String promotion(HealthFacts.Part part) {
+        private Remedy promotion(HealthFacts.Part part) {
             if (!(part instanceof HealthFacts.Copy copy) || copy.mode() != FailoverMode.MANUAL || !copy.status().roleStatus().isActive()) {
-                return "";
+                return Remedy.NONE;
             }
             return copy.status().peers().stream().filter(peer -> !isOther(peer) && peer.inSync()).findFirst()
-                    .map(peer -> "to fail over, run on " + peer.id() + ": understudy promote " + database + "; ").orElse("");
+                    .map(peer -> understudy("to fail over, run on " + peer.id(), "promote")).orElse(Remedy.NONE);
         }
 
         // ---- a copy in a file ----
@@ -168,30 +190,29 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 add(FindingCode.VOTER_UNREACHABLE, Health.DEGRADED,
                         "no response from " + names + ", and a failover needs " + (copy.voters().size() / 2 + 1) + " of the "
                                 + copy.voters().size() + " voters",
-                        "start " + names + " if stopped; otherwise test the connections: understudy check");
+                        Remedy.of("start " + names + " if stopped; otherwise test the connections", "understudy", "check"));
             }
             if (copy.voter() != null) {
                 add(FindingCode.VOTER_FAULT, Health.DEGRADED, copy.voter().reason(), copy.voter().remedy());
             }
         }
 
-        private void storage(HealthFacts.Storage storage, String promotion) {
-            String rewrite = "rewrite the file: " + COMPACT + database;
+        private void storage(HealthFacts.Storage storage, Remedy promotion) {
             if (storage.failure() != null) {
-                add(FindingCode.FILE_UNWRITABLE, Health.BROKEN, storage.failure(), promotion + (storage.needsRewriting()
-                        ? "the server rewrites the file as soon as the disk works; check the disk: dmesg"
-                        : "check whether the disk is full or read-only: df -h " + FilePaths.shellWord(FilePaths.directory(storage.path()))));
+                add(FindingCode.FILE_UNWRITABLE, Health.BROKEN, storage.failure(), promotion.then(storage.needsRewriting()
+                        ? Remedy.of("the server rewrites the file as soon as the disk works; check the disk", "dmesg") : checkSpace(storage)));
             }
             if (storage.isGone()) {
                 // Not broken: nobody shall be led to end this server, which has the only copy.
                 add(FindingCode.FILE_REMOVED, Health.DEGRADED,
-                        storage.path() + " was removed or replaced, so this server's copy of the database will be lost if it stops", rewrite);
+                        storage.path() + " was removed or replaced, so this server's copy of the database will be lost if it stops",
+                        compact("rewrite the file"));
             }
             if (!storage.discarded().isEmpty()) {
                 Path last = storage.discarded().getLast();
                 add(FindingCode.WRITES_DISCARDED, Health.GOOD, "this server discarded writes that the active server lacked, and saved them in "
                         + (storage.discarded().size() == 1 ? last : storage.discarded().size() + " files, most recently " + last),
-                        "review the writes before you delete the file: understudy replay " + FilePaths.shellWord(last));
+                        Remedy.of("review the writes before you delete the file", "understudy", "replay", last.toString()));
             }
         }
 
@@ -206,13 +227,13 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 add(FindingCode.FILE_DAMAGED, Health.DEGRADED,
                         "the database file is damaged, so the transactions in its last " + damage.lengthBytes() + " bytes were not loaded: "
                                 + damage.reason().getMessage(),
-                        "if the server has an archive, recover them: find \"" + Provenance.ROLLBACK + "\" in understudy log, and pass its id to "
-                                + "understudy undo; otherwise restore a backup, or accept the loss; then run: " + COMPACT + database
-                                + "; rm " + FilePaths.shellWord(damage.copyOf(copy.storage().path())));
+                        compact("if the server has an archive, recover them: find \"" + Provenance.ROLLBACK + "\" in understudy log, and pass its id to "
+                                + "understudy undo; otherwise restore a backup, or accept the loss; then run")
+                                .thenRun("rm", damage.copyOf(copy.storage().path()).toString()));
             }
             String missing = ready >= wanted ? "" : ready + " of " + wanted + " backups in sync: " + missing(copy, backups);
-            String remedy = ready >= wanted ? "" : remedy(copy, backups);
-            String catchUp = "wait for the backup to catch up; if it does not, run on its host: understudy status " + database;
+            Remedy remedy = ready >= wanted ? Remedy.NONE : remedy(copy, backups);
+            Remedy catchUp = understudy("wait for the backup to catch up; if it does not, run on its host", "status");
             switch (roleStatus.condition()) {
                 case WORKING -> {
                     if (ready < wanted) {
@@ -255,24 +276,24 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         }
 
         /** What brings the backups that are missing; those that are connected catch up by themselves. */
-        private String remedy(HealthFacts.Copy copy, List<PeerStatus> backups) {
+        private Remedy remedy(HealthFacts.Copy copy, List<PeerStatus> backups) {
             List<PeerStatus> late = backups.stream().filter(peer -> !isReady(peer)).toList();
             if (!late.isEmpty() && late.stream().allMatch(peer -> peer.trouble() == null && peer.address() != null)) {
-                return "";
+                return Remedy.NONE;
             }
             // A listening remote (ptcp:, pssl:, punix:) is this server's own address.
             boolean isTestable = copy.partner() != null && !copy.partner().startsWith("p");
             PeerStatus apart = late.stream().filter(peer -> peer.trouble() != null).findFirst().orElse(null);
             return apart != null ? share(apart)
-                    : isTestable && copy.obstacle() != null ? "start the backup if it is stopped, then " + connectionTest(copy.partner())
-                    : "start the backup if it is stopped, then run on its host: understudy status " + database;
+                    : isTestable && copy.obstacle() != null ? connectionTest(copy.partner()).after("start the backup if it is stopped, then ")
+                    : understudy("start the backup if it is stopped, then run on its host", "status");
         }
 
-        private static String decider(FailoverMode mode) {
+        private static Remedy decider(FailoverMode mode) {
             return switch (mode) {
-                case MANUAL -> "review this server's role changes: understudy history -t INSTANCE";
-                case VOTE -> "check that a majority of the voters is reachable: understudy check";
-                case EXTERNAL -> "check the failover register; under Pacemaker, run: crm_mon -1Arf";
+                case MANUAL -> Remedy.of("review this server's role changes", "understudy", "history", "-t", "INSTANCE");
+                case VOTE -> Remedy.of("check that a majority of the voters is reachable", "understudy", "check");
+                case EXTERNAL -> Remedy.of("check the failover register; under Pacemaker, run", "crm_mon", "-1Arf");
             };
         }
 
@@ -290,11 +311,10 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     String reason = roleStatus.state().replaceFirst("^broken: ", "replication has stopped: ");
                     if (copy.storage().awaitsRetry()) {
                         add(FindingCode.REPLICATION_IO_ERROR, Health.BROKEN, reason,
-                                "the server retries automatically; check whether the disk is full or read-only: df -h "
-                                        + FilePaths.shellWord(FilePaths.directory(copy.storage().path())));
+                                Remedy.of("the server retries automatically").then(checkSpace(copy.storage())));
                     } else {
-                        add(FindingCode.REPLICATION_STOPPED, Health.BROKEN, reason, "fix the cause; this server keeps its data, and may have the only copy "
-                                + "of some writes; to see what a rejoin would discard: understudy rejoin --dry-run " + database);
+                        add(FindingCode.REPLICATION_STOPPED, Health.BROKEN, reason, understudy("fix the cause; this server keeps its data, and may have the "
+                                + "only copy of some writes; to see what a rejoin would discard", "rejoin", "--dry-run"));
                     }
                 }
                 case WORKING -> {
@@ -304,18 +324,18 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     if (source != null && source.refusal() != null) {
                         boolean isHeir = copy.mode() == FailoverMode.MANUAL && isBackup && isInSync;
                         add(FindingCode.SOURCE_REFUSES_WRITES, Health.DEGRADED, source.id() + " takes no writes: " + source.refusal(), isHeir
-                                ? "fix the fault on that server, or promote this server: understudy promote " + database
-                                : "for advice, run on that server: understudy status " + database);
+                                ? understudy("fix the fault on that server, or promote this server", "promote")
+                                : understudy("for advice, run on that server", "status"));
                     }
                 }
                 case WAITING -> {
                     if (isBackup && source != null && source.role().equals(PeerStatus.BACKUP) && copy.mode() == FailoverMode.MANUAL) {
                         add(FindingCode.NO_ACTIVE_SERVER, Health.DEGRADED, "no server is active: " + source.id() + " is a backup too", isInSync
-                                ? "promote this server: understudy promote " + database
-                                : "promote the most up-to-date server; on its host, run: understudy promote " + database);
+                                ? understudy("promote this server", "promote")
+                                : understudy("promote the most up-to-date server; on its host, run", "promote"));
                     } else if (source != null || roleStatus.role() == RoleStatus.Role.PROMOTING) {
                         add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state(),
-                                roleStatus.role() == RoleStatus.Role.PROMOTING ? "if this persists, " + decider(copy.mode()) : WAIT);
+                                roleStatus.role() == RoleStatus.Role.PROMOTING ? decider(copy.mode()).after("if this persists, ") : WAIT);
                     } else {
                         add(FindingCode.SOURCE_UNREACHABLE, Health.DEGRADED, roleStatus.state() + (copy.obstacle() == null ? "" : " (" + copy.obstacle() + ")")
                                 + (isInSync ? "; this server had every acknowledged write at the last contact" : ""),
@@ -327,15 +347,15 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     .forEach(peer -> add(FindingCode.DATABASE_NOT_SHARED, peer.id().name(), Health.DEGRADED, why(peer), share(peer)));
         }
 
-        private static String share(PeerStatus peer) {
-            return "before you replace either copy, compare the options and the data (ovsdb-client dump) of this server and " + peer.id();
+        private static Remedy share(PeerStatus peer) {
+            return Remedy.of("before you replace either copy, compare the options and the data (ovsdb-client dump) of this server and " + peer.id());
         }
 
-        private String succession(FailoverMode mode, String active, boolean isHeir) {
+        private Remedy succession(FailoverMode mode, String active, boolean isHeir) {
             return mode != FailoverMode.MANUAL ? decider(mode)
-                    : isHeir ? "if " + active + " is dead, promote this server: understudy promote " + database
-                    : "start " + active + ", which may have writes that this server lacks, or repair the connection to it; then run on its host: "
-                            + "understudy status " + database;
+                    : isHeir ? understudy("if " + active + " is dead, promote this server", "promote")
+                    : understudy("start " + active + ", which may have writes that this server lacks, or repair the connection to it; then run on its host",
+                            "status");
         }
 
         // ---- a member of a cluster ----
@@ -344,20 +364,20 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             RoleStatus roleStatus = member.status().roleStatus();
             List<PeerStatus> peers = member.status().peers();
             List<String> silent = peers.stream().filter(peer -> peer.address() == null).map(peer -> peer.id().name()).toList();
-            String look = "start any stopped members, and check the network between the members; to list all members, run: " + CLUSTER_STATUS + database;
+            Remedy look = clusterStatus("start any stopped members, and check the network between the members; to list all members, run");
             switch (member.condition()) {
                 case FAILED -> add(FindingCode.MEMBER_STOPPED, Health.BROKEN, "this member is out of service: " + member.failure(),
-                        "check the server's log and its cluster state: " + CLUSTER_STATUS + database);
+                        clusterStatus("check the server's log and its cluster state"));
                 case JOINING -> add(FindingCode.MEMBER_JOINING, Health.BROKEN,
                         "this server has not finished joining the cluster of " + String.join(" ", member.remotes()),
-                        "if this persists, check on one of those members that the cluster has a leader: " + CLUSTER_STATUS + database);
+                        clusterStatus("if this persists, check on one of those members that the cluster has a leader"));
                 case LEAVING -> add(FindingCode.MEMBER_LEAVING, Health.DEGRADED,
                         "leaving the cluster" + (silent.isEmpty() ? "" : ": no response from " + String.join(", ", silent)), silent.isEmpty() ? WAIT : look);
                 case DISCONNECTED -> {
                     if (!member.isAvailable() && roleStatus.source() != null && !silent.contains(roleStatus.source().name())) {
                         add(FindingCode.CATCHING_UP, Health.BROKEN,
                                 "this member refuses clients until it has caught up with the leader, " + roleStatus.source(),
-                                "watch its progress: " + CLUSTER_STATUS + database);
+                                clusterStatus("watch its progress"));
                     } else {
                         add(FindingCode.NO_LEADER, Health.BROKEN, "no leader, so nothing can be written"
                                 + (silent.isEmpty() ? "" : ": no response from " + String.join(", ", silent)), look);
@@ -384,11 +404,11 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
             if (member.obstacle() != null) {
                 add(FindingCode.CATCH_UP_STALLED, Health.DEGRADED, member.obstacle(),
-                        "fix the reported cause; to see the state of the cluster, run: " + CLUSTER_STATUS + database);
+                        clusterStatus("fix the reported cause; to see the state of the cluster, run"));
             }
             if (member.gone() != null) {
                 add(FindingCode.FILE_REMOVED, Health.DEGRADED, member.gone() + " was removed or replaced, so this member cannot restart if it stops",
-                        "move it back, or rewrite it: " + COMPACT + database);
+                        compact("move it back, or rewrite it"));
             }
             return roleStatus.isActive() || roleStatus.isFollowing();
         }
@@ -396,7 +416,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         // ---- a relay ----
 
         boolean relay(HealthFacts.Relay relay) {
-            String remedy = "the relay keeps retrying; " + connectionTest(relay.source());
+            Remedy remedy = Remedy.of("the relay keeps retrying").then(connectionTest(relay.source()));
             if (!relay.isAvailable()) {
                 add(FindingCode.RELAY_DISCONNECTED, Health.BROKEN, "this relay has not received the database yet from " + relay.source(), remedy);
             } else if (!relay.isConnected()) {
@@ -412,37 +432,37 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             Verifier.Findings found = audit.findings();
             if (audit.archive() != null) {
                 add(FindingCode.ARCHIVE_LAGGING, Health.DEGRADED, audit.archive(),
-                        "writes continue, but cannot be undone until they are archived, and a long delay leaves a gap; "
-                        + "check the archive's directory and disk: df -h; dmesg");
+                        Remedy.of("writes continue, but cannot be undone until they are archived, and a long delay leaves a gap")
+                                .then("check the archive's directory and disk", "df", "-h").thenRun("dmesg"));
             }
             if (!audit.damage().isEmpty()) {
                 add(FindingCode.ARCHIVE_DAMAGED, Health.DEGRADED, "the archive is damaged: " + audit.damage().getLast(),
-                        "new transactions are still archived; copy the file from a backup, or give up the older history by moving away all archive files "
-                        + "older than the first snapshot after the damage; then run: understudy verify " + database);
+                        understudy("new transactions are still archived; copy the file from a backup, or give up the older history by moving away all "
+                        + "archive files older than the first snapshot after the damage; then run", "verify"));
             }
             if (audit.window() != null && audit.window().isCramped()) {
                 add(FindingCode.ARCHIVE_FULL, Health.DEGRADED, "the archive has reached --archive-max-size, and goes back only to "
                         + Instant.ofEpochMilli(audit.window().fromMs()),
-                        "raise --archive-max-size so that undo and restore reach further back, or lower --archive-max-age to accept this");
+                        Remedy.of("raise --archive-max-size so that undo and restore reach further back, or lower --archive-max-age to accept this"));
             }
             if (audit.window() != null && audit.window().isAhead()) {
                 add(FindingCode.ARCHIVE_FUTURE_DATES, Health.GOOD,
                         "archived transactions are dated in the future, so undo and restore need ids instead of times",
-                        "check the clock on each server: timedatectl");
+                        Remedy.of("check the clock on each server", "timedatectl"));
             }
             if (found.file() != null) {
                 add(FindingCode.FILE_DIFFERS, Health.DEGRADED, "the file " + found.file().text(),
-                        "compare with the other servers or a backup (understudy verify " + database + "); "
-                        + "if the data in memory is correct, rewrite the file: " + COMPACT + database);
+                        understudy("compare with the other servers or a backup", "verify").then(compact("if the data in memory is correct, rewrite the file")));
             }
             for (Check other : found.copies()) {
                 String reason = other.subject() + " " + other.text() + (found.isOutvoted() ? ", and this server has the incorrect copy" : "");
                 add(FindingCode.COPY_DIFFERS, other.subject(), Health.DEGRADED, reason, switch (part) {
-                    case HealthFacts.Copy _ -> (found.isOutvoted() ? "on this server" : "compare those rows to find the incorrect copy; on its server")
-                            + " (switch over first if it is active), run: understudy rejoin --replace " + database;
-                    case HealthFacts.Member _ -> "a member that differs from the majority repairs itself; otherwise remove the faulty member and join it "
-                            + "again: " + APPCTL + "cluster/kick " + database + " SERVER";
-                    case HealthFacts.Relay _ -> "the relay downloads the database again automatically; if this repeats, report it as a bug";
+                    case HealthFacts.Copy _ -> understudy(
+                            (found.isOutvoted() ? "on this server" : "compare those rows to find the incorrect copy; on its server")
+                            + " (switch over first if it is active), run", "rejoin", "--replace");
+                    case HealthFacts.Member _ -> appctl("a member that differs from the majority repairs itself; otherwise remove the faulty member and "
+                            + "join it again", "cluster/kick", database, "SERVER");
+                    case HealthFacts.Relay _ -> Remedy.of("the relay downloads the database again automatically; if this repeats, report it as a bug");
                 });
             }
         }
@@ -453,17 +473,17 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             String size = "the databases take " + (memory.dataBytes() >> 20) + " MiB";
             if (MemoryBudget.isNearlyFull(memory.dataBytes(), memory.dataLimitBytes())) {
                 add(FindingCode.MEMORY_LOW, Health.DEGRADED, size + " of memory, and cannot grow beyond " + (memory.dataLimitBytes() >> 20) + " MiB",
-                        "delete rows, or restart the server with " + MemoryBudget.LARGER_HEAP);
+                        Remedy.of("delete rows, or restart the server with " + MemoryBudget.LARGER_HEAP));
             }
             memory.othersLimits().forEach((server, limitBytes) -> {
                 if (limitBytes < memory.dataLimitBytes() && MemoryBudget.isNearlyFull(memory.dataBytes(), limitBytes)) {
                     add(FindingCode.PEER_MEMORY_LOW, server, Health.DEGRADED, size + ", and " + server + " has memory for only " + (limitBytes >> 20) + " MiB",
-                            "restart that server with " + MemoryBudget.LARGER_HEAP);
+                            Remedy.of("restart that server with " + MemoryBudget.LARGER_HEAP));
                 }
             });
             if (memory.isUnderPressure()) {
                 add(FindingCode.CLIENTS_THROTTLED, Health.DEGRADED, "the memory budget is nearly exhausted, so clients are throttled",
-                        "find the clients that use the most: understudy clients --sort=memory -t INSTANCE");
+                        Remedy.of("find the clients that use the most", "understudy", "clients", "--sort=memory", "-t", "INSTANCE"));
             }
         }
 
@@ -473,27 +493,33 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             for (DeafRemote remote : deaf) {
                 add(FindingCode.REMOTE_UNAVAILABLE, remote.remote(), isReachable ? Health.DEGRADED : Health.BROKEN,
                         "clients cannot connect to " + remote.remote() + ": " + remote.reason(), switch (remote.cause()) {
-                            case ADDRESS -> "check that the port is free and that this host has the address: ss -ltnp; ip address";
-                            case SOCKET -> "check that no other process listens there, and that the server's user can write to the directory: ss -xlp; ls -ld "
-                                    + place(remote.remote());
-                            case REMOVED -> "restart the server or, if the remote is from a --remote option, recreate the socket: "
-                                    + APPCTL + "ovsdb-server/remove-remote " + remote.remote() + " && " + APPCTL + "ovsdb-server/add-remote " + remote.remote();
-                            case KEYS -> "check that --private-key, --certificate and --ca-cert name valid files, which are reread without a restart; "
-                                    + "to inspect a certificate: openssl x509 -noout -text -in CERTIFICATE";
-                            case EXPIRED -> "renew the certificate; the server rereads it without a restart";
-                            case FULL -> "check the connections, the heap limit and the limit on open files: ss -p; prlimit --nofile --pid PID";
-                            case NAME -> "correct the remote in the options, configuration file or database row that sets it; to remove a --remote option now: "
-                                    + APPCTL + "ovsdb-server/remove-remote " + remote.remote();
+                            case ADDRESS -> CHECK_PORT;
+                            case SOCKET -> Remedy.of("check that no other process listens there, and that the server's user can write to the directory",
+                                    "ss", "-xlp").thenRun("ls", "-ld", place(remote.remote()));
+                            case REMOVED -> appctl("restart the server or, if the remote is from a --remote option, recreate the socket",
+                                    "ovsdb-server/remove-remote", remote.remote()).then(appctl("then run", "ovsdb-server/add-remote", remote.remote()));
+                            case KEYS -> Remedy.of("check that --private-key, --certificate and --ca-cert name valid files, which are reread without a restart")
+                                    .then("to inspect a certificate", "openssl", "x509", "-noout", "-text", "-in", "CERTIFICATE");
+                            case EXPIRED -> Remedy.of("renew the certificate; the server rereads it without a restart");
+                            case FULL -> Remedy.of("check the connections, the heap limit and the limit on open files", "ss", "-p")
+                                    .thenRun("prlimit", "--nofile", "--pid", "PID");
+                            case NAME -> Remedy.of("correct the remote in the options, configuration file or database row that sets it")
+                                    .then(appctl("to remove a --remote option now", "ovsdb-server/remove-remote", remote.remote()));
                         });
             }
         }
 
         private static String place(String remote) {
-            return FilePaths.shellWord(FilePaths.directory(Path.of(remote.substring(remote.indexOf(':') + 1))));
+            return FilePaths.directory(Path.of(remote.substring(remote.indexOf(':') + 1))).toString();
         }
     }
 
-    private static String connectionTest(String remote) {
-        return "test the connection: ovsdb-client " + (remote.startsWith("ssl:") ? "-p KEY -c CERT -C CACERT " : "") + "list-dbs " + remote;
+    private static Remedy connectionTest(String remote) {
+        return remote.startsWith("ssl:") ? Remedy.of("test the connection", "ovsdb-client", "-p", "KEY", "-c", "CERT", "-C", "CACERT", "list-dbs", remote)
+                : Remedy.of("test the connection", "ovsdb-client", "list-dbs", remote);
+    }
+
+    private static String[] words(Stream<String> first, Stream<String> rest) {
+        return Stream.concat(first, rest).toArray(String[]::new);
     }
 }

@@ -1,5 +1,6 @@
 package dev.understudy.serve.health;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.configuration.FailoverSettings;
@@ -30,7 +31,7 @@ public record Resilience(boolean isReady, String text) {
 
     /** For a status. */
     public String line() {
-        return text.isEmpty() ? "" : "  " + text + "\n";
+        return text.isEmpty() ? "" : "  " + PlainText.line(text) + "\n";
     }
 
     public void write(JsonWriter out) {

@@ -3,6 +3,7 @@ package dev.understudy.serve.readiness;
 import dev.understudy.net.group.Group;
 import dev.understudy.net.group.MemberAddress;
 import dev.understudy.serve.health.FindingCode;
+import dev.understudy.serve.role.Remedy;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -19,7 +20,8 @@ public final class GroupProbes {
 
     public static List<Probe> local(Group group) {
         return List.of(HostProbes.secret(SECRET, group.secretFiles()), Probe.local(Probe.ALL, FindingCode.ADDRESS_PROBE, "",
-                "check this server's address and port in --group: getent hosts " + group.settings().own().host() + "; ip address; ss -ltnp", () -> {
+                Remedy.of("check this server's address and port in --group", "getent", "hosts", group.settings().own().host())
+                        .thenRun("ip", "address").thenRun("ss", "-ltnp"), () -> {
                     String obstacle = group.obstacle();
                     if (obstacle != null) {
                         throw new IOException(obstacle);

@@ -8,8 +8,8 @@ import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsContext;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.health.FindingCode;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.store.disk.DiskWatch;
-import dev.understudy.store.disk.FilePaths;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ public final class HostProbes {
 
     /** @param fileBytes the size of the database's file */
     public static Probe disk(String database, Path directory, LongSupplier fileBytes) {
-        return Probe.local(database, FindingCode.DISK_PROBE, "", "check the disk: df -h " + FilePaths.shellWord(directory) + "; dmesg", () -> {
+        return Probe.local(database, FindingCode.DISK_PROBE, "", Remedy.of("check the disk", "df", "-h", directory.toString()).thenRun("dmesg"), () -> {
             long neededBytes = fileBytes.getAsLong() + SPARE_BYTES;
             if (Files.isDirectory(directory) && directory.toFile().getUsableSpace() < neededBytes) {
                 throw new IOException(directory + " has less than the " + (neededBytes >> 20) + " MiB of free space that an active server needs");
@@ -68,12 +68,12 @@ public final class HostProbes {
 
     /** As {@link #requireOwnName}, for a cluster's member. */
     public static Probe memberName(String database, String host, List<String> others, boolean handlesPlaceholder) {
-        return Probe.local(database, FindingCode.ADDRESS_PROBE, "", "check the name service: getent hosts " + host,
+        return Probe.local(database, FindingCode.ADDRESS_PROBE, "", Remedy.of("check the name service", "getent", "hosts", host),
                 () -> requireOwnName(host, others, handlesPlaceholder));
     }
 
     public static Probe secret(String option, SecretFiles files) {
-        return Probe.local(Probe.ALL, FindingCode.SECRET_PROBE, option, "correct the file, and let the server's user read it", () -> {
+        return Probe.local(Probe.ALL, FindingCode.SECRET_PROBE, option, Remedy.of("correct the file, and let the server's user read it"), () -> {
             files.reload();
             String fault = files.state().fault();
             if (fault != null) {

@@ -3,6 +3,7 @@ package dev.understudy.serve.readiness;
 import dev.understudy.net.socket.SystemErrors;
 import dev.understudy.net.tls.TlsErrors;
 import dev.understudy.serve.health.FindingCode;
+import dev.understudy.serve.role.Remedy;
 import java.io.EOFException;
 import java.io.IOException;
 import javax.net.ssl.SSLException;
@@ -15,7 +16,7 @@ import javax.net.ssl.SSLException;
  * @param remedy what to do if it fails, unless a {@link Failure} says so
  * @param mayPass false while a failure is expected, as during a start or a failover. The probe is then not retried early, which leaves the CPU to that work
  */
-public record Probe(String database, FindingCode code, String name, String remedy, Action action, boolean mayPass) {
+public record Probe(String database, FindingCode code, String name, Remedy remedy, Action action, boolean mayPass) {
     public static final String ALL = "";
 
     /** Blocks, and may be interrupted. */
@@ -33,20 +34,25 @@ public record Probe(String database, FindingCode code, String name, String remed
     public static final class Failure extends IOException {
         private static final long serialVersionUID = 1;
 
-        private final String remedy;
+        private final transient Remedy remedy;
 
-        public Failure(String reason, String remedy) {
+        public Failure(String reason, Remedy remedy) {
             super(reason);
             this.remedy = remedy;
         }
 
-        public String remedy() {
+        /** For advice without a command. */
+        public Failure(String reason, String advice) {
+            this(reason, Remedy.of(advice));
+        }
+
+        public Remedy remedy() {
             return remedy;
         }
     }
 
     /** A probe of this server. The other servers report its failure too. */
-    public static Probe local(String database, FindingCode code, String name, String remedy, Test test) {
+    public static Probe local(String database, FindingCode code, String name, Remedy remedy, Test test) {
         return new Probe(database, code, name, remedy, () -> {
             test.run();
             return null;
@@ -55,8 +61,8 @@ public record Probe(String database, FindingCode code, String name, String remed
 
     public static Probe ofPeer(String database, String peer, Action action) {
         return new Probe(database, FindingCode.PEER_PROBE, peer,
-                "check that this host can resolve and reach the address of " + peer + ", and that " + peer + " is running and accepts this server"
-                        + "; on its host, run: understudy check", action, true);
+                Remedy.of("check that this host can resolve and reach the address of " + peer + ", and that " + peer + " is running and accepts this server")
+                        .then("on its host, run", "understudy", "check"), action, true);
     }
 
     public Probe expectingPass(boolean isExpected) {

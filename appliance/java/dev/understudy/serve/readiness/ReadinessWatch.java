@@ -3,6 +3,7 @@ package dev.understudy.serve.readiness;
 import dev.understudy.net.group.Health;
 import dev.understudy.net.socket.SystemErrors;
 import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.serve.transact.Writer;
 import java.io.IOException;
 import java.util.HashSet;
@@ -216,10 +217,10 @@ public final class ReadinessWatch implements AutoCloseable {
 
         private Finding judge(Profile other) {
             return other.fault().isEmpty() ? profile(probe.database()).conflict(probe.peer(), other).orElse(null)
-                    : degraded(probe.peer() + " reports: " + other.fault(), "for advice, run on that server: understudy check");
+                    : degraded(probe.peer() + " reports: " + other.fault(), Remedy.of("for advice, run on that server", "understudy", "check"));
         }
 
-        private Finding degraded(String reason, String remedy) {
+        private Finding degraded(String reason, Remedy remedy) {
             return new Finding(probe.code(), probe.name(), Health.DEGRADED, reason, remedy);
         }
     }

@@ -21,6 +21,11 @@ public record ServerId(String name) implements Comparable<ServerId> {
         return padded.matches() && MemberAddress.isName(padded.group(1));
     }
 
+    /** Whether the name is valid, and can stand in a list that spaces or commas separate. True of every member of a group. */
+    public boolean isWord() {
+        return isValid(name) && name.chars().noneMatch(c -> c == ' ' || c == ',');
+    }
+
     @Override
     public int compareTo(ServerId other) {
         return name.compareTo(other.name);

@@ -1,4 +1,9 @@
 package dev.understudy.serve.role;
 
 /** Why the voter of this process cannot be counted on, and what a person does about it. */
-public record VoterTrouble(String reason, String remedy) {}
+public record VoterTrouble(String reason, Remedy remedy) {
+    /** For advice without a command. */
+    public VoterTrouble(String reason, String advice) {
+        this(reason, Remedy.of(advice));
+    }
+}

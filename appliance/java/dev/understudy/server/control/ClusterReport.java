@@ -1,5 +1,6 @@
 package dev.understudy.server.control;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.cluster.host.ClusterState;
 import dev.understudy.cluster.raft.MemberStatus;
 import dev.understudy.data.value.UuidAtom;
@@ -73,7 +74,8 @@ final class ClusterReport {
     }
 
     private static void append(StringBuilder out, MemberStatus.Peer peer, ClusterState state) {
-        out.append("    ").append(name(peer.id(), peer.address())).append(" (").append(shown(peer.id())).append(" at ").append(peer.address()).append(')');
+        out.append("    ").append(name(peer.id(), peer.address())).append(" (").append(shown(peer.id())).append(" at ").append(PlainText.line(peer.address()))
+                .append(')');
         if (peer.id().equals(state.serverId().toString())) {
             out.append(" (self)");
             if (state.member().role().equals("candidate")) {
@@ -99,7 +101,8 @@ final class ClusterReport {
 
     /** A server with a UNIX socket is called by the file's name up to the first dot, others by the beginning of their id. */
     private static String name(String server, String address) {
-        return address.startsWith("unix:") ? address.substring(Math.max("unix:".length(), address.lastIndexOf('/') + 1)).split("\\.", 2)[0] : shown(server);
+        return PlainText.line(address.startsWith("unix:") ? address.substring(Math.max("unix:".length(), address.lastIndexOf('/') + 1)).split("\\.", 2)[0]
+                : shown(server));
     }
 
     private static String shown(String id) {

@@ -1,5 +1,6 @@
 package dev.understudy.server.control;
 
+import dev.understudy.base.vlog.PlainText;
 import java.util.List;
 
 /**
@@ -15,9 +16,9 @@ public record CommandReply(String text, byte[] json, Runnable afterwards) {
         return new CommandReply(text, null, () -> { });
     }
 
-    /** An answer of some lines, or none. */
+    /** An answer of some lines, or none. A newline within a line is escaped. */
     public static CommandReply lines(List<String> lines) {
-        return text(String.join("", lines.stream().map(line -> line + "\n").toList()));
+        return text(PlainText.lines(lines));
     }
 
     /** The answer of a command that has nothing to say. */

@@ -1,6 +1,7 @@
 package dev.understudy.server.control;
 
 import dev.understudy.base.vlog.Coverage;
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonFramer;
 import dev.understudy.data.json.JsonReader;
@@ -139,7 +140,7 @@ final class ControlConnection {
             out.name("error").nullValue();
             LOG.debug("replying with success, id={}: \"{}\"", text(id), reply.text());
         } catch (CommandException e) {
-            out.name("error").value(withNewline(e.getMessage()));
+            out.name("error").value(withNewline(PlainText.block(e.getMessage())));
             LOG.debug("replying with error, id={}: \"{}\"", text(id), e.getMessage());
         }
         out.endObject();
@@ -155,12 +156,13 @@ final class ControlConnection {
     }
 
     private void writeResult(JsonWriter out, CommandReply reply) {
+        String text = PlainText.block(reply.text());
         if (!options.isJson()) {
-            out.value(withNewline(reply.text()));
+            out.value(withNewline(text));
         } else if (reply.json() != null) {
             out.raw(reply.json());
         } else {
-            out.beginObject().name("reply-format").value("plain").name("reply").value(reply.text()).endObject();
+            out.beginObject().name("reply-format").value("plain").name("reply").value(text).endObject();
         }
     }
 

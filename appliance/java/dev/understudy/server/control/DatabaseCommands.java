@@ -1,5 +1,6 @@
 package dev.understudy.server.control;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.server.assembly.Administration;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ public final class DatabaseCommands {
         commands.add(new Command("ovsdb-server/compact", "", 0, 1, self::compact));
         commands.add(new Command("ovsdb-server/memory-trim-on-compaction", "on|off", 1, 1, self::setMemoryTrim));
         commands.add(new Command("ovsdb-server/get-db-storage-status", "DB", 1, 1, (options, arguments) ->
-                CommandReply.text("status: " + administration.storageStatus(arguments.getFirst()))));
+                CommandReply.text("status: " + PlainText.line(administration.storageStatus(arguments.getFirst())))));
         commands.add(new Command("ovsdb-server/tlog-set", "DB:TABLE on|off", 2, 2, self::setTransactionLog));
         commands.add(new Command("ovsdb-server/tlog-list", "", 0, 0, (options, arguments) -> self.listTransactionLog()));
     }

@@ -1,6 +1,7 @@
 package dev.understudy.server.control;
 
 import dev.understudy.base.vlog.LongWork;
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.net.group.Health;
 import dev.understudy.pair.peering.PairAdministration;
 import dev.understudy.pair.peering.RequestOutcome;
@@ -115,7 +116,7 @@ public final class PairingCommands {
 
     /** What takes long and is not done yet, a line for each. */
     private static String underWay() {
-        return String.join("", LongWork.all().stream().map(work -> work + "\n").toList());
+        return PlainText.lines(LongWork.all().stream().map(LongWork.Progress::toString).toList());
     }
 
     private CommandReply history(ReplyOptions options, List<String> arguments) {
@@ -129,7 +130,7 @@ public final class PairingCommands {
                     continue;
                 }
                 out.append("  ").append(Instant.ofEpochMilli(change.timeMs()).truncatedTo(ChronoUnit.MILLIS)).append("  ").append(change.role())
-                        .append("  epoch ").append(PairingReport.epoch(change.epoch())).append("  ").append(change.reason()).append('\n');
+                        .append("  epoch ").append(PairingReport.epoch(change.epoch())).append("  ").append(PlainText.line(change.reason())).append('\n');
             }
         }
         return CommandReply.text(out.toString());
@@ -201,7 +202,8 @@ public final class PairingCommands {
         for (int i = 0; i < futures.size(); i++) {
             RequestOutcome outcome = await(futures.get(i), endNs - System.nanoTime());
             done &= outcome.done();
-            lines.add(databases.get(i) + ": " + outcome.text());
+            // A refusal may quote another server. Only a result, such as the preview of a rejoin, has several lines.
+            lines.add(databases.get(i) + ": " + (outcome.done() ? outcome.text() : PlainText.line(outcome.text())));
         }
         String text = String.join("\n", lines);
         if (!done) {

@@ -1,5 +1,6 @@
 package dev.understudy.server.control;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.serve.configuration.CommitPolicies;
 import dev.understudy.serve.health.Finding;
@@ -77,9 +78,9 @@ final class PairingReport {
             if (status.changedMs() > 0) {
                 out.append("  ").append(server).append(" is ").append(status.roleStatus().role()).append(" since ")
                         .append(Instant.ofEpochMilli(status.changedMs()))
-                        .append(status.reason().isEmpty() ? "" : " (" + status.reason() + ")").append('\n');
+                        .append(status.reason().isEmpty() ? "" : " (" + PlainText.line(status.reason()) + ")").append('\n');
             }
-            table(out, rows(status));
+            table(out, rows(status).stream().map(row -> row.stream().map(PlainText::line).toList()).toList());
             out.append(judgement(status).resilience().line());
         }
         relays().forEach((database, judgement) -> {
@@ -96,7 +97,8 @@ final class PairingReport {
 
     /** The number of an epoch, and whose it is: in a cluster it may be nobody's. */
     static String epoch(Epoch epoch) {
-        return epoch.number() == 0 ? "-" : epoch.active().equals(Epoch.NONE.active()) ? Long.toString(epoch.number()) : epoch.toString();
+        return epoch.number() == 0 ? "-" : epoch.active().equals(Epoch.NONE.active()) ? Long.toString(epoch.number())
+                : PlainText.line(epoch.toString());
     }
 
     private static String policy(DatabaseStatus status) {

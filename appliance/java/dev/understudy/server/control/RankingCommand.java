@@ -1,6 +1,7 @@
 package dev.understudy.server.control;
 
 import dev.understudy.pair.host.PromotionRanking;
+import dev.understudy.serve.role.ServerId;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
@@ -9,7 +10,8 @@ import java.util.function.Supplier;
 
 /**
  * Says in one line, for a shell, what this server is and who may be active with nothing lost: {@code ROLE ACTIVE [SERVER]...}, best first. Databases
- * that are asked about together are one answer: a server may be active when it may be for all of them.
+ * that are asked about together are one answer: a server may be active when it may be for all of them. The words become Pacemaker's node names, so a
+ * name that is not one word is left out.
  */
 final class RankingCommand {
     private static final String NOBODY = "-";
@@ -35,8 +37,8 @@ final class RankingCommand {
         }
         StringJoiner line = new StringJoiner(" ");
         line.add(roles.size() == 1 ? roles.getFirst() : roles.contains("broken") ? "broken" : "mixed");
-        line.add(first.active() == null || !isActiveTheSame ? NOBODY : first.active().name());
-        PromotionRanking.together(rankings).forEach(candidate -> line.add(candidate.name()));
+        line.add(first.active() == null || !isActiveTheSame || !first.active().isWord() ? NOBODY : first.active().name());
+        PromotionRanking.together(rankings).stream().filter(ServerId::isWord).forEach(candidate -> line.add(candidate.name()));
         return line.toString();
     }
 }

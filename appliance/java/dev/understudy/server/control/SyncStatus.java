@@ -1,5 +1,6 @@
 package dev.understudy.server.control;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.pair.host.SyncState;
 import dev.understudy.serve.configuration.DatabaseSettings.ActiveBackup;
 import dev.understudy.serve.configuration.SyncSettings;
@@ -47,7 +48,7 @@ final class SyncStatus {
         StringJoiner text = new StringJoiner("\n\n");
         states.forEach((database, state) -> text.add("database: " + database + "\n" + switch (state) {
             case SyncState.Active() -> ACTIVE;
-            case SyncState.Replicating replicating -> BACKUP + "replicating: " + replicating.source() + excluded(database, replicating, "\nexclude: ");
+            case SyncState.Replicating replicating -> BACKUP + "replicating: " + source(replicating) + excluded(database, replicating, "\nexclude: ");
             case SyncState.Backup backup -> BACKUP + unconnected(backup);
         }));
         return text.toString();
@@ -69,7 +70,7 @@ final class SyncStatus {
         if (worst == null) {
             return ACTIVE + "\n";
         }
-        return BACKUP + (worst instanceof SyncState.Replicating ? "replicating: " + worst.source() + "\ndatabase: " + String.join(", ", names) + excluded
+        return BACKUP + (worst instanceof SyncState.Replicating ? "replicating: " + source(worst) + "\ndatabase: " + String.join(", ", names) + excluded
                 : unconnected(worst));
     }
 
@@ -84,11 +85,16 @@ final class SyncStatus {
 
     private static String unconnected(SyncState.Backup state) {
         return switch (state) {
-            case SyncState.Connecting(String source) -> "connecting: " + source;
-            case SyncState.Failed failed -> "Replication to (" + failed.source() + ") failed";
-            case SyncState.NotConnected(String source) -> "not connected to " + (source == null ? "any server" : source);
-            case SyncState.Replicating(String source, var tables) -> "replicating: " + source;
+            case SyncState.Connecting _ -> "connecting: " + source(state);
+            case SyncState.Failed _ -> "Replication to (" + source(state) + ") failed";
+            case SyncState.NotConnected _ -> "not connected to " + source(state);
+            case SyncState.Replicating _ -> "replicating: " + source(state);
         };
+    }
+
+    /** In a group, another server has published the address. */
+    private static String source(SyncState.Backup state) {
+        return state.source() == null ? "any server" : PlainText.line(state.source());
     }
 
     private static String excluded(String database, SyncState.Replicating state, String before) {

@@ -1,5 +1,6 @@
 package dev.understudy.server.http;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.data.engine.ClientIdentity;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.UuidAtom;
@@ -166,10 +167,10 @@ final class HistorySection {
                 .limit(COUNTS_SHOWN).forEach(count -> to.add(" <span class=\"%s\">%s %s %s</span>", count.action(), NumberText.number(count.rows()),
                         count.table(), count.action()));
         to.add(" <small>%s</small></summary><pre>%s\n%s</pre><p>", ClientIdentity.printable(ReportText.brief(entry.provenance().comment())),
-                ClientIdentity.printable(ReportText.client(entry.provenance())), String.join("\n", new ReportText(report).body(entry)));
+                ClientIdentity.printable(ReportText.client(entry.provenance())), PlainText.lines(new ReportText(report).body(entry)).stripTrailing());
         entry.counts().stream().flatMap(count -> count.examples().stream()).forEach(row -> to.add("<a href=\"%s\">%s</a> ",
                 ValueHtml.address(report.database(), row.table().name(), "row", row.uuid().toString()),
                 ClientIdentity.printable(Objects.requireNonNullElse(report.names().of(row.uuid()), RowNames.brief(row.uuid())))));
-        to.add("</p><p><code>understudy undo %s --db=%s</code> <button class=\"copy\">Copy</button></p></details></article>", entry.id(), report.database());
+        to.add("</p><p>").command(List.of("understudy", "undo", entry.id(), "--db=" + report.database())).add("</p></details></article>");
     }
 }

@@ -1,5 +1,9 @@
 package dev.understudy.server.http;
 
+import dev.understudy.base.vlog.PlainText;
+import dev.understudy.base.vlog.ShellWords;
+import java.util.List;
+
 /** The text of a page as it grows. What comes from outside goes through {@link #text}, so that it is never taken for markup. */
 final class Html {
     private final StringBuilder out = new StringBuilder(16 << 10);
@@ -23,14 +27,18 @@ final class Html {
         return this;
     }
 
+    /** Adds a command, with a button that copies it. */
+    Html command(List<String> words) {
+        return add("<code>%s</code> <button class=\"copy\">Copy</button>", ShellWords.command(words));
+    }
+
     boolean isEmpty() {
         return out.isEmpty();
     }
 
     /** Adds text that may hold anything. */
     Html text(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
+        for (char c : PlainText.block(text).toCharArray()) {
             switch (c) {
                 case '&' -> out.append("&amp;");
                 case '<' -> out.append("&lt;");

@@ -8,6 +8,7 @@ import dev.understudy.net.wire.WireLimits;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.role.DatabaseStatus;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.server.assembly.Administration;
 import dev.understudy.server.assembly.Observation;
 import dev.understudy.server.assembly.ObservedDatabase;
@@ -94,18 +95,19 @@ final class OverviewPage {
         to.add("</section>");
     }
 
-    /** What is the matter, since when, and what to do; the command that helps is written so that it can be taken as it is. */
-    private static void write(Finding finding, Html to) {
+    /** What is the matter, since when, and what to do, with each command ready for copying. */
+    static void write(Finding finding, Html to) {
         to.add("<p class=\"finding %s\">%s", classOf(finding.health()), finding.reason());
         if (finding.sinceMs() != 0) {
             to.add(" <small>since %s, for %s</small>", NumberText.time(finding.sinceMs()), NumberText.age(System.currentTimeMillis() - finding.sinceMs()));
         }
         to.add(" <small>%s</small>", finding.code());
-        int command = finding.remedy().indexOf(": ") + 1;
-        if (command > 0) {
-            to.add("<span class=\"remedy\">%s <code>%s</code></span>", finding.remedy().substring(0, command), finding.remedy().substring(command + 1));
-        } else if (!finding.remedy().isEmpty()) {
-            to.add("<span class=\"remedy\">%s</span>", finding.remedy());
+        for (Remedy.Step step : finding.remedy().steps()) {
+            to.add("<span class=\"remedy\">%s", step.lead());
+            if (!step.command().isEmpty()) {
+                to.command(step.command());
+            }
+            to.add("</span>");
         }
         to.add("</p>");
     }

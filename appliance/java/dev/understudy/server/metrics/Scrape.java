@@ -1,6 +1,7 @@
 package dev.understudy.server.metrics;
 
 import dev.understudy.base.vlog.Durations;
+import dev.understudy.base.vlog.PlainText;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The figures of one moment, collected one by one. Labels that other programs have chosen need not tell two databases apart: of values with the same ones the
@@ -18,6 +20,8 @@ import java.util.Map;
  */
 final class Scrape {
     private static final String TOTAL = "_total";
+    /** Clients choose some label values, such as the name of a chassis. A longer one is cut. */
+    private static final int LABEL_LIMIT_CHARACTERS = 1_024;
     private static final double[] LIMITS_SECONDS = limits();
 
     private final Map<String, Map<Labels, Double>> values = new LinkedHashMap<>();
@@ -33,7 +37,7 @@ final class Scrape {
 
     /** Adds a value. Labels are given as names and values in turn. */
     void add(String name, double value, String... labels) {
-        values.computeIfAbsent(name, key -> new LinkedHashMap<>()).merge(Labels.of(labels), value, Math::max);
+        values.computeIfAbsent(name, key -> new LinkedHashMap<>()).merge(plain(labels), value, Math::max);
     }
 
     /** Adds 1 for true and 0 for false. */
@@ -49,7 +53,11 @@ final class Scrape {
         }
         histograms.computeIfAbsent(name, key -> HistogramSnapshot.builder().name(name).help(MetricCatalogue.entry(name).help()))
                 .dataPoint(HistogramSnapshot.HistogramDataPointSnapshot.builder().classicHistogramBuckets(ClassicHistogramBuckets.of(LIMITS_SECONDS, counts))
-                        .sum(durations.totalSeconds()).labels(Labels.of(labels)).build());
+                        .sum(durations.totalSeconds()).labels(plain(labels)).build());
+    }
+
+    private static Labels plain(String... labels) {
+        return Labels.of(Stream.of(labels).map(text -> PlainText.line(text, LABEL_LIMIT_CHARACTERS)).toArray(String[]::new));
     }
 
     List<MetricSnapshot> snapshots() {

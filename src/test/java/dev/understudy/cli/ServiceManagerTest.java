@@ -1,6 +1,7 @@
 package dev.understudy.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
 import java.nio.file.Path;
@@ -44,6 +45,23 @@ class ServiceManagerTest {
             process.outputWriter().append('\n').flush();
             assertEquals("READY=1 MAINPID=" + ProcessHandle.current().pid(), heard.readLine());
             assertEquals("STATUS=serves", heard.readLine());
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    @Test
+    void aStatusIsOneAssignmentThatFitsInAMessage() throws Exception {
+        String socket = directory.resolve("notify").toString();
+        Process process = new ProcessBuilder("python3", "-c", LISTENER, socket).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        try (BufferedReader heard = process.inputReader();
+                ServiceManager manager = ServiceManager.of(new DefaultDirectories(Map.of("NOTIFY_SOCKET", socket)))) {
+            assertEquals("full", heard.readLine());
+            process.outputWriter().append('\n').flush();
+            manager.ready(() -> "x\nMAINPID=1 " + "y".repeat(10_000));
+            assertEquals("READY=1 MAINPID=" + ProcessHandle.current().pid(), heard.readLine());
+            String status = heard.readLine();
+            assertTrue(status.matches("STATUS=x\\\\nMAINPID=1 y{1011}\\.\\.\\."), status);
         } finally {
             process.destroyForcibly();
         }

@@ -24,13 +24,13 @@ class EventLogTest {
                 """, directory.resolve("s").toString()).redirectErrorStream(true).start();
         try (BufferedReader out = receiver.inputReader()) {
             assertEquals("ready", out.readLine());
-            new EventLog(directory.resolve("s").toString()).write("role", "database", "D", "reason", "a \"good\"\none", "empty", "");
-            assertEquals("MESSAGE=role database=D reason=\"a \\\"good\\\" one\" empty=\"\"", out.readLine());
+            new EventLog(directory.resolve("s").toString()).write("role", "database", "D", "reason", "a \"good\"\none\033", "empty", "");
+            assertEquals("MESSAGE=role database=D reason=\"a \\\"good\\\" one\\\\u001b\" empty=\"\"", out.readLine());
             assertEquals("PRIORITY=6", out.readLine());
             assertEquals("SYSLOG_IDENTIFIER=understudy", out.readLine());
             assertEquals("UNDERSTUDY_EVENT=role", out.readLine());
             assertEquals("UNDERSTUDY_DATABASE=D", out.readLine());
-            assertEquals("UNDERSTUDY_REASON=a \"good\" one", out.readLine());
+            assertEquals("UNDERSTUDY_REASON=a \"good\" one\\u001b", out.readLine());
             assertEquals("UNDERSTUDY_EMPTY=", out.readLine());
         } finally {
             receiver.destroy();

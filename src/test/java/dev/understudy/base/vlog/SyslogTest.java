@@ -33,10 +33,12 @@ class SyslogTest {
         try (BufferedReader out = receiver.inputReader()) {
             assertEquals("ready", out.readLine());
             vlog.setSyslogMethod("unix:" + socket);
-            vlog.logger("process").info("first\nsecond");
+            vlog.set("PATTERN:syslog:%m%nsecond");
+            vlog.logger("process").info("first\nforged");
+            vlog.set("PATTERN:syslog:ovs|%05N|%c%T|%p|%m");
             vlog.set("FACILITY:mail");
             vlog.logger("process").error("third");
-            assertEquals("<30>ovs|00001|process|INFO|first", out.readLine());
+            assertEquals("<30>first\\nforged", out.readLine());
             assertEquals("<30>second", out.readLine());
             assertEquals("<19>ovs|00002|process|ERR|third", out.readLine());
             vlog.setSyslogMethod(new SyslogMethod.Libc(socket.toString()));

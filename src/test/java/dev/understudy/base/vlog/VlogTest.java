@@ -257,6 +257,26 @@ class VlogTest {
     }
 
     @Test
+    void onlyAStackAddsLines() {
+        String text = "x\nforged\r\033[7m";
+        String shown = "x\\nforged\\u000d\\u001b[7m";
+        vlog.logger("raft").warn(text + " {}", text);
+        vlog.logger("raft").error("failed", new IOException(text, new IOException(text)));
+        assertEquals("2026-11-20T15:29:40Z|00001|raft|WARN|" + shown + " " + shown + "\n", console.getFirst());
+        assertEquals(List.of("2026-11-20T15:29:40Z|00002|raft|ERR|failed (java.io.IOException: " + shown + ")", "    caused by java.io.IOException: " + shown),
+                console.get(1).lines().filter(line -> !line.startsWith("    at ")).toList());
+    }
+
+    @Test
+    void onlyWarningsAndErrorsAreCut() {
+        String text = "x".repeat(100_000);
+        vlog.logger("raft").warn("{}", text);
+        vlog.logger("raft").info("{}", text);
+        assertTrue(console.getFirst().endsWith("|WARN|" + "x".repeat(8_192) + "...\n"));
+        assertTrue(console.get(1).endsWith("|INFO|" + text + "\n"));
+    }
+
+    @Test
     void emergencyIsMarked() {
         vlog.set("emer");
         vlog.logger("raft").error("unseen");

@@ -142,7 +142,7 @@ class VotedRegistersTest {
             Trio.wipe(trio.settings("b", new byte[32]).logDirectory());
             trio.open("b");
             assertEquals(VoteStatus.State.JOINING, trio.get("b").status().state());
-            assertEquals("if this persists, run: understudy check", trio.get("b").trouble().remedy());
+            assertEquals("if this persists, run: understudy check", trio.get("b").trouble().remedy().toString());
         }
     }
 

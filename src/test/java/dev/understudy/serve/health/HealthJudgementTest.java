@@ -203,7 +203,8 @@ class HealthJudgementTest {
                 Path.of("/data/T.db.discarded-2.json")), null, false);
         HealthJudgement judgement = active();
         assertIs(Health.GOOD, true, "", judgement);
-        assertEquals("review the writes before you delete the file: understudy replay /data/T.db.discarded-2.json", judgement.findings().getFirst().remedy());
+        assertEquals("review the writes before you delete the file: understudy replay /data/T.db.discarded-2.json",
+                judgement.findings().getFirst().remedy().toString());
     }
 
     @Test

@@ -106,6 +106,13 @@ class ControlServerTest {
     }
 
     @Test
+    void repliesAndRefusalsHaveNoControlCharacters() throws IOException, InterruptedException {
+        assertAnswer("", "ovsdb-server/add-db", "x\033[2J\ny");
+        assertAnswer("Theatre\n_Server\nx\\u001b[2J\\ny\n", "ovsdb-server/list-dbs");
+        assertRefused("\"\\u001b[2J\" is not a valid command (use \"list-commands\" to see a list of valid commands)", "\033[2J");
+    }
+
+    @Test
     void exitAnswersFirst() throws IOException, InterruptedException {
         assertAnswer("", "exit");
         assertTrue(exited.await(20, TimeUnit.SECONDS));

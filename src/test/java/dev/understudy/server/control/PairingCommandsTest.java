@@ -19,6 +19,7 @@ import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.FollowerStatus;
 import dev.understudy.serve.role.PeerStatus;
 import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.serve.role.RoleChange;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
@@ -134,7 +135,7 @@ class PairingCommandsTest {
     void statusIsATable() {
         databases.add(status("nb", 2, A, B));
         health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding(FindingCode.TOO_FEW_BACKUPS, "", Health.DEGRADED, "1 of 2 backups in sync",
-                "start it: command", 1_000)), Resilience.NONE, null));
+                Remedy.of("start it", "command"), 1_000)), Resilience.NONE, null));
         assertEquals("""
                 database nb: degraded, epoch 2/a, policy sync:2
                   degraded: 1 of 2 backups in sync, since 1970-01-01T00:00:01Z
@@ -146,6 +147,29 @@ class PairingCommandsTest {
                 """, run("understudy/status"));
         assertTrue(run("understudy/status", "--json").contains("\"since_ms\":1000,\"code\":\"TOO_FEW_BACKUPS\"}"));
         assertEquals("degraded\nnb: 1 of 2 backups in sync, since 1970-01-01T00:00:01Z; start it: command\n", run("understudy/health"));
+    }
+
+    @Test
+    void anotherServersTextStartsNoLine() {
+        String text = "x\nforged";
+        RoleStatus own = status("nb", 1, A).roleStatus();
+        databases.add(new DatabaseStatus("nb", own, List.of(new PeerStatus(new ServerId(text), text, text, text, false, null, null, null)), 1, text));
+        health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding(FindingCode.TOO_FEW_BACKUPS, Health.DEGRADED, text, text)),
+                new Resilience(false, text), null));
+        outcome = new RequestOutcome(false, text);
+        String refusal = assertThrows(CommandException.class, () -> run("understudy/promote")).getMessage();
+        for (String reply : List.of(run("understudy/status"), run("understudy/health"), refusal)) {
+            assertTrue(reply.contains("x\\nforged") && !reply.contains(text), reply);
+        }
+    }
+
+    @Test
+    void aRemedyHasItsCommandsAsWords() {
+        databases.add(status("nb", 1, A, B));
+        health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding(FindingCode.FILE_DAMAGED, Health.DEGRADED, "why",
+                Remedy.of("wait").then("remove it", "rm", "a; b").thenRun("dmesg"))), Resilience.NONE, null));
+        String json = run("understudy/status", "--json");
+        assertTrue(json.contains("\"remedy\":\"wait; remove it: rm 'a; b'; dmesg\",\"commands\":[[\"rm\",\"a; b\"],[\"dmesg\"]]"), json);
     }
 
     @Test
@@ -172,8 +196,8 @@ class PairingCommandsTest {
     @Test
     void statusBeginsWithTheWordOfTheWorstWhereThatIsAskedFor() {
         databases.addAll(List.of(status("nb", 1, A, B), status("sb", 1, A, B)));
-        health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding(FindingCode.TOO_FEW_BACKUPS, "", Health.DEGRADED, "1 of 2 backups in sync", "",
-                1_000)), Resilience.NONE, null));
+        health.put("nb", new HealthJudgement(true, true, 1, List.of(new Finding(FindingCode.TOO_FEW_BACKUPS, "", Health.DEGRADED, "1 of 2 backups in sync",
+                Remedy.NONE, 1_000)), Resilience.NONE, null));
         assertEquals("degraded\n" + run("understudy/status"), run("understudy/status", "--check"));
         assertEquals("degraded\n" + run("understudy/status", "--json", "nb"), run("understudy/status", "--check", "--json", "nb"));
         assertEquals("ok\n" + run("understudy/status", "sb"), run("understudy/status", "--check", "sb"));

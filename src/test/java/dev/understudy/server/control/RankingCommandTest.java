@@ -33,4 +33,10 @@ class RankingCommandTest {
         assertEquals("backup b", answer(List.of(nb, new PromotionRanking("sb", "backup", B, List.of(), Set.of())), "sb"));
         assertThrows(CommandException.class, () -> answer(List.of()));
     }
+
+    @Test
+    void aNameAddsNoWords() {
+        ServerId two = new ServerId("x=y c");
+        assertEquals("backup - b", answer(List.of(new PromotionRanking("nb", "backup", two, List.of(two, B), Set.of(two, B)))));
+    }
 }

@@ -3,13 +3,11 @@ package dev.understudy.cli.server;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
-import dev.understudy.cli.TlsOptions;
 import dev.understudy.net.group.GroupException;
 import dev.understudy.net.group.GroupSettings;
 import dev.understudy.net.group.MemberAddress;
 import dev.understudy.net.socket.MalformedRemoteException;
 import dev.understudy.net.socket.Remote;
-import dev.understudy.net.tls.ServerCertificates;
 import dev.understudy.pair.vote.VoteDirectory;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.CommitPolicies;
@@ -51,7 +49,6 @@ final class PairOptionsReader {
     private VoteDirectory defaultVotes;
     private String registerProgram;
     private String groupRemote;
-    private String serverCertificates;
 
     PairOptionsReader(DefaultDirectories directories) {
         this.directories = directories;
@@ -74,7 +71,6 @@ final class PairOptionsReader {
                 Option.required("group", value -> members = value).yielding(),
                 Option.required("group-secret", value -> secret = value).yielding(),
                 Option.required("group-remote", value -> groupRemote = value).yielding(),
-                Option.required("ssl-server-certificates", value -> serverCertificates = value).yielding(),
                 Option.required("voters", value -> voters = value).yielding(),
                 Option.required("vote-directory", value -> voteDirectory = value).yielding(),
                 Option.required("register-program", value -> registerProgram = value).yielding());
@@ -183,25 +179,6 @@ final class PairOptionsReader {
         GroupSettings group = group(lasting);
         return new FailoverSettings(name(), mode, group, voters(group), groupRemote(), policy(), model,
                 voteDirectory(group, lasting, files), registerProgram(lasting), forwardsWrites);
-    }
-
-    /** The names that certificates of servers carry, or null. */
-    String serverCertificates(TlsOptions tls) {
-        if (serverCertificates == null) {
-            return null;
-        }
-        String option = "--ssl-server-certificates";
-        if (tls.privateKey() == null) {
-            throw wrong(option, serverCertificates, "requires TLS, which is off without --private-key");
-        } else if ("none".equals(tls.caCert())) {
-            throw wrong(option, serverCertificates, "requires certificate verification, which --ca-cert=none disables");
-        }
-        try {
-            ServerCertificates.parse(serverCertificates);
-        } catch (IllegalArgumentException e) {
-            throw wrong(option, serverCertificates, e.getMessage());
-        }
-        return serverCertificates;
     }
 
     private String registerProgram(UnaryOperator<String> lasting) {

@@ -1,5 +1,6 @@
 package dev.understudy.cli.server;
 
+import dev.understudy.cli.CertificateOptions;
 import dev.understudy.cli.DaemonOptions;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
@@ -52,6 +53,8 @@ final class ServerCommandLine {
     private final ArchiveOptions archive = new ArchiveOptions();
     private String run;
     private String clusterSecret;
+    private String serverCertificates;
+    private String adminCertificates;
     private Durability durability = Durability.PEER;
 
     ServerCommandLine(String program, DefaultDirectories directories, LogOptions logging) {
@@ -111,6 +114,8 @@ final class ServerCommandLine {
                         Option.flag("disable-file-no-data-conversion", () -> dataConversion = false),
                         Option.required("config-file", value -> configurationFile = value),
                         Option.required("cluster-secret", value -> clusterSecret = value).yielding(),
+                        Option.required("ssl-server-certificates", value -> serverCertificates = value).yielding(),
+                        Option.required("ssl-admin-certificates", value -> adminCertificates = value).yielding(),
                         Option.required("durability", value -> durability = durability(value)).yielding(),
                         Option.flag("no-self-repair", () -> repairsItself = false).yielding()))
                 .flatMap(List::stream).toList();
@@ -150,6 +155,8 @@ final class ServerCommandLine {
     private void checkThatTapesCan(Configuration configuration) {
         if (archive.settings(daemon::lasting) != null) {
             throw new FatalException(tape.given() + " is mutually exclusive with --archive");
+        } else if (adminCertificates != null) {
+            throw new FatalException(tape.given() + " is mutually exclusive with --ssl-admin-certificates, because a recording holds no certificates");
         }
         if (configurationFile != null || configuration.sync().backup()) {
             throw new FatalException(tape.given() + " is mutually exclusive with " + (configurationFile != null ? "--config-file"
@@ -178,8 +185,9 @@ final class ServerCommandLine {
     }
 
     private TlsNames tlsNames() {
+        CertificateOptions.check(serverCertificates, adminCertificates, tls);
         return new TlsNames(tls.privateKey(), tls.certificate(), tls.caCert(), tls.bootstrap(), tls.peerCaCert(), tls.protocols(), tls.ciphers(),
-                tls.ciphersuites(), tls.serverName(), pair.serverCertificates(tls), tls.crl());
+                tls.ciphersuites(), tls.serverName(), serverCertificates, adminCertificates, tls.crl());
     }
 
     private SecretFiles clusterSecret() {

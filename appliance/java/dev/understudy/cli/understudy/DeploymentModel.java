@@ -21,6 +21,9 @@ enum DeploymentModel {
     /** Servers of which a majority has each write. */
     CLUSTER("a Raft cluster of three or more servers", List.of("cluster", "address", "join", "cluster-secret"), List.of("schema", "listen"));
 
+    /** The options that apply to every model with a database. */
+    static final List<String> CERTIFICATE_NAMES = List.of("ssl-server-certificates", "ssl-admin-certificates");
+
     private final String description;
     /** The options that only this one has, but for those that another one names, too. */
     private final List<String> own;
@@ -57,7 +60,7 @@ enum DeploymentModel {
     /** Refuses options that say nothing of it. */
     void check(Map<String, String> given) {
         for (String option : given.keySet()) {
-            if (!own.contains(option) && !others.contains(option)) {
+            if (!own.contains(option) && !others.contains(option) && (this == WITNESS || !CERTIFICATE_NAMES.contains(option))) {
                 throw new FatalException("--" + option + " does not apply to " + description + "; omit it"
                         + own.stream().filter(given::containsKey).findFirst().map(chosen -> ", or omit --" + chosen + ", which selects that model").orElse(""));
             }

@@ -1,5 +1,6 @@
 package dev.understudy.cli.understudy;
 
+import dev.understudy.cli.CertificateOptions;
 import dev.understudy.cli.Command;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
@@ -37,7 +38,7 @@ final class SetupCommand {
     private static final int FIRST_PORT = 6641;
     private static final int VOTERS_MIN = 3;
     private static final List<String> VALUES = List.of("schema", "listen", "partner", "server-name", "address", "join", "group", "group-secret",
-            "cluster-secret");
+            "cluster-secret", "ssl-server-certificates", "ssl-admin-certificates");
     private static final List<String> FLAGS = List.of("active", "cluster", "witness");
 
     private final DefaultDirectories directories;
@@ -159,6 +160,7 @@ final class SetupCommand {
         lines.add("--archive");
         InitialDatabase plan = plan(database);
         String scheme = readTls(lines);
+        lines.addAll(certificateNames());
         if (model != DeploymentModel.CLUSTER) {
             plan.single(name);
         }
@@ -239,6 +241,12 @@ final class SetupCommand {
         }
         files.forEach((option, file) -> lines.add("--" + option + "=" + readable(file)));
         return "ssl";
+    }
+
+    /** The lines that name the certificates of servers and administrators. */
+    private List<String> certificateNames() {
+        CertificateOptions.check(given.get("ssl-server-certificates"), given.get("ssl-admin-certificates"), tls);
+        return DeploymentModel.CERTIFICATE_NAMES.stream().filter(given::containsKey).map(option -> "--" + option + "=" + given.get(option)).toList();
     }
 
     private Path readable(String file) {

@@ -2,6 +2,7 @@ package dev.understudy.data.engine;
 
 import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.ColumnType;
+import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
@@ -43,9 +44,16 @@ public final class RoleBasedAccess implements AccessControl {
      * @param clientId who the client is by its certificate, or null
      */
     public static AccessControl of(Database database, String role, String clientId) {
-        return role == null || role.isEmpty() || database.schema().table(ROLES) == null
-                ? NONE
-                : new RoleBasedAccess(database, StringAtom.of(role), clientId);
+        return role == null || role.isEmpty() || !hasRules(database.schema()) ? NONE : required(database, role, clientId);
+    }
+
+    /** As {@link #of}, but a database that knows no roles refuses every change. */
+    public static AccessControl required(Database database, String role, String clientId) {
+        return new RoleBasedAccess(database, StringAtom.of(role), clientId);
+    }
+
+    public static boolean hasRules(DatabaseSchema schema) {
+        return schema.table(ROLES) != null;
     }
 
     @Override
@@ -92,7 +100,7 @@ public final class RoleBasedAccess implements AccessControl {
     private Row permission(TableSchema table) {
         TableSchema roles = database.schema().table(ROLES);
         TableSchema permissions = database.schema().table(PERMISSIONS);
-        if (clientId == null || permissions == null) {
+        if (clientId == null || roles == null || permissions == null) {
             return null;
         }
         Row[] found = {null};

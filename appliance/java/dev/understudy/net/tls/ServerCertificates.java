@@ -5,12 +5,13 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The names that the certificates of a database's servers carry, and those of nobody else: common names, or DNS names among the alternative ones. As with names
- * of hosts, the case of letters does not matter.
+ * The names in the certificates of a database's servers, or of its administrators: common names, or DNS names among the alternative ones. As with names of
+ * hosts, the case of letters does not matter.
  */
 public final class ServerCertificates {
     /** RFC 5280, 4.2.1.6. */
@@ -41,8 +42,19 @@ public final class ServerCertificates {
         return new ServerCertificates(names);
     }
 
+    /** Whether any of a certificate's names is listed. */
+    public boolean includesAny(Set<String> certificate) {
+        return certificate.stream().anyMatch(names::contains);
+    }
+
+    /** The names, sorted and in the form that {@link #parse} reads. */
+    @Override
+    public String toString() {
+        return String.join(",", names);
+    }
+
     /** All names of whom a certificate was made for. */
-    private static SortedSet<String> namesIn(X509Certificate certificate) {
+    public static SortedSet<String> namesIn(X509Certificate certificate) {
         SortedSet<String> found = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         String commonName = TlsKeys.commonName(certificate);
         if (commonName != null) {

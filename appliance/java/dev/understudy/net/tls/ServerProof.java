@@ -13,6 +13,11 @@ public record ServerProof(SortedSet<String> servers, SortedSet<String> names) {
     /** It says nothing. */
     public static final ServerProof NONE = new ServerProof(Collections.emptySortedSet(), Collections.emptySortedSet());
 
+    /** Whether the connection uses TLS, and the servers' certificates are listed. */
+    public boolean isChecked() {
+        return !servers.isEmpty();
+    }
+
     /** Whether the other side is one of the servers. */
     public boolean isServer() {
         return names.stream().anyMatch(servers::contains);
@@ -20,7 +25,7 @@ public record ServerProof(SortedSet<String> servers, SortedSet<String> names) {
 
     /** Whether the other side is none of the servers. */
     public boolean isStranger() {
-        return !servers.isEmpty() && !isServer();
+        return isChecked() && !isServer();
     }
 
     /** Whether the other side has the certificate of another server than the one that is called so. */

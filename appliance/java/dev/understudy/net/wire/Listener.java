@@ -33,6 +33,7 @@ import java.net.SocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -178,14 +179,12 @@ public final class Listener implements AutoCloseable {
                 closing.awaitUninterruptibly(RETRY_MS);
             }
         }
-        disconnect(reason);
+        disconnect(reason, _ -> true);
     }
 
-    /** Closes the connections that there are, giving them a reason, and goes on listening. */
-    public void disconnect(CloseReason reason) {
-        for (Connection connection : connections) {
-            connection.close(reason);
-        }
+    /** Closes some of the open connections, and continues to listen. */
+    public void disconnect(CloseReason reason, Predicate<Connection> which) {
+        connections.stream().filter(which).forEach(connection -> connection.close(reason));
     }
 
     // ---- listening ----

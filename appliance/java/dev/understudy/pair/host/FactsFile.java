@@ -6,10 +6,12 @@ import dev.understudy.data.json.JsonText;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.pair.peering.PartnerKeys;
 import dev.understudy.pair.protocol.PersistentFacts;
 import dev.understudy.pair.protocol.PersistentFactsText;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.RoleChange;
+import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.disk.Disk;
 import dev.understudy.store.disk.SmallFile;
 import dev.understudy.store.record.Position;
@@ -17,10 +19,14 @@ import dev.understudy.store.record.PositionText;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
- * What a server remembers of a database beside its log, in a file beside the database file: its own name, the facts of the failover protocol, and which
- * roles it had. A JSON object that is replaced as a whole. Thread-safe; only the methods that save wait for the disk.
+ * What a server remembers of a database beside its log, in a file beside the database file: its own name, the facts of the failover protocol, its
+ * partners' keys, and which roles it had. A JSON object that is replaced as a whole.
+ * Thread-safe; only the methods that save wait for the disk.
  */
 public final class FactsFile {
     /** What the file's name ends with, behind that of the database file. */
@@ -44,6 +50,10 @@ public final class FactsFile {
     private String server;
     private String key;
     private PersistentFacts facts;
+    /** The fingerprints of the members' keys, as they were read. */
+    private Map<ServerId, String> storedPartners = Map.of();
+    /** Null until the database takes part in replication. */
+    private PartnerKeys partners;
     private volatile boolean mirror;
     private volatile boolean wasMirror;
     private Stopped stopped;
@@ -71,12 +81,14 @@ public final class FactsFile {
 
     private void read(JsonReader reader) {
         try {
+            Map<ServerId, String> stored = null;
             reader.beginObject();
             while (reader.nextMember()) {
                 switch (reader.name()) {
                     case "server" -> server = reader.readString();
                     case "key" -> key = reader.readString();
                     case "facts" -> facts = PersistentFactsText.read(reader);
+                    case "partners" -> stored = readPartners(reader);
                     case "mirror" -> {
                         wasMirror = reader.readBoolean();
                         mirror = wasMirror;
@@ -88,9 +100,21 @@ public final class FactsFile {
                 }
             }
             reader.expectEnd();
+            if (facts != null) {
+                storedPartners = stored != null ? stored : facts.members().stream().collect(Collectors.toMap(member -> member, _ -> PartnerKeys.NEVER_STORED));
+            }
         } catch (JsonException e) {
             throw new OvsdbException(ErrorTag.SYNTAX_ERROR, file.path() + ": the replication state file is damaged (" + e.getMessage() + ")" + REPAIR_HINT);
         }
+    }
+
+    private static Map<ServerId, String> readPartners(JsonReader reader) {
+        Map<ServerId, String> stored = new TreeMap<>();
+        reader.beginObject();
+        while (reader.nextMember()) {
+            stored.put(new ServerId(reader.name()), reader.readString());
+        }
+        return stored;
     }
 
     private void readStopped(JsonReader reader) {
@@ -233,6 +257,12 @@ public final class FactsFile {
         key = proof;
     }
 
+    /** Adds the stored fingerprints to the server's. From now on, each save stores those of the database's members. */
+    synchronized void share(PartnerKeys keys) {
+        keys.load(storedPartners);
+        partners = keys;
+    }
+
     /**
      * Writes facts down, and returns when they are on disk.
      *
@@ -311,6 +341,10 @@ public final class FactsFile {
         }
         if (facts != null) {
             PersistentFactsText.write(writer.name("facts"), facts);
+            writer.name("partners").beginObject();
+            (partners != null ? partners.of(facts.members()) : storedPartners)
+                    .forEach((member, fingerprint) -> writer.name(member.name()).value(fingerprint));
+            writer.endObject();
         }
         if (facts != null && schema != null) {
             writer.name("schema").raw(schema);

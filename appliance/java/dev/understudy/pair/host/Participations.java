@@ -2,6 +2,7 @@ package dev.understudy.pair.host;
 
 import dev.understudy.base.vlog.EventLog;
 import dev.understudy.data.engine.UuidSource;
+import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.group.DatabaseReport;
 import dev.understudy.net.group.Group;
@@ -12,6 +13,7 @@ import dev.understudy.net.wire.ConnectionHandler;
 import dev.understudy.pair.peering.LocalServer;
 import dev.understudy.pair.peering.Membership;
 import dev.understudy.pair.peering.Participation;
+import dev.understudy.pair.peering.PartnerKeys;
 import dev.understudy.pair.peering.PeerIdentity;
 import dev.understudy.pair.peering.Peers;
 import dev.understudy.pair.peering.PeersAdministration;
@@ -87,6 +89,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     /** Where the sources of databases were found, as their participations were told. */
     private final Map<String, SortedSet<String>> found = new ConcurrentHashMap<>();
     private final Supplier<SortedMap<String, HealthJudgement>> health;
+    private final PartnerKeys partnerKeys = new PartnerKeys(this::saveKeyOf);
     private final FirstEpoch first;
     private final SharedLocks locks;
     private final SortedMap<String, PairForwarding> forwardings = new ConcurrentSkipListMap<>();
@@ -286,6 +289,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
 
     /** Lets a participation begin once nothing is shown of the database any more that is not released. */
     private void begin(Participation participation, DatabaseHost host) {
+        host.facts().share(partnerKeys);
         host.copy().tell(participation);
         host.copy().setServer(self());
         PersistentFacts known = remembered(host.facts());
@@ -338,6 +342,25 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
             key = new TreeMap<>(hosts).values().stream().map(host -> host.facts().key()).filter(Objects::nonNull).findFirst().orElseGet(PeerIdentity::random);
         }
         return key;
+    }
+
+    @Override
+    public PartnerKeys partnerKeys() {
+        return partnerKeys;
+    }
+
+    /** The key of a server that is not a member yet is saved when it becomes one. */
+    private void saveKeyOf(ServerId partner) {
+        threads.administration().execute(() -> hosts.values().forEach(host -> {
+            PersistentFacts facts = host.facts().facts();
+            try {
+                if (!closed && facts != null && facts.members().contains(partner)) {
+                    host.facts().save();
+                }
+            } catch (OvsdbException e) {
+                LOG.warn("{}: cannot save the key of {}: {}; check the disk and its free space", host.served().name(), partner, e.getMessage());
+            }
+        }));
     }
 
     private String newName() {

@@ -6,7 +6,6 @@ import dev.understudy.data.monitor.ChangeDigest;
 import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
-import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.relay.host.SourceLink;
 import dev.understudy.relay.replication.CopyTerms;
 import dev.understudy.relay.replication.Effect;
@@ -77,11 +76,6 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
 
     /** A copy of some tables only has records of its own, and so is not for Understudy's way of following. */
     private ConnectionHandler greet(String name, Connection made, Function<Connection, ConnectionHandler> plain) {
-        if (made.serverProof().isStranger()) {
-            trouble("it has " + made.serverProof() + ", which is not in --ssl-server-certificates");
-            made.close(CloseReason.local("the certificate is not in --ssl-server-certificates"));
-            return new Nobody();
-        }
         return excludedTables.isEmpty() ? paired.greet(name, made, connection -> plain(connection, plain), this::trouble) : plain(made, plain);
     }
 
@@ -91,22 +85,18 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
             LOG.info("{}: disconnecting from {} and not retrying, because it does not offer Understudy's pair replication"
                     + "; if you expected a pair, check --sync-from", name(), source);
             link.close();
-            return new Nobody();
+            return SourceLink.NOBODY;
         } else if (!paired.mirror(name())) {
             made.close(CloseReason.local("switching to row-by-row replication"));
             leave.accept(this);
-            return new Nobody();
+            return SourceLink.NOBODY;
         }
         return plain.apply(made);
     }
 
-    /** Who has a connection that is being closed. */
-    private static final class Nobody implements ConnectionHandler {
-        @Override
-        public void onMessage(Connection connection, JsonRpcMessage message) {}
-
-        @Override
-        public void onClosed(Connection connection, CloseReason reason) {}
+    @Override
+    public void refused(String connection, String why) {
+        givenUp(why);
     }
 
     private void trouble(String why) {

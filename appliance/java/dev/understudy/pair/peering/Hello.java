@@ -26,6 +26,8 @@ import java.util.TreeMap;
 record Hello(long protocol, ServerId server, String instance, String key, String fingerprint, Map<String, Described> databases) {
     /** What this server speaks, and the lowest that it accepts. */
     static final long PROTOCOL = 3;
+    /** A longer text is cut. Only a refusal can be this long in a server's hello. */
+    private static final int TEXT_LIMIT_CHARACTERS = 1_024;
 
     /**
      * A database.
@@ -119,7 +121,8 @@ record Hello(long protocol, ServerId server, String instance, String key, String
                 default -> reader.skipValue();
             }
         }
-        require(protocol > 0 && server != null && !server.isEmpty(), "protocol or server is missing");
+        require(protocol > 0 && server != null, "protocol or server is missing");
+        require(ServerId.isValid(server), "the server's name is not valid");
         return new Hello(protocol, new ServerId(server), instance, key, fingerprint, databases);
     }
 
@@ -153,12 +156,14 @@ record Hello(long protocol, ServerId server, String instance, String key, String
             }
         }
         require(position != null && schema != null, "position or schema is missing");
+        require(role.matches("[a-z]{0,32}"), "the role is not a word");
         return new Described(position, schema, version, epoch, role, refusal);
     }
 
     private static String string(JsonReader reader) {
         require(reader.peek() == JsonToken.STRING, "string expected");
-        return reader.readString();
+        String text = reader.readString();
+        return text.substring(0, Math.min(text.length(), TEXT_LIMIT_CHARACTERS));
     }
 
     private static void require(boolean holds, String what) {

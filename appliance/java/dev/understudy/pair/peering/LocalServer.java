@@ -95,6 +95,8 @@ public interface LocalServer {
     /** What this server shows to those that it was told to connect to, and to nobody else, so that they know it again; the same after a restart. */
     String key();
 
+    PartnerKeys partnerKeys();
+
     /** Answers a server that compares its contents with those here. */
     CompletableFuture<byte[]> answerVerification(String database, byte[] question);
 

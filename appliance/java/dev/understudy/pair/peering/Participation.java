@@ -18,7 +18,6 @@ import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +56,9 @@ public final class Participation implements CopyEvents {
 
         /** As {@link Effect.SendCopy}. */
         void sendCopy(Participation from, ServerId to, Epoch epoch);
+
+        /** A backup is about to be in sync, so its key must be known before the register names it. */
+        void admit(Participation from, ServerId backup);
 
         /** Closes the connection that a database uses to a server. */
         void disconnect(Participation from, ServerId server);
@@ -148,11 +150,6 @@ public final class Participation implements CopyEvents {
 
     public ServerId self() {
         return settings.id();
-    }
-
-    /** Who was ever active or in sync, as far as this server knows. */
-    SortedSet<ServerId> members() {
-        return facts == null ? Collections.emptySortedSet() : facts.members();
     }
 
     LocalCopy copy() {
@@ -432,7 +429,10 @@ public final class Participation implements CopyEvents {
             case Effect.Release(long index) -> copy.release(index);
             case Effect.Seek(SortedSet<String> remotes) -> post.seek(this, remotes);
             case Effect.ReadRegister() -> register.read(answerTo(nowMs()));
-            case Effect.Propose(var next) -> register.propose(next, answerTo(nowMs()));
+            case Effect.Propose(var next) -> {
+                next.inSync().stream().filter(server -> !participant.register().inSync().contains(server)).forEach(server -> post.admit(this, server));
+                register.propose(next, answerTo(nowMs()));
+            }
             case Effect.SaveFacts save -> throw new IllegalStateException("facts are saved elsewhere");
             case Effect.Serve(ClientService service) -> {
                 watch.serves(service);

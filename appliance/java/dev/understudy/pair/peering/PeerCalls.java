@@ -39,8 +39,7 @@ final class PeerCalls {
     }
 
     private boolean isTrusted(String database) {
-        Participation participation = peers.participation(link, database);
-        return participation != null && peers.trust().believes(link, participation);
+        return peers.participation(link, database) != null && link.isKnown();
     }
 
     void heard(JsonRpcMessage message) {
@@ -56,6 +55,12 @@ final class PeerCalls {
         } else {
             send(PeerMethod.RETURN, database, number, new byte[0]);
         }
+    }
+
+    /** Answers a call that the other side may not make, so that it does not wait for its timeout. */
+    void refuse(JsonRpcMessage call) {
+        MessageReader reader = new MessageReader(call);
+        send(PeerMethod.RETURN, reader.database(), reader.number(), new byte[0]);
     }
 
     private void send(String method, String database, long number, byte[] text) {

@@ -3,18 +3,19 @@ package dev.understudy.pair.peering;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.net.wire.BadMessageException;
 import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.JsonRpcWriter;
 import dev.understudy.pair.protocol.Message;
+import dev.understudy.serve.access.Right;
 import dev.understudy.serve.role.ServerId;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,13 +32,9 @@ public final class PeerLink implements ConnectionHandler {
     private final Connection connection;
     /** Why this server made the connection; null when the other side made it. */
     private final LinkPurpose purpose;
-    /** Whether the other side may only be a replica. */
-    private final boolean restricted;
     private final SnapshotTransfers copies;
     private final Comparisons comparisons;
     private final PeerCalls calls;
-    /** The databases of which the other side was no backup in sync since it is connected. */
-    private final Set<String> joining = ConcurrentHashMap.newKeySet();
     /** Who is there; null before the hello. */
     private volatile Hello hello;
     /** The fingerprint of the other side's key; null before the hello. */
@@ -61,11 +58,10 @@ public final class PeerLink implements ConnectionHandler {
     private long sentBytes;
     private long movedMs;
 
-    PeerLink(Peers peers, Connection connection, LinkPurpose purpose, boolean restricted) {
+    PeerLink(Peers peers, Connection connection, LinkPurpose purpose) {
         this.peers = peers;
         this.connection = connection;
         this.purpose = purpose;
-        this.restricted = restricted;
         this.copies = new SnapshotTransfers(peers, this);
         this.comparisons = new Comparisons(peers, this);
         this.calls = new PeerCalls(peers, this);
@@ -96,9 +92,14 @@ public final class PeerLink implements ConnectionHandler {
         return proven;
     }
 
+    /** What the other side has proved; only after the hello. Any thread may call. */
+    PeerTrust.Standing standing() {
+        return peers.trust().standing(this, hello.server());
+    }
+
     /** Whether the other side is the server whose name it says, beyond doubt. Any thread may call. */
     boolean isKnown() {
-        return peers.trust().isKnown(this, hello.server());
+        return standing() == PeerTrust.Standing.SERVER;
     }
 
     /** Who made the connection. Any thread may call. */
@@ -121,19 +122,6 @@ public final class PeerLink implements ConnectionHandler {
         if (purpose != null) {
             purpose.trouble().accept(why);
         }
-    }
-
-    /** Any thread may call. */
-    boolean isRestricted() {
-        return restricted;
-    }
-
-    /** Whether the other side has become a backup in sync on this connection, now that it is one or is not. */
-    boolean hasJoined(String database, boolean isInSync) {
-        if (!isInSync) {
-            joining.add(database);
-        }
-        return isInSync && joining.contains(database);
     }
 
     Comparisons comparisons() {
@@ -210,8 +198,8 @@ public final class PeerLink implements ConnectionHandler {
             return;
         }
         fingerprint = theirs.key() == null ? null : PeerIdentity.fingerprint(theirs.key());
-        proven = peers.trust().isCertified(this, theirs.server());
-        if (!proven && peers.trust().wantsProof(theirs.server())) {
+        proven = peers.trust().isCertified(connection, theirs.server());
+        if (!proven && peers.trust().acceptsSecret(connection, theirs.server())) {
             challenge = PeerIdentity.random();
             unanswered = request;
             send(PeerMethod.CHALLENGE, out -> out.value(challenge).value(peers.self().name()));
@@ -264,8 +252,7 @@ public final class PeerLink implements ConnectionHandler {
     private void refuse(JsonRpcMessage request, String why) {
         String whose = connection.serverProof().isStranger() ? " with " + connection.serverProof() : "";
         String hint = !why.equals(Peers.ONLY_REPLICA) ? "run on both: understudy check"
-                : connection.serverProof().isStranger() ? "list its certificate in --ssl-server-certificates"
-                : isRestricted() ? "connect it to a writable remote without an RBAC role" : "add it to --group";
+                : connection.serverProof().isStranger() ? "list its certificate in --ssl-server-certificates" : "add it to --group";
         LOG.warn("{}: refused a server{}: {}; if it belongs to this pair, {}", connection.name(), whose, why, hint);
         sendError(request, why);
     }
@@ -369,6 +356,9 @@ public final class PeerLink implements ConnectionHandler {
             LOG.warn("{}: disconnecting a peer that sent {} before the replication handshake; check its version", connection.name(), message.method());
             connection.close(CloseReason.PROTOCOL_ERROR);
             return;
+        } else if (!standing().principal().may(message.method())) {
+            deny(message);
+            return;
         }
         switch (message.method()) {
             case PeerMethod.DATABASES -> described(message);
@@ -377,6 +367,23 @@ public final class PeerLink implements ConnectionHandler {
             case PeerMethod.CALL, PeerMethod.RETURN -> calls.heard(message);
             case PeerMethod.CHALLENGE, PeerMethod.PROOF -> LOG.debug("{}: ignoring an unexpected {} message", connection.name(), message.method());
             default -> receive(new MessageReader(message));
+        }
+    }
+
+    private void deny(JsonRpcMessage message) {
+        if (Right.of(message.method()) == null) {
+            throw new BadMessageException("unknown method");
+        } else if (message.method().equals(PeerMethod.CALL)) {
+            calls.refuse(message);
+        } else {
+            ignore(server() + " is not authenticated, and may only follow");
+        }
+    }
+
+    private void ignore(String why) {
+        if (!warned) {
+            warned = true;
+            LOG.warn("{}: ignoring a replication message: {}; if replication does not start, run on both servers: understudy check", connection.name(), why);
         }
     }
 
@@ -403,10 +410,8 @@ public final class PeerLink implements ConnectionHandler {
             Message message = reader.message();
             speaks |= message instanceof Message.Committed || message instanceof Message.Held;
             String objection = peers.receive(this, database, message);
-            if (objection != null && !warned) {
-                warned = true;
-                LOG.warn("{}: {}: ignoring a replication message: {}; if replication does not start, run on both servers: understudy check",
-                        connection.name(), database, objection);
+            if (objection != null) {
+                ignore(database + ": " + objection);
             }
         } catch (BrokenChainException broken) {
             peers.quarantine(this, database, broken.getMessage());

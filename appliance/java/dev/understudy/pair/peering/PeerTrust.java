@@ -1,132 +1,106 @@
 package dev.understudy.pair.peering;
 
+import dev.understudy.net.wire.Connection;
 import dev.understudy.pair.protocol.Message;
+import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 
-/**
- * Who may say what (docs/failover.md, "Whom a server believes"). A name proves nothing. A server is believed in everything when it was found at an address that
- * an operator named, when it has proved who it is by its certificate or the group's secret, or when it is known again by its key. Whoever else is let in may
- * follow, and nothing more: it cannot end the epoch of anybody, hand anything over, or be a source. Any thread may call.
- */
+/** Authenticates the other side of a {@link PeerLink} (docs/failover.md, "Authentication"). Its name proves nothing. Thread-safe. */
 final class PeerTrust {
-    /** Behind the name of who may only be a replica, and has not shown that the name is its own. No server is called so: the character is in no name. */
-    private static final String REPLICA = "@replica";
+    /** Ends the name of a guest here, so that it cannot collide with a server's. No valid name has it. */
+    private static final String GUEST_SUFFIX = "@replica";
 
-    private final Supplier<Membership> membership;
-    /** By what servers are known again: those that were found or have proved who they are, and members since they were first heard of. */
-    private final Map<ServerId, String> identities = new ConcurrentHashMap<>();
+    /** What a peer has proved. Restricted clients never get as far as a link. */
+    enum Standing {
+        /** It was reached at a configured address, has the group's secret or a listed certificate, or has a known key where neither is required. */
+        SERVER,
+        /** An administrator where no proof is required. It may follow, and becomes a server by getting in sync. */
+        CANDIDATE,
+        /** An administrator without the proof that is required. It may follow as a replica, and leaves no trace in status, metrics or files. */
+        GUEST;
 
-    PeerTrust(Supplier<Membership> membership) {
-        this.membership = membership;
-    }
-
-    /** A server has said hello: if it was found or has proved who it is, it is known again from now on. */
-    void meet(PeerLink link) {
-        if (link.isDialled() || link.isProven()) {
-            identities.put(link.server(), link.fingerprint());
+        Principal principal() {
+            return this == SERVER ? Principal.SERVER : Principal.ADMINISTRATOR;
         }
     }
 
-    /** This server, which was told to, hands over to another: so that is known again from now on, whatever was known by its name before. */
-    void handOver(PeerLink link) {
-        if (!link.isRestricted()) {
-            identities.put(link.server(), link.fingerprint());
-        }
+    private final LocalServer home;
+
+    PeerTrust(LocalServer home) {
+        this.home = home;
     }
 
-    /** Whether a server is the one whose name it says, beyond doubt. */
-    boolean isKnown(PeerLink link, ServerId name) {
-        return link.isDialled() || link.isProven() || link.fingerprint().equals(identities.get(name));
+    /** Whether a client needs the group's secret or a listed certificate in order to be a backup, and has not shown the certificate. */
+    boolean requiresProof(Connection connection) {
+        return home.membership().isClosed() || connection.serverProof().isStranger();
     }
 
     /** Whether a server has a certificate that only servers have, and is in the group if there is one. */
-    boolean isCertified(PeerLink link, ServerId name) {
-        return link.connection().serverProof().isServer() && (!membership.get().isClosed() || membership.get().isNamed(name));
+    boolean isCertified(Connection connection, ServerId name) {
+        return connection.serverProof().isServer() && (!home.membership().isClosed() || home.membership().isNamed(name));
     }
 
-    /** Whether a server has to prove that it belongs to the group. */
-    boolean wantsProof(ServerId name) {
-        return membership.get().isNamed(name);
+    /** Whether the group's secret would authenticate a server. */
+    boolean acceptsSecret(Connection connection, ServerId name) {
+        return !connection.serverProof().isStranger() && home.membership().isNamed(name);
     }
 
-    /**
-     * Whether everything is believed that a server says.
-     *
-     * @param members who was ever active or in sync
-     */
-    private boolean believes(PeerLink link, ServerId name, Set<ServerId> members) {
-        return !link.isRestricted() && (isKnown(link, name) || !membership.get().isClosed() && members.contains(name) && !identities.containsKey(name));
-    }
-
-    /** Whether everything is believed that a server says of a database in which this one has no part yet. */
-    boolean believes(PeerLink link) {
-        return believes(link, link.server(), Set.of());
-    }
-
-    /**
-     * The same of one in which it has. A member that is believed is known again from then on, and so is who has become a backup in sync on this connection: if
-     * the one that had the name before has lost its disk, it has lost its key.
-     */
-    boolean believes(PeerLink link, Participation participation) {
-        boolean isKnown = isKnown(link, link.server());
-        boolean isBelieved = believes(link, link.server(), participation.members()) || !isKnown && hasJoined(link, participation);
-        if (isBelieved && !isKnown) {
-            identities.put(link.server(), link.fingerprint());
+    Standing standing(PeerLink link, ServerId name) {
+        if (link.isDialled() || link.isProven()) {
+            return Standing.SERVER;
+        } else if (requiresProof(link.connection())) {
+            return Standing.GUEST;
         }
-        return isBelieved;
+        return home.partnerKeys().recognizes(name, link.fingerprint()) ? Standing.SERVER : Standing.CANDIDATE;
     }
 
-    private boolean hasJoined(PeerLink link, Participation participation) {
-        RoleStatus roleStatus = participation.roleStatus();
-        boolean isInSync = roleStatus != null && roleStatus.isActive() && roleStatus.register().inSync().contains(link.server());
-        return mayBeBackup(link, link.server()) && link.hasJoined(participation.database(), isInSync);
+    /** Remembers the key of a server that was dialled or has proved who it is. */
+    void meet(PeerLink link) {
+        if (link.isDialled() || link.isProven()) {
+            home.partnerKeys().remember(link.server(), link.fingerprint());
+        } else if (link.standing() == Standing.CANDIDATE) {
+            home.partnerKeys().rememberIfNeverStored(link.server(), link.fingerprint());
+        }
     }
 
-    /** Whether a server may become a backup here. */
-    boolean mayBeBackup(PeerLink link, ServerId name) {
-        return !link.isRestricted() && (!membership.get().isClosed() || membership.get().isNamed(name) && believes(link, name, Set.of()));
+    /** A backup is about to be in sync. Its key replaces any earlier one, because a server that loses its disk loses its key too. */
+    void admit(PeerLink link) {
+        if (link.standing() == Standing.CANDIDATE) {
+            home.partnerKeys().remember(link.server(), link.fingerprint());
+        }
     }
 
-    /** What a server is called here: as it says, unless that may be the name of another, and this one a replica that harms nobody under a name of its own. */
+    /** The name that a peer has here. */
     ServerId nameOf(PeerLink link, ServerId said) {
-        boolean isTaken = link.isRestricted() || membership.get().isNamed(said) && !mayBeBackup(link, said);
-        return isTaken && !isKnown(link, said) ? new ServerId(said.name() + REPLICA) : said;
+        return standing(link, said) == Standing.GUEST ? new ServerId(said.name() + GUEST_SUFFIX) : said;
     }
 
-    /** Why a message of a server that is not believed is not handed on, or null when it is. */
-    static String objection(PeerLink link, RoleStatus roleStatus, Message message) {
-        boolean isFollowers = switch (message) {
-            case Message.Follow _, Message.Start _, Message.Copy _, Message.Held _ -> true;
-            case Message.Common _, Message.Contents _, Message.Records _, Message.Committed _, Message.AskAgain _, Message.HandOver _,
-                    Message.Superseded _ -> false;
-        };
-        if (!isFollowers) {
-            return link.server() + " is not authenticated, and may only follow";
-        } else if (roleStatus == null) {
-            return message.epoch().equals(Epoch.NONE) ? null : "replication is still starting";
-        }
-        return message.epoch().isAfter(roleStatus.epoch())
-                ? link.server() + " claims epoch " + message.epoch() + ", but is not authenticated" : null;
+    static boolean isGuest(ServerId name) {
+        return name.name().endsWith(GUEST_SUFFIX);
     }
 
     /**
-     * A follower's message without what it may not say.
-     *
-     * @param isBelieved whether it may say what was committed
-     * @param isReplica whether it may only be a replica
+     * Why a follower that is not a {@link Standing#SERVER} is ignored, or null. A later epoch would depose this server, and an acknowledgement under the name
+     * of a backup in sync would count as that backup's.
      */
-    static Message asAllowed(Message message, boolean isBelieved, boolean isReplica) {
-        return switch (message) {
-            case Message.Follow follow -> new Message.Follow(follow.epoch(), follow.question(), follow.probes(), follow.replica() || isReplica,
-                    isBelieved && !isReplica ? follow.told() : null);
-            case Message.Start start -> new Message.Start(start.epoch(), start.replica() || isReplica, start.from());
-            case Message.Copy copy -> new Message.Copy(copy.epoch(), copy.replica() || isReplica);
+    static String objection(ServerId follower, RoleStatus roleStatus, Message message) {
+        if (roleStatus == null) {
+            return message.epoch().equals(Epoch.NONE) ? null : "replication is still starting";
+        } else if (roleStatus.register().inSync().contains(follower)) {
+            return follower + " does not have the key of the server that is in sync under that name, so it must join as a new backup";
+        }
+        return message.epoch().isAfter(roleStatus.epoch()) ? follower + " claims epoch " + message.epoch() + ", but is not authenticated" : null;
+    }
+
+    /** A follower's message without what only a server may say: what was committed. A guest is always a replica. */
+    static Message asAllowed(Message message, Standing standing) {
+        boolean isGuest = standing == Standing.GUEST;
+        return standing == Standing.SERVER ? message : switch (message) {
+            case Message.Follow follow -> new Message.Follow(follow.epoch(), follow.question(), follow.probes(), follow.replica() || isGuest, null);
+            case Message.Start start -> new Message.Start(start.epoch(), start.replica() || isGuest, start.from());
+            case Message.Copy copy -> new Message.Copy(copy.epoch(), copy.replica() || isGuest);
             default -> message;
         };
     }

@@ -1,5 +1,7 @@
 package dev.understudy.pair.peering;
 
+import dev.understudy.base.vlog.Level;
+import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
@@ -38,10 +40,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class Peers implements Participation.Post, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("failover");
+    private static final RateLimit LOG_LIMIT = new RateLimit(5, 5);
     private static final int LOOK_GAP_LIMIT_MS = 1_500;
+    private static final String REPLICA = RoleStatus.Role.REPLICA.toString();
     private static final String SELF = "Self replicating is not allowed: the source is this server itself";
     /** Sent to the refused server, which compares it. */
-    static final String ONLY_REPLICA = "only a replica may follow on this connection, which may not write";
+    public static final String ONLY_REPLICA = "only a replica may follow on this connection, which may not write";
 
     private final Supplier<ServerId> self;
     private final String instance;
@@ -72,7 +76,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         this.clockMs = clockMs;
         this.copies = new SnapshotProgress(clockMs);
         this.home = home;
-        this.trust = new PeerTrust(home::membership);
+        this.trust = new PeerTrust(home);
     }
 
     ServerId self() {
@@ -105,21 +109,25 @@ public final class Peers implements Participation.Post, AutoCloseable {
      * @param trouble is told, by any thread, why the server cannot be followed, and null once it can
      */
     public ConnectionHandler greet(String database, Connection made, Function<Connection, ConnectionHandler> plain, Consumer<String> trouble) {
-        PeerLink link = new PeerLink(this, made, new LinkPurpose(database, plain, trouble), false);
+        PeerLink link = new PeerLink(this, made, new LinkPurpose(database, plain, trouble));
         link.greet();
         return link;
     }
 
     /**
-     * Another server says hello on a connection that it made. If its certificate is known to be no server's, it may only be a replica.
+     * Another server says hello on a connection that it made. The caller has checked its right to follow.
      *
-     * @param restricted whether whoever made it may not write to the databases, and so may only be a replica
      * @return who takes its notifications of {@link PeerMethod#isOurs}, and is told of the connection's end
      */
-    public PeerLink accept(Connection connection, boolean restricted, JsonRpcMessage hello) {
-        PeerLink link = new PeerLink(this, connection, null, restricted || connection.serverProof().isStranger());
+    public PeerLink accept(Connection connection, JsonRpcMessage hello) {
+        PeerLink link = new PeerLink(this, connection, null);
         link.receiveHello(hello);
         return link;
+    }
+
+    /** Whether an administrator that follows row by row on a connection counts as a backup. */
+    public boolean admitsBackup(Connection connection) {
+        return !trust.requiresProof(connection);
     }
 
     // ---- who is there ----
@@ -163,12 +171,20 @@ public final class Peers implements Participation.Post, AutoCloseable {
         } else if (link.connection().serverProof().isOfAnother(theirs.server().name())) {
             return "the peer claims to be " + theirs.server() + ", but has " + link.connection().serverProof();
         }
-        if (!link.isDialled() && !trust.mayBeBackup(link, theirs.server())
-                && !theirs.databases().values().stream().allMatch(described -> described.role().equals("replica"))) {
-            return link.isRestricted() || !home.membership().isNamed(theirs.server()) ? ONLY_REPLICA
+        PeerTrust.Standing standing = trust.standing(link, theirs.server());
+        if (standing == PeerTrust.Standing.GUEST && !mayBeGuest(theirs)) {
+            return !trust.acceptsSecret(link.connection(), theirs.server()) ? ONLY_REPLICA
                     : theirs.server() + " failed authentication; check --group-secret and the certificates";
         }
-        return routes.isFull() && !trust.isKnown(link, theirs.server()) ? "more than " + MessageLimits.PEERS + " servers are connected" : null;
+        return routes.isFull() && standing != PeerTrust.Standing.SERVER ? "more than " + MessageLimits.PEERS + " servers are connected" : null;
+    }
+
+    /** A guest is a replica, and cannot make a standalone database begin an epoch. */
+    private boolean mayBeGuest(Hello theirs) {
+        return theirs.databases().entrySet().stream().allMatch(database -> {
+            LocalServer.Kept kept = home.find(database.getKey());
+            return database.getValue().role().equals(REPLICA) && (kept == null || kept.participation() != null);
+        });
     }
 
     /** Whether a server can only be followed row by row for the time being: it follows another so itself. */
@@ -179,12 +195,13 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     /**
      * Whether a server that has refused this one can be followed row by row nevertheless: it does not know the question, or lets nobody but replicas share its
-     * records on this connection. In the latter case what is here must have no part in replication, which may be more than that server has.
+     * records on this connection. In the latter case a backup must have no part in replication, because it may have more than that server.
      */
     boolean isRowByRow(String refusal, String database) {
         LocalServer.Kept kept = home.find(database);
         return refusal.equals("unknown method")
-                || refusal.equals(ONLY_REPLICA) && kept != null && kept.participation() == null && !kept.role().equals(Hello.Described.STANDALONE);
+                || refusal.equals(ONLY_REPLICA) && kept != null
+                        && (kept.role().equals(REPLICA) || kept.participation() == null && !kept.role().equals(Hello.Described.STANDALONE));
     }
 
     /** A server that this one has connected to cannot be followed. */
@@ -198,7 +215,6 @@ public final class Peers implements Participation.Post, AutoCloseable {
     /** A server has said hello. */
     void up(PeerLink link) {
         LOG.info("{}: connected to server {}", link.connection().name(), link.hello().server());
-        trust.meet(link);
         changed(link);
     }
 
@@ -225,6 +241,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     /** Decides which databases a connection may be used for. */
     private void route(PeerLink link) {
+        trust.meet(link);
         Hello theirs = link.hello();
         Map<String, String> troubles = new HashMap<>();
         Map<String, Participation> shared = new HashMap<>();
@@ -237,7 +254,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
             }
         }
         troubles.forEach((name, trouble) -> {
-            if (routes.isNewTrouble(name, theirs.server(), trouble)) {
+            if (link.isKnown() ? routes.isNewTrouble(name, theirs.server(), trouble) : LOG_LIMIT.allows(LOG, Level.ERR)) {
                 LOG.error("{}: {}: {}; for advice, run: understudy status", link.connection().name(), name, trouble);
             }
         });
@@ -255,6 +272,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
         LocalServer.Kept kept = home.find(name);
         if (kept == null || (kept.isApart() || home.isAsking(name)) && !link.isDialled()) {
             return null;
+        } else if (kept.participation() == null && link.standing() == PeerTrust.Standing.GUEST) {
+            return null;
         } else if (other == null) {
             return "server " + theirs.server() + " has no such database";
         }
@@ -271,7 +290,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         if (kept.isStandalone() && !isDiscarded) {
             String obstacle = new FirstEpochClaim(self(), kept.last().index(), Epoch.NONE, true)
                     .obstacle(new FirstEpochClaim(theirs.server(), other.position().index(), other.epoch(), other.isWritten()));
-            if (obstacle != null && trust.believes(link)) {
+            if (obstacle != null && link.isKnown()) {
                 home.giveWay(name, theirs.server(), obstacle);
             } else if (other.isWritten() && !other.isActive()) {
                 // Nobody follows as long as the other one does not give way.
@@ -450,17 +469,20 @@ public final class Peers implements Participation.Post, AutoCloseable {
         if (participation == null) {
             return null;
         }
-        boolean isBelieved = trust.believes(link, participation);
-        String objection = isBelieved ? null : PeerTrust.objection(link, participation.roleStatus(), message);
+        PeerTrust.Standing standing = link.standing();
+        String objection = standing == PeerTrust.Standing.SERVER ? null : PeerTrust.objection(from, participation.roleStatus(), message);
         if (objection == null) {
-            participation.tell(new Event.Received(from, PeerTrust.asAllowed(message, isBelieved, !trust.mayBeBackup(link, from))));
+            participation.tell(new Event.Received(from, PeerTrust.asAllowed(message, standing)));
+        } else if (standing == PeerTrust.Standing.CANDIDATE && message instanceof Message.Follow follow && !follow.replica()
+                && participation.roleStatus() != null && !message.epoch().isAfter(participation.roleStatus().epoch())) {
+            participation.tell(new Event.Replaced(from));
         }
         return objection;
     }
 
     void quarantine(PeerLink link, String database, String mismatch) {
         Participation participation = routes.participation(database, link);
-        if (participation != null && trust.believes(link, participation)) {
+        if (participation != null) {
             ServerId source = link.hello().server();
             participation.quarantine(source, "the records from " + source + " failed verification, and were not applied (" + mismatch + ")");
         }
@@ -477,8 +499,6 @@ public final class Peers implements Participation.Post, AutoCloseable {
         if (link != null && !(message instanceof Message.Records records && records.entries().isEmpty())) {
             if (message instanceof Message.Copy) {
                 link.copies().expect(from.database());
-            } else if (message instanceof Message.HandOver) {
-                trust.handOver(link);
             }
             link.send(MessageWriter.text(from.database(), message));
         }
@@ -489,6 +509,14 @@ public final class Peers implements Participation.Post, AutoCloseable {
         PeerLink link = routes.link(from.database(), to);
         if (link != null) {
             link.copies().send(from, epoch);
+        }
+    }
+
+    @Override
+    public void admit(Participation from, ServerId backup) {
+        PeerLink link = routes.link(from.database(), backup);
+        if (link != null) {
+            trust.admit(link);
         }
     }
 
@@ -529,7 +557,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         Map<String, Function<byte[], CompletableFuture<byte[]>>> servers = new TreeMap<>();
         for (PeerLink link : routes.links()) {
             Participation participation = routes.participation(database, link);
-            if (participation != null && (link.isDialled() || trust.believes(link, participation))) {
+            if (participation != null && link.isKnown()) {
                 servers.put(link.server().name(), question -> link.comparisons().ask(database, question));
             }
         }

@@ -81,8 +81,8 @@ public final class PeersAdministration implements PairAdministration {
 
     /** Whether others are connected that have a database, and each of them says that it follows: there is nobody from whom something could come. */
     public boolean isAmongFollowers(String database) {
-        List<String> roles = peers.routes().links().stream().map(link -> link.hello().databases().get(database)).filter(Objects::nonNull)
-                .map(Hello.Described::role).toList();
+        List<String> roles = peers.routes().links().stream().filter(link -> !PeerTrust.isGuest(link.server()))
+                .map(link -> link.hello().databases().get(database)).filter(Objects::nonNull).map(Hello.Described::role).toList();
         return !roles.isEmpty() && Set.of(RoleStatus.Role.BACKUP.toString(), RoleStatus.Role.REPLICA.toString(), Hello.Described.REPLACING).containsAll(roles);
     }
 
@@ -107,6 +107,7 @@ public final class PeersAdministration implements PairAdministration {
             }
         }
         ids.remove(peers.self());
+        ids.removeIf(PeerTrust::isGuest);
         return ids.stream().map(id -> peer(id, database, links.get(id), roleStatus, followers.get(id), troubles.get(id))).toList();
     }
 

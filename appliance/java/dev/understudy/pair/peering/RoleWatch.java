@@ -101,7 +101,7 @@ final class RoleWatch {
 
     /** Takes how things stand now. */
     void look(RoleStatus now) {
-        roleStatus = now;
+        roleStatus = now.withoutFollowers(PeerTrust::isGuest);
         if (now.role() != role || !now.epoch().equals(epoch)) {
             changedMs = means.dateMs().getAsLong();
             String what = now.role() + " in epoch " + now.epoch() + ": ";

@@ -82,8 +82,11 @@ final class Routes {
             links.add(link);
         }
         ServerId server = link.hello().server();
-        troubles.keySet().removeIf(key -> key.server().equals(server) && !newTroubles.containsKey(key.database()));
-        newTroubles.forEach((database, trouble) -> troubles.put(new Key(database, server), trouble));
+        // Troubles degrade this server's health, and outlast the connection.
+        if (link.isKnown()) {
+            troubles.keySet().removeIf(key -> key.server().equals(server) && !newTroubles.containsKey(key.database()));
+            newTroubles.forEach((database, trouble) -> troubles.put(new Key(database, server), trouble));
+        }
         for (Key key : List.copyOf(sharings.keySet())) {
             if (key.server().equals(server) && sharings.get(key).removeIf(sharing -> sharing.link() == link
                     && shared.get(key.database()) != sharing.participation())) {

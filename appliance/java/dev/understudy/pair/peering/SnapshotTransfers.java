@@ -132,7 +132,7 @@ final class SnapshotTransfers {
 
     private void begin(String database, long number, MessageReader reader) {
         Participation participation = peers.participation(link, database);
-        if (participation == null || !peers.trust().believes(link, participation) || !expected.remove(database)) {
+        if (participation == null || !expected.remove(database)) {
             return;
         }
         moves(database);

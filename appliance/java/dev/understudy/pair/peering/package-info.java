@@ -16,8 +16,8 @@
  * <li>Records travel as they are in the file, byte for byte, and whoever gets them finds their positions anew by hashing. If the hash of the last
  * is not what the sender says, nothing is taken over, now or later, until a person has looked: the copy is broken.
  * <li>A copy of a whole database is built beside, and thrown away whole unless it came whole.
- * <li>Nobody is deposed by a stranger, and a name proves nothing: who names a later epoch than this server knows, hands over or is a source is believed when
- * this server made the connection itself, or when the other has proved who it is ({@link dev.understudy.pair.peering.PeerTrust}).
+ * <li>A name proves nothing. Only a peer that {@link dev.understudy.pair.peering.PeerTrust} has authenticated may name a later epoch, hand over or be a source.
+ * Any other may at most follow.
  * <li>What waits for a slow server is bounded: records by how many may be unacknowledged, parts of a copy likewise.
  * </ul>
  *

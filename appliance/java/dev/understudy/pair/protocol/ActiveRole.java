@@ -103,6 +103,14 @@ final class ActiveRole implements Role {
                 followers.lose(peer, nowMs);
                 yield this;
             }
+            case Event.Replaced(ServerId peer) -> {
+                if (proposed == null && !isLeaving() && register.inSync().contains(peer)) {
+                    self.warn("continuing without " + peer + ", which reconnected with another key; it is out of sync until it catches up"
+                            + "; if you did not rebuild it, check who can connect to this server");
+                    propose(holding(register.without(List.of(peer))), nowMs);
+                }
+                yield this;
+            }
             case Event.Received(ServerId from, Message message) -> {
                 followers.hear(from, message, nowMs);
                 yield this;
@@ -166,6 +174,9 @@ final class ActiveRole implements Role {
 
     private Role tick(long nowMs) {
         followers.mark(nowMs);
+        if (proposed == null) {
+            followers.forgetGone(connected, nowMs);
+        }
         if (nowMs - heartbeatMs >= self.timing.heartbeatMs()) {
             heartbeatMs = nowMs;
             followers.feed();

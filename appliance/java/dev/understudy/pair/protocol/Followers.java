@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * active has replicas only, to which it passes on what it knows to be committed.
  */
 final class Followers {
-    /** For how long a follower is remembered that is gone and does not count: replicas may have another name each time they start. */
+    /** For how long a former member is remembered that is gone and does not count. */
     private static final long GONE_LIMIT_MS = 3_600_000;
 
     private final ParticipantState self;
@@ -220,10 +220,14 @@ final class Followers {
         self.send(id, new Message.AskAgain(self.seen()));
     }
 
-    /** Remembers where the log ends now, and forgets who has been gone for long. */
+    /** Forgets followers that were never in sync as soon as they disconnect, and others after a while. Call only while no proposal is open. */
+    void forgetGone(Set<ServerId> connected, long nowMs) {
+        followers.entrySet().removeIf(one -> !one.getValue().isStreaming && !self.register().inSync().contains(one.getKey())
+                && (nowMs - one.getValue().heardMs >= GONE_LIMIT_MS || !connected.contains(one.getKey()) && !self.members().contains(one.getKey())));
+    }
+
+    /** Remembers where the log ends now. */
     void mark(long nowMs) {
-        followers.entrySet().removeIf(one -> !one.getValue().isStreaming && nowMs - one.getValue().heardMs >= GONE_LIMIT_MS
-                && !self.register().inSync().contains(one.getKey()));
         lagClock.mark(self.log.last().index(), nowMs);
     }
 

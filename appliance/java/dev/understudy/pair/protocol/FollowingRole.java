@@ -138,7 +138,7 @@ final class FollowingRole implements Role {
             }
             case Event.SwitchOver switchOver -> self.warn("no switchover: this server is not active; run it on the active server");
             case Event.Reached _, Event.Recovered _, Event.Arriving _, Event.Connected _, Event.Written _, Event.Drained _, Event.Policy _,
-                    Event.Unanswered _, Event.Demote _ -> { }
+                    Event.Unanswered _, Event.Demote _, Event.Replaced _ -> { }
         }
         return this;
     }
@@ -221,6 +221,7 @@ final class FollowingRole implements Role {
         if (nowMs - heartbeatMs >= self.timing.heartbeatMs()) {
             heartbeatMs = nowMs;
             followers.mark(nowMs);
+            followers.forgetGone(connected, nowMs);
             followers.advance();
         }
         if (retryTimer.isOver(nowMs) || phase == FollowerPhase.STREAMING && nowMs - heardMs >= self.timing.answerLimitMs()) {

@@ -6,6 +6,7 @@ import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.JsonRpcWriter;
 import dev.understudy.relay.replication.Follower;
+import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.transact.FairQueue;
 import dev.understudy.serve.transact.PendingTransaction;
 import dev.understudy.serve.transact.UnansweredTransactions;
@@ -37,6 +38,7 @@ final class ForwardedTransactions {
     private Connection source;
     /** The client that was last named to the source. */
     private String origin = "";
+    private Principal principal = Principal.ADMINISTRATOR;
 
     ForwardedTransactions(LongSupplier requestIds) {
         this.requestIds = requestIds;
@@ -62,13 +64,10 @@ final class ForwardedTransactions {
     }
 
     private void send(long id, PendingTransaction transaction) {
-        if (!transaction.origin().equals(origin)) {
+        if (!transaction.origin().equals(origin) || !transaction.principal().equals(principal)) {
             origin = transaction.origin();
-            JsonWriter claim = new JsonWriter();
-            JsonRpcWriter.beginNotification(claim, Follower.CLIENT);
-            claim.beginArray().value(origin).endArray();
-            JsonRpcWriter.endNotification(claim);
-            source.send(claim.toByteArray());
+            principal = transaction.principal();
+            nameClient();
         }
         JsonRpcMessage request = transaction.request();
         JsonWriter writer = new JsonWriter(request.text().length + 64);
@@ -79,6 +78,21 @@ final class ForwardedTransactions {
         unanswered.add(id, transaction);
         unansweredNs += transaction.costNs();
         costsNs.put(transaction.isBlocked() ? sendEmptyBehind(transaction) : id, transaction.costNs());
+    }
+
+    /** The source applies a client's role again, because the transaction may match rows there that this copy lacks. */
+    private void nameClient() {
+        JsonWriter claim = new JsonWriter();
+        JsonRpcWriter.beginNotification(claim, Follower.CLIENT);
+        claim.beginArray().value(origin);
+        if (!principal.role().isEmpty()) {
+            claim.value(principal.role());
+            if (principal.name() != null) {
+                claim.value(principal.name());
+            }
+        }
+        JsonRpcWriter.endNotification(claim.endArray());
+        source.send(claim.toByteArray());
     }
 
     /** A transaction that blocks has no reply, but an empty one behind it has. Returns the id of that. */
@@ -95,6 +109,7 @@ final class ForwardedTransactions {
     synchronized void begin(Connection connection) {
         source = connection;
         origin = "";
+        principal = Principal.ADMINISTRATOR;
         send();
     }
 

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps a database that is a copy of another server's: has it followed, and puts what comes from there in the place of what is served. */
-final class RelayHost implements Copies, AutoCloseable {
+final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
     private static final CopyTerms TERMS = new CopyTerms.Relay();
     private static final Logger LOG = LoggerFactory.getLogger("relay");
 
@@ -58,7 +58,7 @@ final class RelayHost implements Copies, AutoCloseable {
         AtomicLong requestIds = new AtomicLong();
         this.forwarding = new ForwardedTransactions(requestIds::incrementAndGet);
         this.questions = new SourceQuestions(name, requestIds::incrementAndGet);
-        this.link = new SourceLink("relay", name, new Follower(name, TERMS, requestIds::incrementAndGet), network, this::act, SourceLink.NO_GREETING);
+        this.link = new SourceLink("relay", name, new Follower(name, TERMS, requestIds::incrementAndGet), network, this, SourceLink.NO_GREETING);
         serve(new Database(ServedDatabase.placeFor(name), new RandomUuids()), false, UuidAtom.ZERO);
     }
 
@@ -103,7 +103,13 @@ final class RelayHost implements Copies, AutoCloseable {
         }, null);
     }
 
-    private void act(Effect.OfContents effect, Connection connection) {
+    @Override
+    public void refused(String connection, String why) {
+        LOG.error("{}: {} cannot be followed: {}", served.name(), connection, why);
+    }
+
+    @Override
+    public void act(Effect.OfContents effect, Connection connection) {
         switch (effect) {
             case Effect.Install install -> install(install);
             case Effect.Apply apply -> apply(apply, connection);

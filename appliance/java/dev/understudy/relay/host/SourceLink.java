@@ -51,6 +51,9 @@ public final class SourceLink {
 
         /** The source cannot be followed as it is now; the connection is given up, and another is made after a while. */
         default void givenUp(String why) {}
+
+        /** A connection is closed before anything was sent, because the other side is not one of the servers. */
+        void refused(String connection, String why);
     }
 
     /** Finds out what the other side of a new connection is. */
@@ -63,6 +66,15 @@ public final class SourceLink {
          */
         ConnectionHandler greet(Connection made, Function<Connection, ConnectionHandler> plain);
     }
+
+    /** Handles a connection that is being closed. */
+    public static final ConnectionHandler NOBODY = new ConnectionHandler() {
+        @Override
+        public void onMessage(Connection from, JsonRpcMessage message) {}
+
+        @Override
+        public void onClosed(Connection from, CloseReason reason) {}
+    };
 
     /** The greeting of those who need not know what the other side is. */
     static final Greeting NO_GREETING = (made, plain) -> plain.apply(made);
@@ -171,8 +183,17 @@ public final class SourceLink {
         if (!remotes.isEmpty()) {
             Handler mine = new Handler();
             handler = mine;
-            contact = SourceContact.open(network, remotes, options, made -> greeting.greet(made, mine::connected));
+            contact = SourceContact.open(network, remotes, options, made -> made.serverProof().isStranger() ? refuse(made)
+                    : greeting.greet(made, mine::connected));
         }
+    }
+
+    /** Any certificate from the CA, even a hypervisor's, could otherwise be the source. */
+    private ConnectionHandler refuse(Connection made) {
+        String why = "it has " + made.serverProof() + ", which is not in --ssl-server-certificates";
+        keeper.refused(made.name(), why);
+        made.close(CloseReason.local("the certificate is not in --ssl-server-certificates"));
+        return NOBODY;
     }
 
     /** The remotes that can be used, in a random order. */

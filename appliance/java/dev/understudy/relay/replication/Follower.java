@@ -27,7 +27,10 @@ public final class Follower {
      * and so the clients of a copy can go on at any other copy. Open vSwitch's servers ignore it.
      */
     public static final String EACH_TRANSACTION = "understudy.tell_each_transaction";
-    /** A notification of ours by which a relay names the client whose transactions follow. Open vSwitch's servers ignore it. */
+    /**
+     * A notification of ours by which a relay names the client whose transactions follow: its origin, then its RBAC role and its certificate's name if it has
+     * them. Open vSwitch's servers ignore it.
+     */
     public static final String CLIENT = "understudy.client";
     /** A request of ours by which a relay compares its contents with those of its source. */
     public static final String VERIFY = "understudy.verify";

@@ -20,12 +20,13 @@ import java.util.stream.Stream;
  * @param ciphersuites cipher suites of TLS 1.3
  * @param serverName the name to ask for when connecting
  * @param serverCertificates the names that certificates of the databases' servers carry (never {@code db:})
+ * @param adminCertificates the same for administrators; only together with {@code serverCertificates}
  * @param crl file of certificate revocation lists (never {@code db:})
  */
 public record TlsNames(String privateKey, String certificate, String caCert, boolean bootstrap, String peerCaCert, String protocols,
-        String ciphers, String ciphersuites, String serverName, String serverCertificates, String crl) {
+        String ciphers, String ciphersuites, String serverName, String serverCertificates, String adminCertificates, String crl) {
     /** No TLS at all. */
-    public static final TlsNames NONE = new TlsNames(null, null, null, false, null, null, null, null, null, null, null);
+    public static final TlsNames NONE = new TlsNames(null, null, null, false, null, null, null, null, null, null, null, null);
 
     /** The TLS between the members of a group. Certificates that a database names are optional there, because a new copy is empty. */
     public Supplier<TlsEngines> forGroup(Tls tls) {

@@ -3,10 +3,7 @@ package dev.understudy.serve.forward;
 import dev.understudy.base.memory.Account;
 import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.memory.Use;
-import dev.understudy.data.engine.AccessControl;
-import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.OperationSurvey;
-import dev.understudy.data.engine.RoleBasedAccess;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
@@ -14,6 +11,7 @@ import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.WireLimits;
+import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.transact.MessageId;
 import dev.understudy.serve.transact.PendingTransaction;
 import java.util.Arrays;
@@ -67,6 +65,9 @@ public final class IncomingTransactions {
     /** The open transactions of one connection to another member. */
     private record Lane(long number, Account account) {}
 
+    /** @param locks as {@link PendingTransaction.Client#heldLocks} */
+    private record Identity(Principal principal, Map<String, Long> locks) {}
+
     /** One start of one member. */
     private static final class Origin {
         /** Its id, which changes if it repairs itself. */
@@ -105,12 +106,12 @@ public final class IncomingTransactions {
         private final String name;
         private final long serial;
         private final Lane lane;
-        private final PendingTransaction.Identity identity;
+        private final Identity identity;
         /** Whether the transaction has blocked, so that the client may hold other locks by now. */
         private volatile boolean hasWaited;
         private volatile boolean mustRepeat;
 
-        private Client(Origin origin, String name, long serial, PendingTransaction.Identity identity, Lane lane) {
+        private Client(Origin origin, String name, long serial, Identity identity, Lane lane) {
             this.lane = lane;
             this.origin = origin;
             this.name = name;
@@ -130,8 +131,9 @@ public final class IncomingTransactions {
 
         @Override
         public boolean holdsLock(String lock) {
-            Long number = identity.locks().get(lock);
-            SharedLocks.Verdict verdict = number == null ? SharedLocks.Verdict.LOST : leadership.judge(name, number, lock);
+            String key = identity.principal().lockKey(lock);
+            Long number = identity.locks().get(key);
+            SharedLocks.Verdict verdict = number == null ? SharedLocks.Verdict.LOST : leadership.judge(name, number, key);
             boolean isUnreported = verdict == SharedLocks.Verdict.UNREPORTED;
             origin.unreported = isUnreported ? Math.min(origin.unreported + 1, UNREPORTED_LIMIT_REPEATS) : 0;
             mustRepeat = hasWaited || isUnreported && origin.unreported < UNREPORTED_LIMIT_REPEATS;
@@ -149,13 +151,8 @@ public final class IncomingTransactions {
         }
 
         @Override
-        public boolean isReadOnly() {
-            return false;
-        }
-
-        @Override
-        public AccessControl accessTo(Database database) {
-            return identity.role().isEmpty() ? AccessControl.NONE : RoleBasedAccess.of(database, identity.role(), identity.name());
+        public Principal principal() {
+            return identity.principal();
         }
 
         @Override
@@ -246,7 +243,7 @@ public final class IncomingTransactions {
             all.nextElement();
             String commonName = readOptional(all);
             all.nextElement();
-            PendingTransaction.Identity identity = new PendingTransaction.Identity(role, commonName, readLocks(all));
+            Identity identity = new Identity(Principal.forwarded(role, commonName), readLocks(all));
             all.nextElement();
             JsonRpcMessage request = JsonRpcMessage.parse(ForwardMessage.raw(all));
             all.nextElement();
@@ -258,7 +255,7 @@ public final class IncomingTransactions {
         }
     }
 
-    private void submit(Origin origin, String name, PendingTransaction.Identity identity, JsonRpcMessage request, long startNs) {
+    private void submit(Origin origin, String name, Identity identity, JsonRpcMessage request, long startNs) {
         MemoryBudget budget = self.budget();
         Optional<String> mark = identity.locks().keySet().stream().filter(lock -> lock.startsWith(ForwardedBatch.ORIGIN_MARK)).findFirst();
         Lane lane = origin.lanes.computeIfAbsent(mark.map(identity.locks()::get).orElse(0L), number -> new Lane(number, budget.open()));

@@ -5,6 +5,7 @@ import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.data.engine.OperationSurvey;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.PendingTransaction;
 import dev.understudy.serve.transact.RandomUuids;
@@ -62,7 +63,7 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
     /** What only reads, and what may not do more, is for this server. */
     @Override
     public boolean takesUnseen(PendingTransaction transaction) {
-        boolean writes = !transaction.client().isReadOnly() && !OperationSurvey.changesNothing(transaction.params());
+        boolean writes = transaction.principal().mayWrite(transaction.database().schema()) && !OperationSurvey.changesNothing(transaction.params());
         boolean fits = transaction.request().text().length <= self.limitBytes();
         if (writes && !fits && LOG_LIMIT.allows(LOG, Level.WARN)) {
             LOG.warn("{}: cannot forward a transaction of {} bytes, because the limit is {} bytes, so it fails; "
@@ -212,15 +213,15 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
     }
 
     private void write(JsonWriter message, long serial, PendingTransaction transaction) {
-        PendingTransaction.Identity identity = transaction.client().identity();
-        message.beginArray().value(serial).value(self.nowMs() - TimeUnit.NANOSECONDS.toMillis(transaction.startNs())).value(identity.role());
-        if (identity.name() == null) {
+        Principal principal = transaction.principal();
+        message.beginArray().value(serial).value(self.nowMs() - TimeUnit.NANOSECONDS.toMillis(transaction.startNs())).value(principal.role());
+        if (principal.name() == null) {
             message.nullValue();
         } else {
-            message.value(identity.name());
+            message.value(principal.name());
         }
         message.beginObject();
-        identity.locks().forEach((lock, number) -> message.name(lock).value(number.longValue()));
+        transaction.client().heldLocks().forEach((lock, number) -> message.name(lock).value(number.longValue()));
         message.name(ForwardedBatch.ORIGIN_MARK + transaction.origin()).value(System.identityHashCode(transaction.client().lane()));
         message.endObject().raw(transaction.request().text()).endArray();
     }

@@ -3,6 +3,7 @@ package dev.understudy.serve.role;
 import dev.understudy.store.record.Position;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 
 /**
  * How a server's part stands, for those who show it.
@@ -49,6 +50,11 @@ public record RoleStatus(Role role, Condition condition, String state, Epoch epo
         REFUSING,
         /** It cannot go on by itself. */
         BROKEN
+    }
+
+    public RoleStatus withoutFollowers(Predicate<ServerId> hidden) {
+        return new RoleStatus(role, condition, state, epoch, register, policy, source, last, durable, released, hasLost,
+                followers.stream().filter(follower -> !hidden.test(follower.id())).toList());
     }
 
     public boolean isActive() {

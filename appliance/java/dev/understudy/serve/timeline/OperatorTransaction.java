@@ -18,6 +18,7 @@ import dev.understudy.data.schema.DatumWriter;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.JsonRpcWriter;
+import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.MessageId;
 import dev.understudy.serve.transact.PendingTransaction;
@@ -180,13 +181,8 @@ final class OperatorTransaction implements PendingTransaction.Client {
     }
 
     @Override
-    public boolean isReadOnly() {
-        return false;
-    }
-
-    @Override
-    public AccessControl accessTo(Database contents) {
-        return AccessControl.NONE;
+    public Principal principal() {
+        return Principal.ADMINISTRATOR;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.understudy.serve.transact;
 
-import dev.understudy.data.engine.AccessControl;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.EffortLimit;
 import dev.understudy.data.engine.TransactionContext;
@@ -9,37 +8,25 @@ import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.JsonRpcWriter;
+import dev.understudy.serve.access.Principal;
+import dev.understudy.serve.access.Right;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** A "transact" request that has not been answered yet. */
 public final class PendingTransaction {
-    /**
-     * By what another server judges a client in the place of this one.
-     *
-     * @param role the role by which access control judges it; empty for none
-     * @param name the common name in its certificate, or null
-     * @param locks those that it holds, with the numbers of its requests for them
-     */
-    public record Identity(String role, String name, Map<String, Long> locks) {
-        static final Identity NONE = new Identity("", null, Map.of());
-    }
-
     /** Who asked for a transaction and gets the answer. */
     public interface Client {
         /** Whether the client holds a lock. */
         boolean holdsLock(String lock);
 
-        /** Whether the client may change nothing. */
-        boolean isReadOnly();
+        /** The rights of the transaction that the client is submitting. */
+        Principal principal();
 
-        /** What the client may change in a database. */
-        AccessControl accessTo(Database database);
-
-        /** What another server must know of the client that decides on its transactions. */
-        default Identity identity() {
-            return Identity.NONE;
+        /** The locks that it holds, by {@link Principal#lockKey}, with the numbers of its requests for them. */
+        default Map<String, Long> heldLocks() {
+            return Map.of();
         }
 
         /** Equal for the transactions that must keep their order, and that share their turns on the writer. */
@@ -110,6 +97,7 @@ public final class PendingTransaction {
     private static final byte[] RESULTS_END = "],\"error\":null}".getBytes(StandardCharsets.US_ASCII);
 
     private final Client client;
+    private final Principal principal;
     private final ServedDatabase database;
     private final JsonRpcMessage request;
     private final MessageId id;
@@ -125,6 +113,7 @@ public final class PendingTransaction {
     /** @param startNs when the request came in, on the clock of the database */
     public PendingTransaction(Client client, ServedDatabase database, JsonRpcMessage request, MessageId id, long startNs) {
         this.client = client;
+        this.principal = client.principal();
         this.database = database;
         this.request = request;
         this.id = id;
@@ -133,6 +122,10 @@ public final class PendingTransaction {
 
     public Client client() {
         return client;
+    }
+
+    public Principal principal() {
+        return principal;
     }
 
     /** Who has requested this, for its record. */
@@ -222,7 +215,7 @@ public final class PendingTransaction {
     }
 
     TransactionContext context(Database database, boolean databaseReadOnly, boolean reserved, long nowMs, EffortLimit effort) {
-        return new TransactionContext(databaseReadOnly || client.isReadOnly(), reserved, client::holdsLock, client.accessTo(database),
+        return new TransactionContext(databaseReadOnly || !principal.may(Right.WRITE), reserved, client::holdsLock, principal.accessTo(database),
                 nowMs - TimeUnit.NANOSECONDS.toMillis(startNs), effort);
     }
 

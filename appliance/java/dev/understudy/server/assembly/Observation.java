@@ -6,6 +6,7 @@ import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.wire.IoLoops;
 import dev.understudy.pair.host.DatabaseHost;
+import dev.understudy.serve.access.Authentication;
 import dev.understudy.serve.health.HealthFacts;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.ObservedQueue;
@@ -70,6 +71,10 @@ public final class Observation {
     public long diskWaitMs(String database) {
         Path directory = health.directory(database);
         return directory == null ? 0 : DiskWatch.waitedMs(directory);
+    }
+
+    public Authentication authentication() {
+        return sessions.authentication();
     }
 
     public MemoryBudget budget() {

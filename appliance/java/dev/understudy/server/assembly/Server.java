@@ -27,6 +27,7 @@ import dev.understudy.pair.host.SyncState;
 import dev.understudy.pair.peering.PairAdministration;
 import dev.understudy.relay.host.Relays;
 import dev.understudy.relay.host.SourceLink;
+import dev.understudy.serve.access.Authentication;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.DatabaseSettings;
 import dev.understudy.serve.configuration.PairSettings;
@@ -128,7 +129,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         SharedLocks sharedLocks = new SharedLocks(locks, threads.timer(), this::lockDecider);
         this.participations = new Participations(id.toString(), options, threads, hosts, this::syncStates, this::health, sharedLocks);
         this.sessions = new Sessions(new Sessions.Means(id, databases, locks, threads.clientWork(), participations.peers(), this,
-                () -> profile(Probe.ALL)));
+                () -> profile(Probe.ALL), new Authentication(options.tls())));
         threads.timer().scheduleWithFixedDelay(sessions::sampleLoad, IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
         if (options.tape().isLive()) {
             threads.timer().scheduleWithFixedDelay(() -> databases.all().forEach(ServedDatabase::refreshIds), ID_REFRESH_SECONDS, ID_REFRESH_SECONDS,

@@ -2,6 +2,7 @@ package dev.understudy.server.assembly;
 
 import dev.understudy.cluster.host.Clusters;
 import dev.understudy.net.group.SecretFiles;
+import dev.understudy.net.tls.ServerCertificates;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.pair.host.PairProbes;
 import dev.understudy.serve.configuration.ServerOptions;
@@ -41,6 +42,8 @@ record ServerReadiness(ServerOptions options, PairProbes pairs, Clusters cluster
         if (settings.containsKey(Profile.FAILOVER) || clusters.siblings().findAny().isPresent()) {
             // A successor must admit the same clients.
             Optional.ofNullable(tls.loaded()).ifPresent(context -> settings.put("the fingerprint of --ca-cert and --crl", context.trustFingerprint()));
+            settings.put("--ssl-admin-certificates",
+                    Optional.ofNullable(options.tls().adminCertificates()).map(names -> ServerCertificates.parse(names).toString()).orElse("not set"));
             settings.put("the number of --remote=db:DB,TABLE,COLUMN options", Integer.toString(remotes.columnCount()));
         }
         return settings;

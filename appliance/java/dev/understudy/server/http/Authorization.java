@@ -1,5 +1,7 @@
 package dev.understudy.server.http;
 
+import dev.understudy.serve.access.Authentication;
+import dev.understudy.serve.access.Principal;
 import dev.understudy.store.disk.IoErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides who may see what. A client is authorized by a certificate that --http-reader names, or by the token: as bearer token, or as password with
- * any user name, which is how browsers ask for it. Every hypervisor has a certificate from the CA, so that alone never shows the contents of a database.
+ * Finds the principal of an HTTP request. A reader has a certificate that --http-reader names, or the token: as bearer token, or as password with any
+ * user name, which is how browsers ask for it. Every hypervisor has a certificate from the CA, so that alone never shows the contents of a database.
  */
 final class Authorization {
     private static final Logger LOG = LoggerFactory.getLogger("http");
@@ -22,43 +24,38 @@ final class Authorization {
     private static final String BEARER = "Bearer ";
     private static final String BASIC = "Basic ";
 
-    /** For whom an answer is. */
-    enum Audience {
-        /** Whoever can connect. */
-        EVERYBODY,
-        /** Authorized clients. Also local clients if there is no token, and any verified certificate if no reader is named. */
-        OPERATORS,
-        /** Only who is authorized: the answer has contents of databases. */
-        AUTHORIZED
-    }
-
     /**
      * What a request shows of who sends it.
      *
      * @param authorization the header of that name, or null
      * @param host the header of that name, or null
      * @param commonName of the verified client certificate; null without one
+     * @param names all names in that certificate
      */
-    record Credentials(String authorization, String host, String commonName) {}
+    record Credentials(String authorization, String host, String commonName, Set<String> names) {}
 
     private final boolean isLocal;
     private final Path token;
     private final Set<String> readers;
+    private final Authentication authentication;
 
-    Authorization(HttpSettings settings) {
+    Authorization(HttpSettings settings, Authentication authentication) {
+        this.authentication = authentication;
         isLocal = settings.isLocal();
         token = settings.token();
         readers = settings.readers();
     }
 
-    /** Whether this request may have an answer that is meant for an audience. Reads the file of the token. */
-    boolean allows(Audience audience, Credentials credentials) {
-        return switch (audience) {
-            case EVERYBODY -> true;
-            case OPERATORS -> isLocal && token == null && isAddress(credentials.host()) || readers.isEmpty() && credentials.commonName() != null
-                    || isAuthorized(credentials);
-            case AUTHORIZED -> isAuthorized(credentials);
-        };
+    /** Reads the file of the token. */
+    Principal principal(Credentials credentials) {
+        return authentication.named(credentials.names()).orElseGet(() -> Principal.of(
+                isReader(credentials) ? Principal.Kind.READER : isObserver(credentials) ? Principal.Kind.OBSERVER : Principal.Kind.STRANGER));
+    }
+
+    /** A local client or any verified certificate may observe, but only while no option says who has access. */
+    private boolean isObserver(Credentials credentials) {
+        return token == null
+                && (isLocal ? isAddress(credentials.host()) : credentials.commonName() != null && readers.isEmpty() && !authentication.namesAdministrators());
     }
 
     /**
@@ -69,7 +66,7 @@ final class Authorization {
         return host == null || host.matches("localhost(:\\d+)?|[0-9.]+(:\\d+)?|\\[[0-9a-fA-F:.]+](:\\d+)?");
     }
 
-    private boolean isAuthorized(Credentials credentials) {
+    private boolean isReader(Credentials credentials) {
         return credentials.commonName() != null && readers.contains(credentials.commonName())
                 || token != null && credentials.authorization() != null && isToken(shown(credentials.authorization()));
     }

@@ -27,8 +27,7 @@ final class ContentPages {
     }
 
     Map<String, Route> routes() {
-        return Map.of("/tables", new Route(Authorization.Audience.AUTHORIZED, true, this::tables), "/rows",
-                new Route(Authorization.Audience.AUTHORIZED, true, this::rows), "/history", new Route(Authorization.Audience.AUTHORIZED, true, this::changes));
+        return Map.of("/tables", new Route(true, this::tables), "/rows", new Route(true, this::rows), "/history", new Route(true, this::changes));
     }
 
     private HttpAnswer tables(PageQuery question) {

@@ -1,5 +1,6 @@
 package dev.understudy.server.http;
 
+import dev.understudy.net.tls.ServerCertificates;
 import dev.understudy.net.tls.TlsContext;
 import dev.understudy.net.wire.HalfCloseWriter;
 import dev.understudy.net.wire.TlsHandler;
@@ -50,6 +51,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private long sinceNs;
     /** Null without a client certificate. */
     private String commonName;
+    private Set<String> certificateNames = Set.of();
     /** Whether the client will ask for nothing more. */
     private boolean inputEnded;
 
@@ -140,7 +142,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         Authorization.Credentials credentials = new Authorization.Credentials(request.headers().get(HttpHeaderNames.AUTHORIZATION),
-                request.headers().get(HttpHeaderNames.HOST), commonName);
+                request.headers().get(HttpHeaderNames.HOST), commonName, certificateNames);
         answers.accept(new EndpointRequest(uri.rawPath(), parameters, credentials), answer -> context.executor().execute(() -> send(answer, staysOpen)));
     }
 
@@ -148,6 +150,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         try {
             X509Certificate certificate = context.pipeline().get(TlsHandler.class).complete(event);
             commonName = certificate == null ? null : Objects.requireNonNullElse(TlsContext.commonName(certificate), "");
+            certificateNames = certificate == null ? Set.of() : ServerCertificates.namesIn(certificate);
         } catch (SSLException e) {
             exceptionCaught(context, e);
         }

@@ -4,6 +4,8 @@ import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsContext;
 import dev.understudy.net.tls.TlsEngines;
 import dev.understudy.net.wire.TlsHandler;
+import dev.understudy.serve.access.Authentication;
+import dev.understudy.serve.configuration.TlsNames;
 import dev.understudy.serve.health.HealthFacts;
 import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.server.assembly.Administration;
@@ -90,7 +92,8 @@ public final class HttpEndpoint implements AutoCloseable {
      */
     public static HttpEndpoint open(HttpSettings settings, Tls tls, Supplier<HealthJudgement> health, Metrics metrics,
             Consumer<List<HealthFacts.DeafRemote>> onDeaf) {
-        return new HttpEndpoint(settings, tls, onDeaf, new Router(settings, metrics, () -> List.of(CopyStatus.ofWitness(health.get())), () -> { })).open();
+        Router router = new Router(settings, new Authentication(TlsNames.NONE), metrics, () -> List.of(CopyStatus.ofWitness(health.get())), () -> { });
+        return new HttpEndpoint(settings, tls, onDeaf, router).open();
     }
 
     private HttpEndpoint open() {

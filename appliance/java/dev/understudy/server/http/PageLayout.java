@@ -27,7 +27,7 @@ final class PageLayout {
     private static Route file(String name, String type) {
         try (InputStream file = PageLayout.class.getResourceAsStream(name)) {
             HttpAnswer answer = new HttpAnswer(HttpAnswer.OK, type, file.readAllBytes());
-            return new Route(Authorization.Audience.EVERYBODY, false, question -> answer);
+            return new Route(false, question -> answer);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

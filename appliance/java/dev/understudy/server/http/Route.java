@@ -5,7 +5,6 @@ import java.util.function.Function;
 /**
  * What answers the requests for one path.
  *
- * @param audience who may ask
  * @param isForPeople whether the answer is a page, so that a refusal is one, too
  */
-record Route(Authorization.Audience audience, boolean isForPeople, Function<PageQuery, HttpAnswer> page) {}
+record Route(boolean isForPeople, Function<PageQuery, HttpAnswer> page) {}

@@ -1,5 +1,8 @@
 package dev.understudy.server.http;
 
+import dev.understudy.serve.access.Authentication;
+import dev.understudy.serve.access.Principal;
+import dev.understudy.serve.access.Right;
 import dev.understudy.server.assembly.Administration;
 import dev.understudy.server.metrics.CopyStatus;
 import dev.understudy.server.metrics.HostFacts;
@@ -33,24 +36,23 @@ final class Router implements AutoCloseable {
     private final ExecutorService prober = newWorker("http-health");
     private volatile boolean isStarted;
 
-    Router(HttpSettings settings, Metrics metrics, Supplier<List<CopyStatus>> copies, Runnable onClose) {
+    Router(HttpSettings settings, Authentication authentication, Metrics metrics, Supplier<List<CopyStatus>> copies, Runnable onClose) {
         this.healthPages = HealthPages.all(() -> isStarted ? copies.get() : null);
         this.onClose = onClose;
-        access = new Authorization(settings);
-        routes.put("/metrics", new Route(Authorization.Audience.OPERATORS, false,
-                question -> new HttpAnswer(HttpAnswer.OK, Metrics.CONTENT_TYPE, metrics.text(question.isAuthorized()))));
+        access = new Authorization(settings, authentication);
+        routes.put("/metrics", new Route(false, question -> new HttpAnswer(HttpAnswer.OK, Metrics.CONTENT_TYPE, metrics.text(question.isAuthorized()))));
     }
 
     /** For a server, which also has pages. */
     Router(HttpSettings settings, Administration server, ProgramFacts program, Sampler samples) {
-        this(settings, new Metrics(server, program, samples), () -> CopyStatus.all(server), samples::close);
-        routes.put("/", new Route(Authorization.Audience.OPERATORS, true, new OverviewPage(server, samples, HostFacts.find().name())::answer));
+        this(settings, server.observation().authentication(), new Metrics(server, program, samples), () -> CopyStatus.all(server), samples::close);
+        routes.put("/", new Route(true, new OverviewPage(server, samples, HostFacts.find().name())::answer));
         routes.putAll(new ContentPages(server.observation(), server.audits()).routes());
     }
 
     /** The databases are there that shall be. */
     void started(Supplier<String> status) {
-        routes.put("/status", new Route(Authorization.Audience.OPERATORS, false, question -> HttpAnswer.json(status.get())));
+        routes.put("/status", new Route(false, question -> HttpAnswer.json(status.get())));
         isStarted = true;
     }
 
@@ -60,7 +62,8 @@ final class Router implements AutoCloseable {
 
     /** Does not block. The taker may be called on another thread. */
     void answer(EndpointRequest request, Consumer<HttpAnswer> taker) {
-        Function<PageQuery, HttpAnswer> probe = healthPages.get(request.path());
+        // A probe needs no credentials, whose check may wait for the disk.
+        Function<PageQuery, HttpAnswer> probe = Principal.of(Principal.Kind.STRANGER).may(request.path()) ? healthPages.get(request.path()) : null;
         try {
             (probe == null ? worker : prober).execute(() -> taker.accept(probe == null ? authorize(request) : make(probe, request, false)));
         } catch (RejectedExecutionException full) {
@@ -74,12 +77,12 @@ final class Router implements AutoCloseable {
             return HttpAnswer.text(HttpAnswer.NOT_FOUND, request.path().equals("/status") ? "the server is still starting; try again later"
                     : "there is no such page; try /status, /metrics, /readyz or /livez");
         }
-        boolean isAuthorized = access.allows(Authorization.Audience.AUTHORIZED, request.credentials());
-        if (!isAuthorized && !access.allows(route.audience(), request.credentials())) {
+        Principal principal = access.principal(request.credentials());
+        if (!principal.may(request.path())) {
             HttpAnswer refusal = access.refusal();
             return route.isForPeople() && !request.parameters().containsKey("part") ? PageLayout.refusal(refusal) : refusal;
         }
-        return make(route.page(), request, isAuthorized);
+        return make(route.page(), request, principal.may(Right.BROWSE));
     }
 
     private static HttpAnswer make(Function<PageQuery, HttpAnswer> page, EndpointRequest request, boolean isAuthorized) {

@@ -216,7 +216,8 @@ public final class Remotes implements AutoCloseable {
                 case Listener listener -> {
                     listener.setProbeIntervalMs(configuration.connection().probeIntervalMs());
                     if (others) {
-                        listener.disconnect(CloseReason.local("remote reconfigured"));
+                        listener.disconnect(CloseReason.local("remote reconfigured"),
+                                connection -> sessions.authentication().named(connection.serverProof().names()).isEmpty());
                     }
                 }
                 case Connector connector -> connector.setOptions(configuration.connection());
@@ -325,16 +326,17 @@ public final class Remotes implements AutoCloseable {
     }
 
     /**
-     * Where servers can connect that follow this one and may take its place: over a remote that is read-only, or for a role, they could only be replicas.
-     * Any thread; nothing waits.
+     * Where servers can connect that follow this one and may take its place: on the remotes that do not restrict them. Any thread; nothing waits.
      *
      * @param own where they reach this server
      */
     public List<String> sources(MemberAddress own) {
         List<String> sources = new ArrayList<>();
         live.forEach((text, open) -> {
-            if (open.remote instanceof Listener listener && listener.boundPort() != 0 && open.configuration.sessions().equals(SessionOptions.DEFAULT)) {
-                sources.add((text.startsWith("pssl:") ? "ssl:" : "tcp:") + own.place(listener.boundPort()));
+            boolean isTls = text.startsWith("pssl:");
+            boolean isUnrestricted = open.configuration.sessions().equals(SessionOptions.DEFAULT) || isTls && sessions.authentication().namesAdministrators();
+            if (open.remote instanceof Listener listener && listener.boundPort() != 0 && isUnrestricted) {
+                sources.add((isTls ? "ssl:" : "tcp:") + own.place(listener.boundPort()));
             }
         });
         sources.sort(null);

@@ -1,7 +1,6 @@
 package dev.understudy.server.session;
 
 import dev.understudy.base.memory.MemoryBudget;
-import dev.understudy.data.engine.RoleBasedAccess;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.ErrorTag;
@@ -31,14 +30,16 @@ final class SchemaConversion {
         this.connection = connection;
     }
 
+    static OvsdbException readOnly(ServedDatabase database) {
+        return new OvsdbException(ErrorTag.NOT_ALLOWED, "conversion is not allowed for read-only database " + database.name());
+    }
+
     /** @throws OvsdbException when it cannot even begin */
-    void run(JsonRpcMessage request, SessionOptions options) {
+    void run(JsonRpcMessage request) {
         JsonReader params = request.params();
         ServedDatabase database = session.database(params, request.method());
-        if (!options.role().isEmpty()) {
-            throw RoleBasedAccess.conversionDenied(connection.peerCommonName(), options.role(), database.name());
-        } else if (options.readOnly() || database.isReserved()) {
-            throw new OvsdbException(ErrorTag.NOT_ALLOWED, "conversion is not allowed for read-only database " + database.name());
+        if (database.isReserved()) {
+            throw readOnly(database);
         }
         DatabaseSchema schema = newSchema(params, request, database);
         long neededBytes = database.dataBytes() * (database.model().lagEntries() < 0 ? 1 : CLUSTER_COPIES);

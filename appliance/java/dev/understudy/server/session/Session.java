@@ -15,6 +15,8 @@ import dev.understudy.net.wire.JsonRpcWriter;
 import dev.understudy.pair.peering.PeerLink;
 import dev.understudy.pair.peering.PeerMethod;
 import dev.understudy.relay.replication.Follower;
+import dev.understudy.serve.access.Principal;
+import dev.understudy.serve.access.Right;
 import dev.understudy.serve.readiness.RemoteProbe;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.transact.ServedDatabase;
@@ -40,7 +42,7 @@ final class Session implements ConnectionHandler, Watcher {
 
     private final Sessions all;
     private final Connection connection;
-    private final SessionOptions options;
+    private final Principal principal;
     private final SessionLocks locks;
     private final SessionMonitors monitors;
     private final SessionTransactions transactions;
@@ -60,20 +62,24 @@ final class Session implements ConnectionHandler, Watcher {
     private long sampledWorkNs;
     private volatile double cpuShare;
 
-    Session(Sessions all, Connection connection, SessionOptions options) {
+    Session(Sessions all, Connection connection, Principal principal) {
         this.all = all;
         this.connection = connection;
-        this.options = options;
-        this.locks = new SessionLocks(connection, all.means().locks());
+        this.principal = principal;
+        this.locks = new SessionLocks(connection, principal, all.means().locks(), all.lockQuotas());
         this.output = new SessionOutput(this, connection, all.means().encoders());
         this.monitors = new SessionMonitors(this, output, connection, all);
-        this.transactions = new SessionTransactions(this, order, output, connection, options, locks, monitors);
+        this.transactions = new SessionTransactions(this, order, output, connection, locks, monitors);
         connection.account().setClient(true);
     }
 
     @Override
     public String name() {
         return connection.name();
+    }
+
+    Principal principal() {
+        return principal;
     }
 
     /** How the client fares. Any thread may call; numbers may be a moment old. */
@@ -158,37 +164,57 @@ final class Session implements ConnectionHandler, Watcher {
 
     @Override
     public void onMessage(Connection from, JsonRpcMessage message) {
-        switch (message.kind()) {
-            case REQUEST -> {
-                if (message.method().equals("transact")) {
-                    transact(message);
-                } else if (message.method().equals("unlock") && transactions.forwarded().precede(message)) {
-                    transactions.forwarded().hold(() -> {
-                        inTurn(message);
-                        transactions.leaveIfDone();
-                    });
-                } else if (!order.isEmpty()) {
-                    inTurn(message);
-                } else {
-                    answer(message);
-                }
+        boolean isRequest = message.kind() == JsonRpcMessage.Kind.REQUEST;
+        if (!isRequest && message.kind() != JsonRpcMessage.Kind.NOTIFICATION) {
+            LOG.warn("{}: received unexpected {} message", name(), message.kind().word());
+            connection.close(CloseReason.PROTOCOL_ERROR);
+        } else if (!isRequest && peer != null && PeerMethod.isOurs(message.method()) && Right.of(message.method()) != Right.RELAY) {
+            // The link checks these itself, because the handshake decides whether the client is a server.
+            peer.heard(message);
+        } else if (!principal.may(message.method())) {
+            deny(isRequest ? message : null);
+        } else if (isRequest) {
+            onRequest(message);
+        } else {
+            onNotification(message);
+        }
+    }
+
+    /** @param request null for a notification, which has no reply */
+    private void deny(JsonRpcMessage request) {
+        if (!principal.may(Right.READ)) {
+            Refusals.dismiss(this, connection, request);
+        } else if (request != null) {
+            inTurn(() -> Refusals.answer(this, connection, request), true);
+        } else {
+            LOG.debug("{}: received unexpected notification", name());
+        }
+    }
+
+    private void onRequest(JsonRpcMessage request) {
+        if (request.method().equals("transact")) {
+            transact(request);
+        } else if (request.method().equals("unlock") && transactions.forwarded().precede(request)) {
+            transactions.forwarded().hold(() -> {
+                inTurn(request);
+                transactions.leaveIfDone();
+            });
+        } else if (!order.isEmpty()) {
+            inTurn(request);
+        } else {
+            answer(request);
+        }
+    }
+
+    private void onNotification(JsonRpcMessage notification) {
+        switch (notification.method()) {
+            case "cancel" -> transactions.cancel(notification.params());
+            case Follower.EACH_TRANSACTION -> {
+                connection.account().setClient(false);
+                monitors.tellEachTransaction();
             }
-            case NOTIFICATION -> {
-                switch (message.method()) {
-                    case "cancel" -> transactions.cancel(message.params());
-                    case Follower.EACH_TRANSACTION -> {
-                        connection.account().setClient(isRestricted());
-                        monitors.tellEachTransaction();
-                    }
-                    case Follower.CLIENT -> transactions.claimOrigin(message.params());
-                    case String ours when peer != null && PeerMethod.isOurs(ours) -> peer.heard(message);
-                    default -> LOG.debug("{}: received unexpected notification", name());
-                }
-            }
-            case REPLY, ERROR -> {
-                LOG.warn("{}: received unexpected {} message", name(), message.kind().word());
-                connection.close(CloseReason.PROTOCOL_ERROR);
-            }
+            case Follower.CLIENT -> transactions.claimOrigin(notification.params(), all.authentication());
+            default -> LOG.debug("{}: received unexpected notification", name());
         }
     }
 
@@ -255,20 +281,18 @@ final class Session implements ConnectionHandler, Watcher {
                 reply(request, writer -> writer.raw(schema));
             }
             case "get_server_id" -> {
-                isBackup = true;
+                isBackup = principal.may(Right.FOLLOW) && all.means().peers().admitsBackup(connection);
                 reply(request, writer -> writer.value(all.means().serverId().toString()));
             }
             case "lock" -> lock(request, false);
             case "steal" -> lock(request, true);
             case "unlock" -> unlock(request);
             case "set_db_change_aware" -> setDatabaseChangeAware(request);
-            case "convert" -> new SchemaConversion(all, this, connection).run(request, options);
+            case "convert" -> new SchemaConversion(all, this, connection).run(request);
             case PeerMethod.HELLO -> meet(request);
             case RemoteProbe.METHOD -> {
-                if (isRestricted() || connection.serverProof().isStranger()) {
-                    refuse(request, isRestricted() ? "that address " + (options.readOnly() ? "is read-only" : "has an RBAC role")
-                            + ", but a backup that can take over needs an unrestricted one"
-                            : "that server's --ssl-server-certificates does not list this server's certificate");
+                if (connection.serverProof().isStranger()) {
+                    refuse(request, "that server's --ssl-server-certificates does not list this server's certificate");
                 } else {
                     reply(request, writer -> writer.value(all.means().profile().get().withoutSecrets().encode()));
                 }
@@ -365,30 +389,12 @@ final class Session implements ConnectionHandler, Watcher {
         transactions.leaveIfDone();
     }
 
-    /** Such a client never gets the privileges of another server. */
-    private boolean isRestricted() {
-        return options.readOnly() || !options.role().isEmpty();
-    }
-
-    private boolean refusesLocks(JsonRpcMessage request) {
-        if (options.readOnly()) {
-            refuse(request, "lock and unlock methods not allowed, DB server is read only.");
-        }
-        return options.readOnly();
-    }
-
     private void lock(JsonRpcMessage request, boolean steal) {
-        if (refusesLocks(request)) {
-            return;
-        }
         boolean locked = locks.lock(request, steal);
         reply(request, writer -> writer.beginObject().name("locked").value(locked).endObject());
     }
 
     private void unlock(JsonRpcMessage request) {
-        if (refusesLocks(request)) {
-            return;
-        }
         locks.unlock(request);
         replyEmpty(request);
     }
@@ -414,12 +420,12 @@ final class Session implements ConnectionHandler, Watcher {
         }
     }
 
-    /** A relay compares its contents with those here. That can cost a scan of the database, so restricted clients may not ask. */
+    /** A relay compares its contents with those here. */
     private void verify(JsonRpcMessage request) {
         JsonReader params = request.params();
         ServedDatabase database = database(params, request.method());
-        if (isRestricted() || !params.nextElement()) {
-            refuse(request, "not allowed");
+        if (!params.nextElement()) {
+            refuse(request, "syntax error");
             return;
         }
         database.answerVerification(JsonText.canonical(params)).whenComplete((answer, failure) -> connection.execute(() ->
@@ -433,13 +439,17 @@ final class Session implements ConnectionHandler, Watcher {
             return;
         }
         databaseChangeAware = true;
-        connection.account().setClient(isRestricted());
-        peer = all.means().peers().accept(connection, isRestricted(), hello);
+        connection.account().setClient(false);
+        peer = all.means().peers().accept(connection, hello);
     }
 
     @Override
     public void onEcho(Connection from, Runnable reply) {
-        inTurn(reply, false);
+        if (principal.may("echo")) {
+            inTurn(reply, false);
+        } else {
+            Refusals.dismiss(this, connection, null);
+        }
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.JsonRpcWriter;
+import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.transact.LockTable;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +24,9 @@ final class SessionLocks {
     private static final int NAME_COPIES = 4;
 
     private final Connection connection;
+    private final Principal principal;
     private final LockTable table;
+    private final LockQuotas quotas;
     /** Those that the client asked for and has not given back, whether it holds them or not. Changed on the session's loop only. */
     private final Map<String, Claim> claims = new ConcurrentSkipListMap<>();
 
@@ -33,9 +36,12 @@ final class SessionLocks {
      */
     private final class Claim implements LockTable.Client {
         private final String lock;
+        /** The lock's name in the table. */
+        private final String key;
 
         Claim(String lock) {
             this.lock = lock;
+            this.key = principal.lockKey(lock);
         }
 
         @Override
@@ -61,21 +67,25 @@ final class SessionLocks {
         }
     }
 
-    SessionLocks(Connection connection, LockTable table) {
+    SessionLocks(Connection connection, Principal principal, LockTable table, LockQuotas quotas) {
         this.connection = connection;
+        this.principal = principal;
         this.table = table;
+        this.quotas = quotas;
     }
 
     /** Does "lock" or "steal"; returns whether the client holds the lock now. */
     boolean lock(JsonRpcMessage request, boolean steal) {
         String name = name(request);
-        Claim claim = new Claim(name);
-        if (claims.putIfAbsent(name, claim) != null) {
+        if (claims.containsKey(name)) {
             throw OvsdbException.syntax(request.params(), request.paramsFrom(),
                     "must issue \"unlock\" before new \"" + request.method() + "\"");
         }
+        quotas.take(principal, name);
+        Claim claim = new Claim(name);
+        claims.put(name, claim);
         connection.account().add(Use.LOCKS, heldBytes(name));
-        return table.lock(claim, name, steal);
+        return table.lock(claim, claim.key, steal);
     }
 
     /** Does "unlock". */
@@ -85,8 +95,13 @@ final class SessionLocks {
         if (claim == null) {
             throw OvsdbException.syntax(request.params(), request.paramsFrom(), "unlock: \"unlock\" without \"lock\" or \"steal\"");
         }
-        table.unlock(claim, name);
+        release(claim);
         connection.account().add(Use.LOCKS, -heldBytes(name));
+    }
+
+    private void release(Claim claim) {
+        table.unlock(claim, claim.key);
+        quotas.release(principal);
     }
 
     private static long heldBytes(String name) {
@@ -106,16 +121,16 @@ final class SessionLocks {
     /** Any thread may call. */
     boolean holds(String lock) {
         Claim claim = claims.get(lock);
-        return claim != null && table.isHeldBy(claim, lock);
+        return claim != null && table.isHeldBy(claim, claim.key);
     }
 
-    /** The locks that the client holds, with the numbers of its requests for them. Any thread may call. */
+    /** The keys of the locks that the client holds, with the numbers of its requests for them. Any thread may call. */
     Map<String, Long> held() {
         Map<String, Long> held = new HashMap<>();
-        claims.forEach((lock, claim) -> {
-            long number = table.numberOfHolder(claim, lock);
+        claims.values().forEach(claim -> {
+            long number = table.numberOfHolder(claim, claim.key);
             if (number != 0) {
-                held.put(lock, number);
+                held.put(claim.key, number);
             }
         });
         return held;
@@ -126,13 +141,13 @@ final class SessionLocks {
         List<String> held = new ArrayList<>();
         List<String> waiting = new ArrayList<>();
         List<String> lost = new ArrayList<>();
-        claims.forEach((lock, claim) -> (table.isHeldBy(claim, lock) ? held : table.isInLine(claim, lock) ? waiting : lost).add(lock));
+        claims.forEach((lock, claim) -> (table.isHeldBy(claim, claim.key) ? held : table.isInLine(claim, claim.key) ? waiting : lost).add(lock));
         return new LockState(held, waiting, lost);
     }
 
     /** The session is over. */
     void release() {
-        claims.forEach((lock, claim) -> table.unlock(claim, lock));
+        claims.values().forEach(this::release);
         claims.clear();
     }
 }

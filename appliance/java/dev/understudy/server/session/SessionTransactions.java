@@ -3,18 +3,16 @@ package dev.understudy.server.session;
 import dev.understudy.base.memory.Use;
 import dev.understudy.base.vlog.Level;
 import dev.understudy.base.vlog.RateLimit;
-import dev.understudy.data.engine.AccessControl;
 import dev.understudy.data.engine.ClientIdentity;
-import dev.understudy.data.engine.Database;
-import dev.understudy.data.engine.RoleBasedAccess;
 import dev.understudy.data.json.JsonReader;
-import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.monitor.PinnedSnapshots;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.WireLimits;
+import dev.understudy.serve.access.Authentication;
+import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.transact.LongAnswer;
 import dev.understudy.serve.transact.MessageId;
 import dev.understudy.serve.transact.PendingTransaction;
@@ -45,7 +43,6 @@ final class SessionTransactions implements PendingTransaction.Client {
 
     private final Session session;
     private final Connection connection;
-    private final SessionOptions options;
     private final SessionLocks locks;
     private final SessionMonitors monitors;
     private final Map<MessageId, ReplyOrder.Place> pending = new HashMap<>();
@@ -68,16 +65,17 @@ final class SessionTransactions implements PendingTransaction.Client {
     private boolean inputEnded;
     /** The origin of the next transactions, if the client is a relay that has named its own client; else null. */
     private String relayedOrigin;
+    /** The principal of the next transactions: the session's own, or that of a relay's client with a role. */
+    private Principal principal;
 
-    SessionTransactions(Session session, ReplyOrder order, SessionOutput output, Connection connection, SessionOptions options, SessionLocks locks,
-            SessionMonitors monitors) {
+    SessionTransactions(Session session, ReplyOrder order, SessionOutput output, Connection connection, SessionLocks locks, SessionMonitors monitors) {
         this.output = output;
         this.window = new TransactionWindow(session, order, connection);
         this.forwarded = new ForwardedWrites(session, connection);
         this.session = session;
         this.order = order;
         this.connection = connection;
-        this.options = options;
+        this.principal = session.principal();
         this.locks = locks;
         this.monitors = monitors;
     }
@@ -139,11 +137,14 @@ final class SessionTransactions implements PendingTransaction.Client {
         return connection.clientIdentity();
     }
 
-    /** A relay names the client whose transactions follow. Any client can send this, so it is recorded as a claim. */
-    void claimOrigin(JsonReader params) {
+    /** A relay names the client whose transactions follow. Its origin is recorded as a claim, and its role restricts those transactions. */
+    void claimOrigin(JsonReader params, Authentication authentication) {
         params.beginArray();
-        String claim = params.nextElement() && params.peek() == JsonToken.STRING ? params.readString() : "";
-        relayedOrigin = claim.length() > CLAIM_LIMIT_CHARACTERS ? null : ClientIdentity.withClaim(origin(), claim);
+        String claim = params.nextElement() ? params.readString() : null;
+        String role = claim != null && params.nextElement() ? params.readString() : "";
+        String name = !role.isEmpty() && params.nextElement() ? params.readString() : null;
+        relayedOrigin = claim == null || claim.length() > CLAIM_LIMIT_CHARACTERS ? null : ClientIdentity.withClaim(origin(), claim);
+        principal = role.isEmpty() ? session.principal() : authentication.ofRemote(true, false, role, name);
     }
 
     /** Does "cancel". */
@@ -231,18 +232,13 @@ final class SessionTransactions implements PendingTransaction.Client {
     }
 
     @Override
-    public boolean isReadOnly() {
-        return options.readOnly();
+    public Principal principal() {
+        return principal;
     }
 
     @Override
-    public PendingTransaction.Identity identity() {
-        return new PendingTransaction.Identity(options.role(), connection.peerCommonName(), locks.held());
-    }
-
-    @Override
-    public AccessControl accessTo(Database database) {
-        return options.role().isEmpty() ? AccessControl.NONE : RoleBasedAccess.of(database, options.role(), connection.peerCommonName());
+    public Map<String, Long> heldLocks() {
+        return locks.held();
     }
 
     @Override

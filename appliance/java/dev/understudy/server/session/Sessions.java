@@ -2,10 +2,12 @@ package dev.understudy.server.session;
 
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.net.tls.ServerProof;
 import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
-import dev.understudy.net.wire.ConnectionHandler;
 import dev.understudy.pair.peering.Peers;
+import dev.understudy.serve.access.Authentication;
+import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.readiness.Profile;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.FairExecutor;
@@ -28,6 +30,7 @@ public final class Sessions {
 
     private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
     private final DumpQueue dumps = new DumpQueue();
+    private final LockQuotas lockQuotas = new LockQuotas();
     private final Means means;
     private volatile boolean monitorCondDisabled;
 
@@ -39,7 +42,7 @@ public final class Sessions {
      * @param peers who speaks with other Understudy servers
      */
     public record Means(UuidAtom serverId, Databases databases, LockTable locks, FairExecutor encoders, Peers peers, Converter converter,
-            Supplier<Profile> profile) {}
+            Supplier<Profile> profile, Authentication authentication) {}
 
     /** Brings databases under other schemas. */
     public interface Converter {
@@ -71,19 +74,26 @@ public final class Sessions {
         return dumps;
     }
 
+    LockQuotas lockQuotas() {
+        return lockQuotas;
+    }
+
+    public Authentication authentication() {
+        return means.authentication();
+    }
+
     /** Ends a period over which each client's share of the CPU is measured. Call it every few seconds, on one thread. */
     public void sampleLoad() {
         long nowNs = System.nanoTime();
         sessions.forEach(session -> session.sampleLoad(nowNs));
     }
 
-    /** Begins the session of a client that may do everything. On the loop of its connection. */
-    public ConnectionHandler begin(Connection connection) {
-        return begin(connection, new SessionOptions(false, ""));
-    }
-
+    /** Call on the loop of the connection, after its TLS handshake. */
     Session begin(Connection connection, SessionOptions options) {
-        Session session = new Session(this, connection, options);
+        ServerProof certificate = connection.serverProof();
+        Principal principal = authentication().named(certificate.names())
+                .orElseGet(() -> authentication().ofRemote(certificate.isChecked(), options.readOnly(), options.role(), connection.peerCommonName()));
+        Session session = new Session(this, connection, principal);
         sessions.add(session);
         return session;
     }

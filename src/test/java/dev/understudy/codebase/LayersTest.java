@@ -27,7 +27,7 @@ class LayersTest {
             "data value,json schema engine monitor",
             "store disk record storage archive",
             "net socket tls wire client,rpc,group",
-            "serve role configuration transact forward,timeline,verify health readiness",
+            "serve role configuration access transact forward,timeline,verify health readiness",
             "relay replication host",
             "cluster file raft host",
             "pair protocol forward,peering,vote,register host",

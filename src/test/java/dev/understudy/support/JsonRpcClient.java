@@ -51,9 +51,13 @@ public final class JsonRpcClient implements AutoCloseable {
         return switch (endpoint) {
             case Endpoint.Unix unix -> connect(unix.path());
             case Endpoint.Tcp tcp -> over(new Socket(InetAddress.getLoopbackAddress(), tcp.port()));
-            case Endpoint.Tls tls -> over(tls.certificates().context("client").getSocketFactory()
-                    .createSocket(InetAddress.getLoopbackAddress(), tls.port()));
+            case Endpoint.Tls tls -> connect(tls, "client");
         };
+    }
+
+    /** Connects with the certificate of a name. */
+    public static JsonRpcClient connect(Endpoint.Tls tls, String certificate) throws IOException {
+        return over(tls.certificates().context(certificate).getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), tls.port()));
     }
 
     public static JsonRpcClient connect(Path unixSocket) throws IOException {

@@ -89,15 +89,16 @@ class ServerCommandLineTest {
         String here = Path.of("").toAbsolutePath().toString();
         ServerSettings settings = read("--detach", "a.db", "-p", "key", "-c", "db:a,b,c", "-C", "none");
         assertEquals(Set.of(here + "/a.db"), settings.configuration().databases().keySet());
-        assertEquals(new TlsNames("key", "db:a,b,c", "none", false, null, null, null, null, null, null, null), settings.tls());
+        assertEquals(new TlsNames("key", "db:a,b,c", "none", false, null, null, null, null, null, null, null, null), settings.tls());
     }
 
     @Test
     void tlsOptionsAreHandedOn() {
-        assertEquals(new TlsNames("k", "c", "a", false, "e", "p", "i", "s", "n", "m", null), read("-pk", "-c", "c", "--bootstrap-ca-cert=b", "-C", "a",
+        assertEquals(new TlsNames("k", "c", "a", false, "e", "p", "i", "s", "n", "m", null, null), read("-pk", "-c", "c",
+                "--bootstrap-ca-cert=b", "-C", "a",
                 "--peer-ca-cert=e", "--ssl-protocols=p", "--ssl-ciphers=i", "--ssl-ciphersuites=s", "--ssl-server-name=n",
                 "--ssl-server-certificates=m").tls());
-        assertEquals(new TlsNames(null, null, "db:a,b,c", true, null, null, null, null, null, null, null), read("--bootstrap-ca-cert=db:a,b,c").tls());
+        assertEquals(new TlsNames(null, null, "db:a,b,c", true, null, null, null, null, null, null, null, null), read("--bootstrap-ca-cert=db:a,b,c").tls());
     }
 
     @Test
@@ -244,6 +245,8 @@ class ServerCommandLineTest {
         assertWrong("--group-remote=ptcp:1: must be a remote to connect to", "--group-remote=ptcp:1", three, "--server-name=a", secret);
         assertWrong("--ssl-server-certificates=a: requires TLS, which is off without --private-key", "--ssl-server-certificates=a");
         assertWrong("--ssl-server-certificates=a: requires certificate verification", "--ssl-server-certificates=a", "-pk", "-cc", "-Cnone");
+        assertWrong("--ssl-admin-certificates=a: requires --ssl-server-certificates", "--ssl-admin-certificates=a", "-pk", "-cc", "-Ca");
+        assertWrong("--ssl-admin-certificates=: \"\" is not a valid", "--ssl-admin-certificates=", "--ssl-server-certificates=a", "-pk", "-cc", "-Ca");
         assertWrong("--ssl-server-certificates=a,a: \"a\" is named twice", "--ssl-server-certificates=a,a", "-pk", "-cc", "-Ca");
         assertWrong("--vote-directory=d: requires --failover=vote", "--vote-directory=d");
         assertWrong("--voters=a,b,c: requires --failover=vote", "--voters=a,b,c", three, "--server-name=a", secret);

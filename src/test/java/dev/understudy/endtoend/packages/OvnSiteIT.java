@@ -24,7 +24,7 @@ class OvnSiteIT {
     private static final List<String> DATABASES = List.of("nb", "sb");
     private static final Duration RECOVERY_LIMIT = Duration.ofMinutes(3);
     private static final String NBCTL = "ovn-nbctl $keys --timeout=30 ";
-    private static final String HYPERVISOR_KEYS = " -p /etc/ovn/hv1-privkey.pem -c /etc/ovn/hv1-cert.pem -C /etc/ovn/central-ca.pem --timeout=30 ";
+    private static final String HYPERVISOR_KEYS = " -p /etc/ovn/hv1-privkey.pem -c /etc/ovn/hv1-cert.pem -C /etc/ovn/cacert.pem --timeout=30 ";
     /** Writes numbered keys and records the acknowledged ones. Unlike most southbound data, ovn-northd cannot recreate them. */
     private static final String WRITERS = """
             for db in nb sb; do
@@ -82,6 +82,19 @@ class OvnSiteIT {
         rebootTogether(Outage.POWER_LOSS, List.of("witness", "nb2", "nb1"));
 
         assertEquals(daemons, daemons(), "systemd restarted ovn-northd or ovn-controller");
+    }
+
+    @Test
+    void bindsAPortThroughAFailoverAndConfinesTheHypervisor() throws IOException {
+        awaitHealth();
+        bindPort();
+        assertHypervisorConfined();
+        String active = run("nb1", "understudy status -t ovn-sb").contains("nb1 is active") ? "nb1" : "nb2";
+        stop(Outage.POWER_LOSS, List.of(active));
+        bindPort();
+        site.boot(active);
+        awaitHealth();
+        assertHypervisorConfined();
     }
 
     private void rebootInTurn(Outage outage, List<String> order) throws IOException {
@@ -146,11 +159,10 @@ class OvnSiteIT {
     }
 
     private void assertHypervisorConfined() {
-        String write = "ovn-sbctl" + HYPERVISOR_KEYS + "--db=%s set SB_Global . external_ids:forbidden=yes";
-        assertRefused(write.formatted("ssl:nb1:6642,ssl:nb2:6642"), "RBAC rules for client");
+        String write = "ovn-sbctl" + HYPERVISOR_KEYS + "--no-leader-only --db=%s set SB_Global . external_ids:forbidden=yes";
         for (String server : SERVERS) {
-            assertRefused(write.formatted("ssl:" + server + ":16642"), "Connection refused");
-            assertRefused("ovn-nbctl" + HYPERVISOR_KEYS + "--no-leader-only --db=ssl:" + server + ":6641 show", "database connection failed");
+            assertRefused(write.formatted("ssl:" + server + ":6642"), "RBAC rules for client");
+            assertRefused("ovsdb-client" + HYPERVISOR_KEYS + "list-dbs ssl:" + server + ":6641", "admits only the certificates in --ssl-admin-certificates");
         }
     }
 

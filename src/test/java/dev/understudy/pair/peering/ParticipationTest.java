@@ -61,6 +61,9 @@ class ParticipationTest {
         public void sendCopy(Participation from, ServerId to, Epoch epoch) {}
 
         @Override
+        public void admit(Participation from, ServerId backup) {}
+
+        @Override
         public void disconnect(Participation from, ServerId server) {
             disconnected.add(server);
         }

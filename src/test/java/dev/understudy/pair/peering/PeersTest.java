@@ -8,7 +8,10 @@ import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
 import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.pair.protocol.Event;
 import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.role.CommitPolicy;
+import dev.understudy.serve.role.FollowerStatus;
 import dev.understudy.serve.role.PeerStatus;
 import dev.understudy.serve.role.ServerId;
 import java.nio.charset.StandardCharsets;
@@ -234,8 +237,7 @@ class PeersTest {
     void aMemberIsKnownAgainByItsKeyAndNotByItsName() throws Exception {
         try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b"); Site elsewhere = Site.backup(directory, "x")) {
             AutoCloseable connection = b.dial(a);
-            Site.await("b in sync, and heard of", () -> a.isActive() && a.hasInSync("b") && b.hasInSync("b") && a.peers.trust().isKnown(
-                    a.peers.routes().link(Site.DATABASE, new ServerId("b")), new ServerId("b")));
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b") && b.hasInSync("b"));
             connection.close();
             Site.await("a goes on without b", () -> !a.hasInSync("b"));
             Stranger mallory = stranger(a, elsewhere, "b")[0];
@@ -262,8 +264,7 @@ class PeersTest {
             try (Site b = Site.backup(directory, "b")) {
                 b.key = "another";
                 AutoCloseable connection = b.dial(a);
-                Site.await("b in sync, and heard of", () -> a.hasInSync("b") && a.peers.trust().isKnown(
-                        a.peers.routes().link(Site.DATABASE, new ServerId("b")), new ServerId("b")));
+                Site.await("b in sync", () -> a.hasInSync("b") && b.hasInSync("b"));
                 connection.close();
                 assertTrue(Site.outcome(b.participation.promote(true, "test")).done());
                 b.dial(a);
@@ -319,7 +320,12 @@ class PeersTest {
     private Stranger[] stranger(Site a, Site from, String name) {
         Stranger[] made = new Stranger[1];
         String schema = SchemaSum.of(a.find("D").schema());
-        from.raw(a, connection -> made[0] = new Stranger(connection, hello(name, ZERO).replace("'schema':'s'", "'schema':'" + schema + "'")));
+        // The connector reconnects, and each connection gets another stranger.
+        from.raw(a, connection -> {
+            Stranger next = new Stranger(connection, hello(name, ZERO).replace("'schema':'s'", "'schema':'" + schema + "'"));
+            made[0] = made[0] == null ? next : made[0];
+            return next;
+        });
         Site.await("hello is answered", () -> made[0] != null && !made[0].heard.isEmpty());
         return made;
     }
@@ -368,6 +374,16 @@ class PeersTest {
                         Site.await("hello is answered", () -> made[0] != null && !made[0].heard.isEmpty());
                         assertTrue(made[0].heard.getFirst().contains(error), made[0].heard.toString());
                     });
+            assertEquals("none", a.role());
+        }
+    }
+
+    @Test
+    void aNameThatNoServerCanHaveEndsTheConnection() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site elsewhere = Site.backup(directory, "x")) {
+            for (String name : List.of("x: echo forged #", "y\\nforged", "z\\u001b[7m", "b@replica", "n".repeat(2_000), "")) {
+                assertEquals("closed", stranger(a, elsewhere, name)[0].heard.getFirst(), name);
+            }
             assertEquals("none", a.role());
         }
     }
@@ -547,17 +563,63 @@ class PeersTest {
     }
 
     @Test
-    void whoMayOnlyReadMayOnlyBeAReplica() throws Exception {
-        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b"); Site r = Site.replica(directory, "r")) {
-            a.restricted = true;
+    void aReplicaWithoutTheGroupsSecretFollowsWithoutATrace() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b"); Site r = Site.replica(directory, "r");
+                Site x = Site.backup(directory, "x")) {
+            a.membership = PretendersTest.group("secret");
+            b.membership = a.membership;
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
             r.dial(a);
-            Site.await("r follows", () -> a.isActive() && !a.status().peers().isEmpty());
             a.copy.write("{\"T\":{}}");
             awaitEqual(a, r);
+            x.dial(a);
+            Site.await("x is told", () -> x.troubles.stream().anyMatch(trouble -> trouble.contains("only a replica")));
+            assertEquals(List.of(new ServerId("b")), a.status().peers().stream().map(PeerStatus::id).toList());
+            assertEquals(List.of(new ServerId("b")), a.participation.roleStatus().followers().stream().map(FollowerStatus::id).toList());
+        }
+    }
+
+    @Test
+    void aPeerWithoutTheGroupsSecretDoesNotMakeAStandaloneDatabaseBeginAnEpoch() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site elsewhere = Site.backup(directory, "x")) {
+            a.membership = PretendersTest.group("secret");
+            Stranger[] made = new Stranger[1];
+            elsewhere.raw(a, connection -> made[0] = new Stranger(connection, hello("r", ZERO).replace("'active'", "'replica'")));
+            Site.await("it is refused", () -> made[0] != null && made[0].heard.stream().anyMatch(text -> text.contains(Peers.ONLY_REPLICA)));
+            assertEquals("none", a.role());
+        }
+    }
+
+    @Test
+    void anUnknownPeerLeavesNoFindingAndIsForgottenWhenItDisconnects() throws Exception {
+        try (Site a = Site.active(directory, "a", Site.start(1, 10), 5); Site r = Site.replica(directory, "r");
+                Site unrelated = Site.backup(directory, "x", Site.start(2, 10), Site.SCHEMA)) {
+            AutoCloseable connection = r.dial(a);
+            Site.await("r follows", () -> a.isActive() && !a.participation.roleStatus().followers().isEmpty());
+            unrelated.dialWithoutPart(a);
+            Site.await("x is told", () -> unrelated.troubles.stream().anyMatch(trouble -> trouble.contains("has an unrelated history")));
+            connection.close();
+            Site.await("a lists no other server", () -> a.peers.routes().links().size() == 1 && a.status().peers().isEmpty());
+        }
+    }
+
+    /** With sync-strict the backup's name stays in sync while it is away, so only its new key shows that it is another server. */
+    @Test
+    void aBackupWithAnotherKeyJoinsAsANewOneAlthoughItsNameIsInSync() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            AutoCloseable connection = b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b") && b.hasInSync("b"));
+            a.participation.tell(new Event.Policy(new CommitPolicy.SyncStrict(1)));
+            connection.close();
+            Site.await("b is gone", () -> a.peers.routes().links().isEmpty());
+            long version = a.participation.roleStatus().register().version();
+            b.key = "another";
             b.dial(a);
-            Site.await("b is told", () -> b.troubles.stream().anyMatch(trouble -> trouble.contains("only a replica")));
-            assertFalse(a.hasInSync("b"));
-            assertFalse(a.hasInSync("r"));
+            Site.await("b has left and joined", () -> a.hasInSync("b") && a.participation.roleStatus().register().version() >= version + 2
+                    && a.partnerKeys().recognizes(new ServerId("b"), PeerIdentity.fingerprint("another")));
+            a.copy.write("{\"T\":{}}");
+            awaitEqual(a, b);
         }
     }
 }

@@ -28,7 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Who connects to a pair says whatever servers can say to each other, under any name, and changes nothing. */
 class PretendersTest {
@@ -38,7 +38,7 @@ class PretendersTest {
     Path directory;
 
     /** A group of the servers "a" and "b", with a secret. */
-    private static Membership group(String secret) {
+    static Membership group(String secret) {
         return new Membership() {
             @Override
             public boolean isNamed(ServerId server) {
@@ -194,10 +194,9 @@ class PretendersTest {
                 null, null, "a,b,c", null);
     }
 
-    /** @param mayWrite whether the strangers may write to the database, as every client of most remotes */
     @ParameterizedTest
-    @CsvSource({"KEY,false", "KEY,true", "SECRET,false", "SECRET,true", "CERTIFICATE,true"})
-    void nothingChangesWhateverTheySay(Proof proof, boolean mayWrite) throws Exception {
+    @EnumSource(Proof.class)
+    void nothingChangesWhateverTheySay(Proof proof) throws Exception {
         try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b"); Site elsewhere = Site.backup(directory, UNKNOWN)) {
             if (proof == Proof.SECRET) {
                 a.membership = group("secret");
@@ -212,12 +211,10 @@ class PretendersTest {
             a.dial(b);
             Site.await("b in sync", () -> a.isActive() && a.hasInSync("b") && b.hasInSync("b") && a.peers.routes().links().size() == 2);
             a.copy.write("{\"T\":{\"1\":1}}");
-            a.restricted = !mayWrite;
-            b.restricted = !mayWrite;
             for (Site target : List.of(a, b)) {
                 for (String name : List.of("a", "b", UNKNOWN)) {
                     if (!name.equals(target.name)) {
-                        sayAll(target, name.equals(a.name) ? a : b, name, elsewhere, proof == Proof.KEY && mayWrite);
+                        sayAll(target, name.equals(a.name) ? a : b, name, elsewhere, proof == Proof.KEY);
                         assertUnchanged(a, b, name + " at " + target.name);
                     }
                 }

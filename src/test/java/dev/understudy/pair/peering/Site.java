@@ -90,7 +90,7 @@ final class Site implements LocalServer, AutoCloseable {
     private final boolean isReplica;
     private Listener secured;
     volatile Participation participation;
-    volatile boolean restricted;
+    private final PartnerKeys partnerKeys = new PartnerKeys(_ -> { });
     volatile Membership membership = OPEN;
     /** Whether it was told to follow as the first thing that it had to do with other servers. */
     volatile boolean newcomer;
@@ -194,7 +194,7 @@ final class Site implements LocalServer, AutoCloseable {
         @Override
         public void onMessage(Connection connection, JsonRpcMessage message) {
             if (message.method().equals(PeerMethod.HELLO)) {
-                link = peers.accept(connection, restricted, message);
+                link = peers.accept(connection, message);
             } else {
                 link.heard(message);
             }
@@ -299,6 +299,11 @@ final class Site implements LocalServer, AutoCloseable {
     @Override
     public String key() {
         return key;
+    }
+
+    @Override
+    public PartnerKeys partnerKeys() {
+        return partnerKeys;
     }
 
     @Override

@@ -1,9 +1,8 @@
 package dev.understudy.pair.simulator;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.understudy.data.engine.AccessControl;
-import dev.understudy.data.engine.Database;
 import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.transact.MessageId;
@@ -125,13 +124,8 @@ final class ForwardingClients {
         }
 
         @Override
-        public boolean isReadOnly() {
-            return false;
-        }
-
-        @Override
-        public AccessControl accessTo(Database database) {
-            return AccessControl.NONE;
+        public Principal principal() {
+            return Principal.ADMINISTRATOR;
         }
     }
 }

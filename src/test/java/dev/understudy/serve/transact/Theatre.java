@@ -2,7 +2,6 @@ package dev.understudy.serve.transact;
 
 import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.cluster.raft.Entry;
-import dev.understudy.data.engine.AccessControl;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.Provenance;
@@ -11,6 +10,7 @@ import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.serve.access.Principal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -149,13 +149,8 @@ final class Theatre implements AutoCloseable {
         }
 
         @Override
-        public boolean isReadOnly() {
-            return false;
-        }
-
-        @Override
-        public AccessControl accessTo(Database database) {
-            return AccessControl.NONE;
+        public Principal principal() {
+            return Principal.ADMINISTRATOR;
         }
 
         @Override

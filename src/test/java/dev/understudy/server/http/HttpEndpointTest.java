@@ -2,9 +2,11 @@ package dev.understudy.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.serve.access.Right;
 import dev.understudy.serve.configuration.TlsNames;
 import dev.understudy.support.Certificates;
 import dev.understudy.support.pair.Waiting;
@@ -25,6 +27,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
@@ -186,11 +189,35 @@ class HttpEndpointTest {
     @Test
     void namingAReaderLocksOutOtherCertificates() throws IOException {
         Certificates certificates = Certificates.make(directory);
-        try (ObservedServer observed = secured(certificates, "server")) {
+        try (ObservedServer observed = secured(certificates, null, null, "server")) {
             assertEquals(404, secured(observed, "/history?db=none", certificates.context("server")));
             assertEquals(200, secured(observed, "/status", certificates.context("server")));
             for (String page : List.of("/history?db=none", "/", "/status", "/metrics")) {
                 assertEquals(403, secured(observed, page, certificates.context("client")), page);
+            }
+        }
+    }
+
+    @Test
+    void withATokenACertificateAloneOpensOnlyTheProbes() throws IOException {
+        Certificates certificates = Certificates.make(directory);
+        Path token = Files.writeString(directory.resolve("token"), "a token that is long enough");
+        try (ObservedServer observed = secured(certificates, token, null)) {
+            assertEquals(200, secured(observed, "/livez", certificates.context("client")));
+            for (String page : List.of("/", "/status", "/metrics", "/tables")) {
+                assertEquals(401, secured(observed, page, certificates.context("client")), page);
+            }
+        }
+    }
+
+    @Test
+    void namedAdministratorsSeeEverythingAndOtherCertificatesOnlyTheProbes() throws IOException {
+        Certificates certificates = Certificates.make(directory);
+        certificates.sign("a person", "control");
+        try (ObservedServer observed = secured(certificates, null, "control")) {
+            for (String page : Stream.of(Right.PROBE, Right.OBSERVE, Right.BROWSE).flatMap(right -> right.requests().stream()).toList()) {
+                assertNotEquals(403, secured(observed, page, certificates.context("a person")), page);
+                assertEquals(Right.of(page) != Right.PROBE, secured(observed, page, certificates.context("client")) == 403, page);
             }
         }
     }
@@ -215,10 +242,14 @@ class HttpEndpointTest {
     }
 
     /** A server that other hosts can ask. */
-    private ObservedServer secured(Certificates certificates, String... readers) {
+    private ObservedServer secured(Certificates certificates) {
+        return secured(certificates, null, null);
+    }
+
+    private ObservedServer secured(Certificates certificates, Path token, String administrators, String... readers) {
         TlsNames tls = new TlsNames(certificates.key("server").toString(), certificates.certificate("server").toString(),
-                certificates.authority().toString(), false, null, null, null, null, null, null, null);
-        return new ObservedServer(directory, new HttpSettings(HttpSettings.address("0.0.0.0:0"), null, Set.of(readers)), tls).started();
+                certificates.authority().toString(), false, null, null, null, null, null, administrators == null ? null : "server", administrators, null);
+        return new ObservedServer(directory, new HttpSettings(HttpSettings.address("0.0.0.0:0"), token, Set.of(readers)), tls).started();
     }
 
     private static int secured(ObservedServer observed, String path, SSLContext context) throws IOException {

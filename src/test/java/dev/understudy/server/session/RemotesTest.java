@@ -254,7 +254,7 @@ class RemotesTest {
         Certificates certificates = Certificates.make(directory);
         int port = Ports.free();
         Endpoint.Tls endpoint = new Endpoint.Tls(port, certificates);
-        TlsNames names = new TlsNames("db:C,Root,key", "db:C,Root,certificate", "db:C,Root,authority", false, null, null, null, null, null, null, null);
+        TlsNames names = new TlsNames("db:C,Root,key", "db:C,Root,certificate", "db:C,Root,authority", false, null, null, null, null, null, null, null, null);
         try (TestServer server = serve(names); JsonRpcClient client = server.connect()) {
             client.transact("['C',{'op':'insert','table':'Root','row':{}}]");
             server.server.addRemote("db:C,Root,remotes");

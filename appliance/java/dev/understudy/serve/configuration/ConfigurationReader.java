@@ -20,8 +20,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Reads a configuration from JSON text (ovsdb-server(5) of the peer since its version 3.3, "--config-file"). A mistake in what is said of a remote is
- * logged and passed over; any other mistake refuses the whole text.
+ * Reads a configuration from JSON text (ovsdb-server(5) of the peer since its version 3.3, "--config-file"). A mistake in a remote's options
+ * concerns only that remote, a misplaced restriction closes all remotes, and any other mistake refuses the whole text.
  */
 public final class ConfigurationReader {
     /** The member with what only Understudy knows: Open vSwitch's server passes over members that it does not know, but not within those that it does. */
@@ -35,6 +35,8 @@ public final class ConfigurationReader {
     private final SortedMap<String, DatabaseSettings> databases = new TreeMap<>();
     private final SortedMap<String, PairOptions> pairs = new TreeMap<>();
     private SyncSettings sync = SyncSettings.NONE;
+    /** A restriction that belongs to no remote, and so may be meant for any; or null. */
+    private String misplaced;
 
     private ConfigurationReader(byte[] text, UnaryOperator<String> fileNames) {
         this.reader = new JsonReader(withoutByteOrderMark(text));
@@ -86,7 +88,7 @@ public final class ConfigurationReader {
                 case "is_backup" -> sync = sync.withBackup(reader.readBoolean());
                 case "is_replica" -> sync = sync.withReplica(reader.readBoolean());
                 case EXTENSIONS -> readExtensions();
-                default -> reader.skipValue();
+                default -> skip(reader.name());
             }
         }
         reader.expectEnd();
@@ -94,8 +96,22 @@ public final class ConfigurationReader {
             throw new AdministrationException("\"" + (hasRemotes ? "databases" : "remotes") + "\" is missing; add it (its value may be null)");
         }
         checkPairs();
+        if (misplaced != null) {
+            remotes.replaceAll((_, _) -> RemoteSettings.closed("in the configuration file, \"" + misplaced + "\" is outside the options of any remote"));
+        }
         sync = sync.withBackup(sync.backup());
         return new Configuration(remotes, databases, pairs, sync);
+    }
+
+    private void skip(String member) {
+        noteIgnored(member);
+        reader.skipValue();
+    }
+
+    private void noteIgnored(String member) {
+        if (RemoteSettings.looksLikeRestriction(member)) {
+            misplaced = member;
+        }
     }
 
     private String string(String member) {
@@ -141,9 +157,23 @@ public final class ConfigurationReader {
     }
 
     private void readRemote(String target) {
-        RemoteOptionsReader options = new RemoteOptionsReader("remote \"" + target + "\"", true);
+        if (RemoteSettings.looksLikeRestriction(target)) {
+            skip(target);
+            return;
+        }
+        RemoteOptionsReader options = new RemoteOptionsReader("remote \"" + target + "\"", true, this::noteIgnored);
         options.read(reader);
-        remotes.put(target, new RemoteSettings(options.connection(), options.readOnly(), options.role()));
+        remotes.merge(target, options.settings(), ConfigurationReader::repeated);
+    }
+
+    /** The last entry of a remote counts, as in Open vSwitch, unless that would drop a restriction. */
+    private static RemoteSettings repeated(RemoteSettings first, RemoteSettings last) {
+        if (first.fault() != null) {
+            return first;
+        }
+        boolean keepsRestrictions = (!first.readOnly() || last.readOnly()) && (first.role().isEmpty() || first.role().equals(last.role()));
+        return keepsRestrictions || last.fault() != null ? last
+                : RemoteSettings.closed("the configuration file lists it twice, with different restrictions");
     }
 
     private void readDatabase(String name) {
@@ -241,7 +271,7 @@ public final class ConfigurationReader {
         while (reader.nextMember()) {
             several = source != null;
             String target = reader.name();
-            RemoteOptionsReader options = new RemoteOptionsReader("source \"" + target + "\" of database \"" + database + "\"", false);
+            RemoteOptionsReader options = new RemoteOptionsReader("source \"" + target + "\" of database \"" + database + "\"", false, this::noteIgnored);
             options.read(reader);
             source = new SourceSettings(target, options.connection());
         }

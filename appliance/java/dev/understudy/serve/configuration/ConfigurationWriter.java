@@ -60,6 +60,11 @@ public final class ConfigurationWriter {
     }
 
     private void writeRemote(String target, RemoteSettings settings) {
+        if (settings.fault() != null) {
+            // Options that are not an object keep the remote closed.
+            out.name(target).value(settings.fault());
+            return;
+        }
         out.name(target).beginObject();
         writeConnection(settings.connection());
         out.name("read-only").value(settings.readOnly()).name("role").value(settings.role()).endObject();

@@ -2,31 +2,40 @@ package dev.understudy.serve.configuration;
 
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads what a configuration says of one remote. What is wrong is logged and passed over. */
+/** Reads the options of one remote. A mistake that may hide a restriction is a {@linkplain RemoteSettings#fault fault}; any other is logged and ignored. */
 final class RemoteOptionsReader {
     private static final int DSCP_LIMIT = 63;
+    private static final Set<String> CONNECTION_OPTIONS = Set.of("max-backoff", "inactivity-probe", "dscp");
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
 
     private final String owner;
     private final boolean forClients;
+    private final Consumer<String> ignored;
+    private final Set<String> restrictions = new HashSet<>();
     private Integer maxBackoffMs;
     private Integer probeIntervalMs;
     private Integer dscp;
     private boolean readOnly;
     private String role = "";
+    private String fault;
 
     /**
      * Makes a reader that has read nothing.
      *
      * @param owner whose options they are, for messages
      * @param forClients whether the remote brings clients, for which there are more options
+     * @param ignored is given the name of each member that has no effect
      */
-    RemoteOptionsReader(String owner, boolean forClients) {
+    RemoteOptionsReader(String owner, boolean forClients, Consumer<String> ignored) {
         this.owner = owner;
         this.forClients = forClients;
+        this.ignored = ignored;
     }
 
     /** Reads the options, an object or null. */
@@ -34,8 +43,11 @@ final class RemoteOptionsReader {
         if (reader.peek() == JsonToken.NULL) {
             reader.readNull();
         } else if (reader.peek() != JsonToken.OBJECT) {
-            LOG.warn("configuration of {}: must be an object or null; using the default options{}", owner,
-                    forClients ? ", so the remote is not read-only and has no RBAC role" : "");
+            if (forClients) {
+                fault = "its options must be an object or null";
+            } else {
+                LOG.warn("configuration of {}: must be an object or null; using the default options", owner);
+            }
             reader.skipValue();
         } else {
             reader.beginObject();
@@ -52,22 +64,38 @@ final class RemoteOptionsReader {
             probeIntervalMs = integer(reader, name, Integer.MAX_VALUE, probeIntervalMs);
         } else if (name.equals("dscp")) {
             dscp = integer(reader, name, DSCP_LIMIT, dscp);
-        } else if (forClients && name.equals("read-only")) {
-            if (reader.peek() == JsonToken.BOOLEAN) {
-                readOnly = reader.readBoolean();
-            } else {
-                passOver(reader, name, "must be true or false; ignoring it, so the remote is not read-only");
-            }
-        } else if (forClients && name.equals("role")) {
-            if (reader.peek() == JsonToken.STRING) {
-                role = reader.readString();
-            } else {
-                passOver(reader, name, "must be a string; ignoring it, so RBAC does not restrict the remote's clients");
-            }
+        } else if (forClients && !CONNECTION_OPTIONS.contains(name.replace('_', '-'))) {
+            readRestriction(reader, name);
         } else {
-            passOver(reader, name, "is not a known option; ignoring it; the options are " + (forClients ? "read-only, role, " : "")
-                    + "max-backoff, inactivity-probe and dscp");
+            ignored.accept(name);
+            passOver(reader, name, "is not a known option; ignoring it; " + options());
         }
+    }
+
+    /** An unknown member may be a misspelled restriction. */
+    private void readRestriction(JsonReader reader, String name) {
+        if (!restrictions.add(name)) {
+            refuse(reader, name, "is given twice");
+        } else if (name.equals("read-only") && reader.peek() == JsonToken.BOOLEAN) {
+            readOnly = reader.readBoolean();
+        } else if (name.equals("role") && reader.peek() == JsonToken.STRING) {
+            role = reader.readString();
+        } else {
+            refuse(reader, name, switch (name) {
+                case "read-only" -> "must be true or false, without quotation marks";
+                case "role" -> "must be a string";
+                default -> "is not a known option (" + options() + ")";
+            });
+        }
+    }
+
+    private String options() {
+        return "the options are " + (forClients ? "read-only, role, " : "") + "max-backoff, inactivity-probe and dscp";
+    }
+
+    private void refuse(JsonReader reader, String name, String problem) {
+        fault = "\"" + name + "\" " + problem;
+        reader.skipValue();
     }
 
     private Integer integer(JsonReader reader, String name, int limit, Integer otherwise) {
@@ -96,11 +124,7 @@ final class RemoteOptionsReader {
         return new ConnectionSettings(maxBackoffMs, probeIntervalMs, dscp);
     }
 
-    boolean readOnly() {
-        return readOnly;
-    }
-
-    String role() {
-        return role;
+    RemoteSettings settings() {
+        return fault == null ? new RemoteSettings(connection(), readOnly, role) : RemoteSettings.closed("in the configuration file, " + fault);
     }
 }

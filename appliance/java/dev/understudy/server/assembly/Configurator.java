@@ -157,6 +157,11 @@ public final class Configurator {
         boolean refused = wanted.sync().backup() != present.sync().backup() && failures.stream().anyMatch(Failure::isOfDatabase);
         SyncSettings sync = refused ? present.sync() : wanted.sync();
         present = new Configuration(configureRemotes(wanted.remotes(), occasion != Occasion.CHANGE, failures), databases, wanted.pairs(), sync);
+        if (occasion == Occasion.RELOAD) {
+            // A server that starts runs without such a remote, as without one whose port is busy.
+            wanted.remotes().entrySet().stream().filter(remote -> remote.getValue().fault() != null).forEach(remote -> failures.add(
+                    new Failure("failed to configure remotes", remote.getKey() + ": " + remote.getValue().fault(), false)));
+        }
         if (refused) {
             names.forEach((name, database) -> pairs.put(name, present.pair(name, database, failover)));
         }

@@ -19,11 +19,11 @@ import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.socket.MalformedRemoteException;
 import dev.understudy.net.socket.Remote;
 import dev.understudy.net.wire.RemoteOptions;
-import java.nio.file.Path;
+import dev.understudy.serve.configuration.RemoteSettings;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -38,38 +38,52 @@ final class RemoteRows {
     private static final RateLimit INCOMPLETE = new RateLimit(1, 1);
 
     private final DatabaseColumn source;
-    private final Path runDirectory;
 
-    RemoteRows(DatabaseColumn source, Path runDirectory) {
+    RemoteRows(DatabaseColumn source) {
         this.source = source;
-        this.runDirectory = runDirectory;
     }
 
     /**
-     * Adds what the column says to the remotes that are wanted, or to those that are wrong; of several rows with one target the last counts.
+     * Adds the remotes that the column names.
      *
-     * @param direct the remotes that are configured outside of databases; a row with the same target overrides their settings
+     * @param settings of the {@code db:} remote, which apply to each of them
      */
-    void read(Map<String, RemoteConfiguration> direct, Map<String, RemoteConfiguration> wanted, Map<String, MalformedRemoteException> wrong) {
+    void read(RemoteSettings settings, WantedRemotes wanted) {
         DatabaseSnapshot snapshot = source.snapshot();
         List<Atom> atoms = source.atoms(snapshot);
+        List<Target> targets = new ArrayList<>();
         if (source.column().type().key().type() == AtomType.STRING) {
-            for (Atom target : atoms) {
-                add(direct, wanted, wrong, ((StringAtom) target).text(), null);
-            }
+            atoms.forEach(target -> targets.add(new Target(((StringAtom) target).text(), null)));
         } else if (source.referredTable() != null) {
-            rows(snapshot, atoms).forEach(row -> {
+            for (Row row : rows(snapshot, atoms)) {
                 String target = text(row, "target");
-                if (target == null || target.isEmpty()) {
-                    if (INCOMPLETE.allows(LOG, Level.INFO)) {
-                        LOG.info("Table `{}' has missing or invalid `target' column", source.referredTable().name());
-                    }
-                    return;
+                if (target != null && !target.isEmpty()) {
+                    targets.add(new Target(target, row));
+                } else if (INCOMPLETE.allows(LOG, Level.INFO)) {
+                    LOG.info("Table `{}' has missing or invalid `target' column", source.referredTable().name());
                 }
-                add(direct, wanted, wrong, target, row);
-            });
+            }
+        }
+        // "ovn-sbctl set-connection read_only pssl:6642" stores the misspelled word as a target, beside a writable one.
+        String misplaced = targets.stream().map(Target::text).filter(RemoteSettings::looksLikeRestriction).findFirst()
+                .map(word -> source.text() + " has the target \"" + word + "\", which looks like a misplaced restriction").orElse(null);
+        for (Target target : targets) {
+            if (Remote.isInherited(target.text())) {
+                wanted.addMalformed(target.text(), MalformedRemoteException.inherited(target.text()));
+                continue;
+            }
+            wanted.add(target.text(), settings);
+            Row row = target.row();
+            if (row == null) {
+                wanted.add(target.text(), options -> options, SessionOptions.DEFAULT, misplaced);
+            } else {
+                wanted.add(target.text(), options -> connection(row, options), sessions(row), misplaced != null ? misplaced : fault(row));
+            }
         }
     }
+
+    /** @param row null in a column of strings */
+    private record Target(String text, Row row) {}
 
     private List<Row> rows(DatabaseSnapshot snapshot, List<Atom> uuids) {
         Set<Atom> wanted = new HashSet<>(uuids);
@@ -82,42 +96,47 @@ final class RemoteRows {
         return rows;
     }
 
-    private void add(Map<String, RemoteConfiguration> direct, Map<String, RemoteConfiguration> wanted, Map<String, MalformedRemoteException> wrong,
-            String target, Row row) {
-        if (Remote.isInherited(target)) {
-            wrong.put(target, MalformedRemoteException.inherited(target));
-            return;
-        }
-        try {
-            RemoteConfiguration base = direct.getOrDefault(target,
-                    new RemoteConfiguration(RemoteOptions.defaultsFor(Remote.parse(target, runDirectory)), SessionOptions.DEFAULT));
-            wanted.put(target, row == null ? wanted.getOrDefault(target, base) : configuration(row, base));
-        } catch (MalformedRemoteException e) {
-            wrong.put(target, e);
-        }
+    private RemoteOptions connection(Row row, RemoteOptions defaults) {
+        return new RemoteOptions(Math.clamp(integer(row, "inactivity_probe", defaults.probeIntervalMs()), 0, Integer.MAX_VALUE),
+                Math.clamp(integer(row, "max_backoff", defaults.maxBackoffMs()), 0, Integer.MAX_VALUE), dscp(row, defaults.dscp()));
     }
 
-    /** A row never lifts a restriction that the server was started with. */
-    private RemoteConfiguration configuration(Row row, RemoteConfiguration base) {
-        RemoteOptions defaults = base.connection();
-        String role = text(row, "role");
-        return new RemoteConfiguration(
-                new RemoteOptions(Math.clamp(integer(row, "inactivity_probe", defaults.probeIntervalMs()), 0, Integer.MAX_VALUE),
-                        Math.clamp(integer(row, "max_backoff", defaults.maxBackoffMs()), 0, Integer.MAX_VALUE), dscp(row)),
-                new SessionOptions(value(row, "read_only") == BooleanAtom.TRUE || base.sessions().readOnly(),
-                        role == null || role.isEmpty() ? base.sessions().role() : role));
+    private SessionOptions sessions(Row row) {
+        return new SessionOptions(value(row, "read_only") == BooleanAtom.TRUE, Objects.requireNonNullElse(text(row, "role"), ""));
     }
 
-    private int dscp(Row row) {
+    /** Describes a restriction in the row that cannot be applied; null if there is none. */
+    private String fault(Row row) {
+        String where = "in its row of the table " + source.referredTable().name() + ", ";
+        if (isSet(row, "read_only") && !(value(row, "read_only") instanceof BooleanAtom)) {
+            return where + "read_only must be one boolean";
+        } else if (isSet(row, "role") && text(row, "role") == null) {
+            return where + "role must be one string";
+        } else if (value(row, "other_config") instanceof AtomMap config) {
+            for (int i = 0; i < config.size(); i++) {
+                if (config.key(i) instanceof StringAtom key && RemoteSettings.looksLikeRestriction(key.text())) {
+                    return where + "other_config:" + key.text() + " restricts nothing; only the columns read_only and role do";
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean isSet(Row row, String column) {
+        ColumnSchema schema = source.referredTable().column(column);
+        return schema != null && !row.get(schema).equals(schema.defaultDatum());
+    }
+
+    private int dscp(Row row, int otherwise) {
         if (value(row, "other_config") instanceof AtomMap config && config.get(StringAtom.of("dscp")) instanceof StringAtom dscp) {
             try {
                 int value = Integer.parseInt(dscp.text());
-                return value >= 0 && value <= 63 ? value : RemoteOptions.DSCP;
+                return value >= 0 && value <= 63 ? value : otherwise;
             } catch (NumberFormatException e) {
-                return RemoteOptions.DSCP;
+                return otherwise;
             }
         }
-        return RemoteOptions.DSCP;
+        return otherwise;
     }
 
     private Datum value(Row row, String column) {

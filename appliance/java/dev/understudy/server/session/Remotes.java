@@ -19,7 +19,6 @@ import dev.understudy.serve.transact.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +56,8 @@ public final class Remotes implements AutoCloseable {
     private volatile List<DatabaseColumn> sources = List.of();
     /** Those that are configured and mean nothing, of which the log has told, and why. */
     private volatile Map<String, String> malformed = Map.of();
+    /** Those that stay closed because a restriction cannot be applied, and why. */
+    private volatile Map<String, String> refused = Map.of();
     /** Those of which {@link #lookForSockets} has not found the socket. */
     private volatile Set<String> removed = Set.of();
     private boolean closed;
@@ -141,19 +142,19 @@ public final class Remotes implements AutoCloseable {
         if (closed) {
             return;
         }
-        Map<String, RemoteConfiguration> wanted = new HashMap<>();
         List<DatabaseColumn> columns = configured.keySet().stream().filter(DatabaseColumn::looksLike).map(this::find)
                 .filter(column -> column != null).toList();
         sources = columns;
-        Map<String, MalformedRemoteException> wrong = new TreeMap<>();
+        WantedRemotes all = new WantedRemotes(runDirectory);
         configured.forEach((text, settings) -> {
             if (!DatabaseColumn.looksLike(text)) {
-                addDirect(text, settings, wanted, wrong);
+                all.add(text, settings);
             }
         });
-        Map<String, RemoteConfiguration> direct = Map.copyOf(wanted);
-        columns.forEach(column -> new RemoteRows(column, runDirectory).read(direct, wanted, wrong));
-        tellMalformed(wrong);
+        columns.forEach(column -> new RemoteRows(column).read(configured.get(column.text()), all));
+        tellMalformed(all.malformed());
+        tellRefused(all.refused());
+        Map<String, RemoteConfiguration> wanted = all.open();
         for (String text : List.copyOf(live.keySet())) {
             if (!wanted.containsKey(text)) {
                 LOG.info("{}: remote deconfigured", text);
@@ -176,12 +177,19 @@ public final class Remotes implements AutoCloseable {
         }
     }
 
-    private void addDirect(String text, RemoteSettings settings, Map<String, RemoteConfiguration> wanted, Map<String, MalformedRemoteException> wrong) {
-        try {
-            wanted.put(text, RemoteConfiguration.of(settings, Remote.parse(text, runDirectory)));
-        } catch (MalformedRemoteException e) {
-            wrong.put(text, e);
-        }
+    private void tellRefused(SortedMap<String, String> faults) {
+        // The fault of a db: remote is reported even while its column is empty.
+        configured.forEach((text, settings) -> {
+            if (DatabaseColumn.looksLike(text) && settings.fault() != null) {
+                faults.put(text, settings.fault());
+            }
+        });
+        faults.forEach((text, why) -> {
+            if (!why.equals(refused.get(text))) {
+                LOG.error("{}: the remote is closed until this is corrected: {}", text, why);
+            }
+        });
+        refused = faults;
     }
 
     /** Tells of each once, and in the peer's words: an unknown kind of remote is a connection that failed. */
@@ -269,7 +277,7 @@ public final class Remotes implements AutoCloseable {
 
     /** Whether clients can connect to every remote. No client uses a malformed one. Thread-safe. */
     public boolean takeClients() {
-        return count() > 0 && deaf().stream().allMatch(remote -> remote.cause() == DeafRemote.Cause.NAME);
+        return count() > 0 && refused.isEmpty() && !tls.refusesPeers() && deaf().stream().allMatch(remote -> remote.cause() == DeafRemote.Cause.NAME);
     }
 
     /** How many {@code db:} remotes are in use. Thread-safe. */
@@ -305,12 +313,13 @@ public final class Remotes implements AutoCloseable {
             }
         });
         new TreeMap<>(malformed).forEach((text, why) -> deaf.add(new DeafRemote(text, DeafRemote.Cause.NAME, why)));
+        refused.forEach((text, why) -> deaf.add(new DeafRemote(text, DeafRemote.Cause.NAME, why)));
         return deaf;
     }
 
     /** How many remotes there are, whatever becomes of them. Any thread; nothing waits. */
     public int count() {
-        return live.size() + malformed.size();
+        return live.size() + malformed.size() + refused.size();
     }
 
     /** On which TCP ports this server listens, by the remotes that say so. Any thread; nothing waits. */
@@ -344,7 +353,7 @@ public final class Remotes implements AutoCloseable {
     private void writeStatus() {
         try {
             for (DatabaseColumn source : sources) {
-                new RemoteRows(source, runDirectory).writeStatus(this::status);
+                new RemoteRows(source).writeStatus(this::status);
             }
         } catch (RuntimeException e) {
             LOG.error("cannot write the connection status of remotes to the database; will retry", e);

@@ -2,6 +2,7 @@ package dev.understudy.serve.configuration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Configurations as text. */
 class ConfigurationTest {
@@ -86,15 +90,40 @@ class ConfigurationTest {
     }
 
     @Test
-    void mistakesInWhatIsSaidOfRemotesArePassedOver() {
+    void mistakesThatHideNoRestrictionArePassedOver() {
         Configuration configuration = read("""
-                {'remotes': {'a': 5, 'b': {'dscp': 64, 'max-backoff': 'x', 'inactivity-probe': 1.5, 'role': 4, 'read-only': 0, 'x': {'y': [1]}},
-                             'c': {'dscp': -1, 'role': 'r', 'max-backoff': 99999999999, 'read-only': true}},
-                 'databases': {'R': {'service-model': 'relay', 'source': {'s': {'read-only': true, 'role': 'x', 'dscp': 1}}}}}
+                {'remotes': {'a': {'dscp': 64, 'max-backoff': 'x', 'inactivity-probe': 1.5, 'inactivity_probe': 1},
+                             'c': null, 'c': {'dscp': -1, 'role': 'r', 'max-backoff': 99999999999, 'read-only': true}},
+                 'databases': {'R': {'service-model': 'relay', 'source': {'s': {'x': {'y': [1]}, 'dscp': 1}}}}}
                 """);
-        assertEquals(Map.of("a", RemoteSettings.DEFAULT, "b", RemoteSettings.DEFAULT, "c", new RemoteSettings(ConnectionSettings.DEFAULT, true, "r")),
-                configuration.remotes());
+        assertEquals(Map.of("a", RemoteSettings.DEFAULT, "c", new RemoteSettings(ConnectionSettings.DEFAULT, true, "r")), configuration.remotes());
         assertEquals(Map.of("R", new Relay(source("s", null, null, 1))), configuration.databases());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'read_only':true}                     | "read_only" is not a known option
+            {'options':{'read-only':true}}         | "options" is not a known option
+            {'read-only':'true'}                   | "read-only" must be true or false
+            {'role':null}                          | "role" must be a string
+            {'read-only':true,'read-only':false}   | "read-only" is given twice
+            ['read-only']                          | its options must be an object or null
+            {'read-only':true},'a':null            | lists it twice
+            {'role':'x'},'a':{'role':'y'}          | lists it twice
+            {'rol':'x'},'a':null                   | "rol" is not a known option
+            """)
+    void aMistakeThatMayHideARestrictionClosesItsRemote(String options, String fault) {
+        Configuration configuration = read("{'databases':null,'remotes':{'b':null,'a':" + options + "}}");
+        assertTrue(configuration.remotes().get("a").fault().contains(fault), configuration.toString());
+        assertEquals(RemoteSettings.DEFAULT, configuration.remotes().get("b"));
+        assertNotNull(ConfigurationReader.read(ConfigurationWriter.write(configuration), name -> name).remotes().get("a").fault());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'read-only':true,'remotes':{'a':null},'databases':null", "'remotes':{'a':null,'role':'r'},'databases':null",
+        "'remotes':{'a':null},'databases':{'R':{'service-model':'relay','source':{'s':{'read-only':true}}}}"})
+    void aRestrictionThatBelongsToNoRemoteClosesAll(String members) {
+        assertTrue(read("{" + members + "}").remotes().get("a").fault().endsWith("is outside the options of any remote"));
     }
 
     @Test

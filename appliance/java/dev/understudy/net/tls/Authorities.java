@@ -6,7 +6,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,7 +19,7 @@ import java.util.Set;
  * @param trusted the certificates of {@code --ca-cert}
  * @param revocations the lists of {@code --crl}
  */
-record Authorities(List<X509Certificate> trusted, SecurityLevel level, List<X509CRL> revocations) implements ChainTrust.Check {
+record Authorities(List<X509Certificate> trusted, SecurityLevel level, Revocations revocations) implements ChainTrust.Check {
     private static final int PATH_LIMIT_CERTIFICATES = 16;
 
     private static final String BASIC_CONSTRAINTS = "2.5.29.19";
@@ -53,7 +52,7 @@ record Authorities(List<X509Certificate> trusted, SecurityLevel level, List<X509
             }
         }
         validate(path);
-        checkRevocation(path);
+        revocations.check(path);
     }
 
     /** Orders the first certificate and its issuers, as far as they are known. Trusted issuers go first. The result is not verified. */
@@ -126,17 +125,6 @@ record Authorities(List<X509Certificate> trusted, SecurityLevel level, List<X509
                     CertificateFactory.getInstance("X.509").generateCertPath(isUnconstrained ? path.subList(0, path.size() - 1) : path), parameters);
         } catch (GeneralSecurityException e) {
             throw Refusal.REJECTED.of(path.getFirst(), "has an invalid chain: " + e.getMessage() + "; inspect it with openssl verify");
-        }
-    }
-
-    /** A list applies only to certificates of the key that signed it, because serial numbers repeat under a new CA of the same name. */
-    void checkRevocation(List<X509Certificate> path) throws CertificateException {
-        for (X509CRL list : revocations) {
-            for (int i = 0; i + 1 < path.size(); i++) {
-                if (list.isRevoked(path.get(i)) && TlsKeys.isIssuer(path.get(i + 1), list)) {
-                    throw Refusal.REVOKED.of(path.get(i), "is revoked");
-                }
-            }
         }
     }
 }

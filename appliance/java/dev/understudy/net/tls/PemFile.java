@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.cert.CRL;
 import java.security.cert.CRLException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
@@ -18,6 +19,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,6 +31,7 @@ final class PemFile {
 
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----\\s*(.*?)-----END \\1-----", Pattern.DOTALL);
+    private static final Pattern LIST_MARK = Pattern.compile("-----(BEGIN|END) X509 CRL");
     private static final String[] ALGORITHMS = {"RSA", "EC", "EdDSA", "RSASSA-PSS"};
     /** AlgorithmIdentifier of rsaEncryption with NULL parameters. */
     private static final byte[] RSA_ALGORITHM =
@@ -63,7 +66,11 @@ final class PemFile {
         List<X509CRL> lists = new ArrayList<>();
         for (byte[] list : encoded.isEmpty() ? List.of(Files.readAllBytes(path)) : encoded) {
             try {
-                lists.add((X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(list)));
+                Collection<? extends CRL> found = CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(list));
+                if (found.isEmpty()) {
+                    throw new CRLException("empty");
+                }
+                found.forEach(one -> lists.add((X509CRL) one));
             } catch (CRLException e) {
                 throw new CRLException("the file is not a revocation list in PEM or DER; inspect it with openssl crl", e);
             }
@@ -116,8 +123,8 @@ final class PemFile {
                 throw new InvalidKeySpecException("the file contains invalid base64");
             }
         }
-        if (text.lastIndexOf("-----BEGIN X509 CRL") > text.lastIndexOf("-----END X509 CRL-----")) {
-            throw new InvalidKeySpecException("the last revocation list in the file is truncated");
+        if (LIST_MARK.matcher(text).results().count() != 2 * blocks.stream().filter(block -> block.label().equals("X509 CRL")).count()) {
+            throw new InvalidKeySpecException("a revocation list in the file is truncated");
         }
         return blocks;
     }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes the open connections whose peer's certificate is revoked later. Thread-safe. */
+/** Closes the open connections whose peer's certificate is revoked later, and refuses new ones while that cannot be known. Thread-safe. */
 final class RevocationWatch {
     private static final Logger LOG = LoggerFactory.getLogger("stream_ssl");
 
@@ -22,6 +22,28 @@ final class RevocationWatch {
     private final Map<Closeable, Certificate[]> connections = new WeakHashMap<>();
 
     private Authorities latest;
+
+    /** Why the file of CAs or of revocation lists is unusable, or null. */
+    private volatile String fault;
+
+    void setFault(String newFault) {
+        fault = newFault;
+    }
+
+    String fault() {
+        return fault;
+    }
+
+    /** A file that cannot be read might exclude any certificate. */
+    ChainTrust.Check guard(ChainTrust.Check check) {
+        return (chain, isClient) -> {
+            check.check(chain, isClient);
+            String why = fault;
+            if (why != null) {
+                throw Refusal.REJECTED.of(chain[0], "cannot be verified: " + why);
+            }
+        };
+    }
 
     /** Returns false if the connection must not be used, because it was verified with files that have since revoked it. */
     boolean add(Closeable connection, Certificate[] chain, Authorities verifier) {
@@ -53,7 +75,7 @@ final class RevocationWatch {
 
     private static String revocation(Authorities authorities, Certificate[] chain) {
         try {
-            authorities.checkRevocation(authorities.path(Stream.of(chain).map(X509Certificate.class::cast).toList()));
+            authorities.revocations().check(authorities.path(Stream.of(chain).map(X509Certificate.class::cast).toList()));
             return null;
         } catch (CertificateException revoked) {
             return revoked.getMessage();

@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * TLS for all remotes of the process. The files that the settings name are looked at before each handshake and read again when one of
- * them has changed; open connections stay, unless revoked or made by gRPC. Files that cannot be used are complained about, and what was read before
- * stays in use. Nothing of TLS is loaded into the program before settings name a key or a TLS connection begins. Any thread may call.
+ * them has changed; open connections stay, unless revoked or made by gRPC. An unusable key or certificate is logged, and the earlier one
+ * stays in use. While the CAs or revocation lists are unusable, every handshake fails.
+ * Nothing of TLS is loaded into the program before settings name a key or a TLS connection begins. Any thread may call.
  */
 public final class Tls {
     private static final Logger LOG = LoggerFactory.getLogger("stream_ssl");
@@ -98,6 +99,11 @@ public final class Tls {
         return context != null ? null : trouble;
     }
 
+    /** Whether the CAs or revocation lists have become unusable, so that only the open connections work. */
+    public boolean refusesPeers() {
+        return revocations.fault() != null;
+    }
+
     /** Why the files cannot be used although earlier ones are still loaded, so that a restart would lose TLS; or null. */
     public String staleFiles() {
         return context == null ? null : trouble;
@@ -139,6 +145,7 @@ public final class Tls {
             }
             context = loaded;
             trouble = null;
+            revocations.setFault(null);
             if (loaded.nativeObstacle() != null) {
                 LOG.info("using the JDK's TLS, which takes more CPU time, because {}; no action is needed", loaded.nativeObstacle());
             }
@@ -147,13 +154,25 @@ public final class Tls {
                         wanted.certificate(), wanted.serverCertificates());
             }
         } catch (TlsContext.UnusableException problem) {
-            if (!problem.getMessage().equals(trouble)) {
-                LOG.error("{}; {} until this is corrected (a running server rereads changed files)", problem.getMessage(),
-                        context == null ? "TLS connections fail" : "still using the previously loaded TLS files");
+            String fault = context == null || rereadAuthorities(wanted) ? problem.getMessage() : revocations.fault();
+            if (!fault.equals(trouble)) {
+                LOG.error("{}; {} until this is corrected (a running server rereads changed files)", fault,
+                        context == null || refusesPeers() ? "TLS connections fail" : "still using the previously loaded TLS files");
             }
-            trouble = problem.getMessage();
+            trouble = fault;
         }
         return context;
+    }
+
+    /** A fault in our own key must not delay a revocation. Returns whether peers can be verified. */
+    private boolean rereadAuthorities(TlsSettings wanted) {
+        try {
+            context = context.withCurrentAuthorities(wanted, revocations);
+            revocations.setFault(null);
+        } catch (TlsContext.UnusableException problem) {
+            revocations.setFault(problem.getMessage());
+        }
+        return !refusesPeers();
     }
 
     private static List<Object> stamps(TlsSettings settings) {

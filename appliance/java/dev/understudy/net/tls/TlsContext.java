@@ -59,23 +59,25 @@ public final class TlsContext {
         T read(Path path) throws IOException, GeneralSecurityException;
     }
 
-    private TlsContext(TlsSettings settings, RevocationWatch watch) throws UnusableException {
-        PrivateKey key = read("private key", settings.privateKey(), PemFile::privateKey);
-        List<X509Certificate> chain = read("certificate", settings.certificate(), PemFile::certificates);
+    /** @param earlier replaces the files of our key and certificates; or null */
+    private TlsContext(TlsSettings settings, RevocationWatch watch, TlsIdentity earlier) throws UnusableException {
+        PrivateKey key = earlier != null ? earlier.getPrivateKey(null) : read("private key", settings.privateKey(), PemFile::privateKey);
+        List<X509Certificate> chain = earlier != null ? List.of(earlier.getCertificateChain(null))
+                : read("certificate", settings.certificate(), PemFile::certificates);
         if (!TlsKeys.match(key, chain.getFirst())) {
             throw new UnusableException("private key " + settings.privateKey() + " does not match certificate " + settings.certificate());
         }
-        bootstrapTo = settings.trust() instanceof TrustBootstrap bootstrap && !Files.exists(bootstrap.path()) ? bootstrap.path() : null;
+        bootstrapTo = missingAuthority(settings);
         authorities = readAuthorities(settings, bootstrapTo == null ? settings.trustPath() : null, chain);
         requireStrong(settings, chain.getFirst());
 
         // The issuers help the peer to verify the certificate, or to bootstrap its CA.
         Set<X509Certificate> sent = new LinkedHashSet<>(chain);
-        sent.addAll(settings.peerCaCertificate() == null ? authorities.path(List.of(chain.getLast()))
+        sent.addAll(settings.peerCaCertificate() == null || earlier != null ? authorities.path(List.of(chain.getLast()))
                 : read("peer CA certificate", settings.peerCaCertificate(), PemFile::certificates));
         identity = new TlsIdentity(key, sent.toArray(X509Certificate[]::new));
 
-        ChainTrust.Check check = bootstrapTo != null ? TlsContext::refuseClients : verifies() ? authorities : ANYONE;
+        ChainTrust.Check check = watch.guard(bootstrapTo != null ? TlsContext::refuseClients : verifies() ? authorities : ANYONE);
         servers = settings.serverCertificates() == null ? null : ServerCertificates.parse(settings.serverCertificates());
         memberCheck = servers == null ? check : new StrangerFilter(check, servers, verifies());
         List<String> suites = TlsCiphers.select(settings, TlsEngines.jdkSuites());
@@ -92,13 +94,29 @@ public final class TlsContext {
 
     /** Reads the files, and closes the connections that they revoke. */
     static TlsContext load(TlsSettings settings, RevocationWatch watch) throws UnusableException {
+        return load(settings, watch, null);
+    }
+
+    private static TlsContext load(TlsSettings settings, RevocationWatch watch, TlsIdentity earlier) throws UnusableException {
         try {
-            TlsContext context = new TlsContext(settings, watch);
+            TlsContext context = new TlsContext(settings, watch, earlier);
             watch.enforce(context.authorities);
             return context;
         } catch (RuntimeException e) {
             throw new UnusableException("cannot set up TLS with " + settings.certificate() + ": " + e.getMessage());
         }
+    }
+
+    /** Keeps our key and certificates, and rereads only the CAs and revocation lists. Returns this context if they have not changed. */
+    TlsContext withCurrentAuthorities(TlsSettings settings, RevocationWatch watch) throws UnusableException {
+        Authorities now = readAuthorities(settings, missingAuthority(settings) == null ? settings.trustPath() : null,
+                List.of(identity.getCertificateChain(null)));
+        boolean isSame = now.trusted().equals(authorities.trusted()) && now.revocations().lists().equals(revocations().lists());
+        return isSame ? this : load(settings, watch, identity);
+    }
+
+    private static Path missingAuthority(TlsSettings settings) {
+        return settings.trust() instanceof TrustBootstrap bootstrap && !Files.exists(bootstrap.path()) ? bootstrap.path() : null;
     }
 
     /** @param file null if no CA is trusted */
@@ -111,12 +129,12 @@ public final class TlsContext {
             throw new UnusableException("--crl needs a CA certificate, but --ca-cert is none; change one of these options, and restart");
         }
         List<X509CRL> lists = settings.crl() == null || file == null ? List.of() : read("revocation list", settings.crl(), PemFile::revocationLists);
+        Revocations revocations = Revocations.of(lists, Stream.concat(trusted.stream(), own.stream()).toList());
         // One known signer shows that this is the right file. The list of a CA that was just removed may still be in it.
-        if (!lists.isEmpty() && Stream.concat(trusted.stream(), own.stream())
-                .noneMatch(signer -> lists.stream().anyMatch(list -> TlsKeys.isIssuer(signer, list)))) {
+        if (!lists.isEmpty() && revocations.signers().isEmpty()) {
             throw new UnusableException("revocation list " + settings.crl() + " is not signed by any certificate in " + file);
         }
-        return new Authorities(trusted, SecurityLevel.of(settings.ciphers()), lists);
+        return new Authorities(trusted, SecurityLevel.of(settings.ciphers()), revocations);
     }
 
     private void requireStrong(TlsSettings settings, X509Certificate own) throws UnusableException {
@@ -226,10 +244,14 @@ public final class TlsContext {
                         && other.getNotAfter().toInstant().isAfter(one.getNotAfter().toInstant()))).toList();
     }
 
+    public Revocations revocations() {
+        return authorities.revocations();
+    }
+
     /** Equal on servers that trust the same CAs and have the same revocation lists, in any order. */
     public String trustFingerprint() {
         return Integer.toHexString(Stream.concat(currentAuthorities().stream().map(X509Certificate::getSignature),
-                authorities.revocations().stream().map(X509CRL::getSignature)).mapToInt(Arrays::hashCode).distinct().sum());
+                revocations().lists().stream().map(X509CRL::getSignature)).mapToInt(Arrays::hashCode).distinct().sum());
     }
 
     /** Why a peer with the same settings would refuse our chain, apart from its expiry; or null. */
@@ -239,7 +261,7 @@ public final class TlsContext {
             for (X509Certificate certificate : path) {
                 authorities.level().check(certificate, Authorities.isSelfIssued(certificate));
             }
-            authorities.checkRevocation(path);
+            revocations().check(path);
             return null;
         } catch (CertificateException fault) {
             return fault.getMessage();

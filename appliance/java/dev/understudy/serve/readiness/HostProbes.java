@@ -4,6 +4,7 @@ import dev.understudy.net.group.Health;
 import dev.understudy.net.group.SecretFiles;
 import dev.understudy.net.socket.HostNames;
 import dev.understudy.net.socket.IpText;
+import dev.understudy.net.tls.Revocations;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsContext;
 import dev.understudy.serve.health.Finding;
@@ -91,7 +92,8 @@ public final class HostProbes {
     public static List<Finding> certificates(Tls tls, Instant now) {
         List<Finding> findings = new ArrayList<>();
         Optional.ofNullable(tls.staleFiles()).ifPresent(fault -> findings.add(new Finding(FindingCode.TLS_FILES_UNUSABLE, Health.DEGRADED,
-                fault + "; the earlier files stay in use until this server restarts, and then TLS will fail",
+                fault + (tls.refusesPeers() ? "; new TLS connections are refused, and open ones continue"
+                        : "; the earlier key and certificate stay in use until this server restarts, and then TLS will fail"),
                 "correct the file, and let the server's user read it")));
         Optional.ofNullable(tls.loaded()).map(TlsContext::chainFault).ifPresent(fault -> findings.add(new Finding(FindingCode.CERTIFICATE_CHAIN,
                 Health.DEGRADED, "peers may refuse this server's certificate: " + fault,
@@ -103,7 +105,7 @@ public final class HostProbes {
             Duration left = Duration.between(now, end);
             if (left.toDays() < EXPIRY_WARNING_DAYS) {
                 String name = certificate.getSubjectX500Principal().getName();
-                boolean isOverdue = 100 * left.toSeconds() < OVERDUE_PERCENT * Duration.between(certificate.getNotBefore().toInstant(), end).toSeconds();
+                boolean isOverdue = isOverdue(certificate.getNotBefore().toInstant(), end, now);
                 // Another CA may be retired, with no client left.
                 Health health = vital.contains(certificate) && (isOverdue || left.isNegative()) ? Health.DEGRADED : Health.GOOD;
                 findings.add(new Finding(FindingCode.CERTIFICATE_EXPIRY, name, health,
@@ -111,6 +113,30 @@ public final class HostProbes {
                         "renew it, or remove it if it is unused; the server rereads the files without a restart"));
             }
         }
+        Optional.ofNullable(tls.loaded()).ifPresent(context -> findings.addAll(revocationLists(context.revocations(), now)));
         return findings;
+    }
+
+    private static List<Finding> revocationLists(Revocations revocations, Instant now) {
+        List<Finding> findings = new ArrayList<>();
+        for (String issuer : revocations.unverified()) {
+            findings.add(new Finding(FindingCode.TLS_FILES_UNUSABLE, "list of " + issuer, Health.DEGRADED,
+                    "a revocation list of " + issuer + " in --crl is not signed by any certificate in --ca-cert; the certificates on it are refused",
+                    "add the certificate of that CA to --ca-cert, replace the list if it is damaged, or remove it if the CA is retired"));
+        }
+        revocations.terms().forEach((issuer, term) -> {
+            boolean hasExpired = now.isAfter(term.due());
+            if (hasExpired || Duration.between(now, term.due()).toDays() < EXPIRY_WARNING_DAYS && isOverdue(term.issued(), term.due(), now)) {
+                findings.add(new Finding(FindingCode.CERTIFICATE_EXPIRY, "list of " + issuer, hasExpired ? Health.DEGRADED : Health.GOOD,
+                        "the revocation list of " + issuer + (hasExpired ? " expired at " : " expires at ") + term.due()
+                                + "; an expired list stays in force, but may lack later revocations",
+                        "copy the CA's current list over the --crl file; the server rereads it without a restart"));
+            }
+        });
+        return findings;
+    }
+
+    private static boolean isOverdue(Instant start, Instant end, Instant now) {
+        return 100 * Duration.between(now, end).toSeconds() < OVERDUE_PERCENT * Duration.between(start, end).toSeconds();
     }
 }

@@ -76,6 +76,7 @@ class TlsFilesTest {
             for (String damage : List.of("rm ca.crl", ": > ca.crl", "cp ca@other.crl ca.crl", "cat good.crl > ca.crl; head -2 good.crl >> ca.crl")) {
                 pki.shell(damage);
                 assertTrue(client("hv1", "list-dbs").run().err().contains("certificate revoked"), damage);
+                assertEquals(1, client("hv2", "list-dbs").run().status(), damage);
                 awaitStatus(server, "(?s)^degraded.*revocation list");
                 pki.shell("openssl crl -in good.crl -outform DER -out ca.crl");
                 awaitStatus(server, "^ok");
@@ -84,7 +85,7 @@ class TlsFilesTest {
             pki.revoke("ca", "hv2");
             pki.shell("cat ca@other.crl >> ca.crl");
             assertTrue(client("hv2", "list-dbs").run().err().contains("certificate revoked"));
-            awaitStatus(server, "^ok");
+            awaitStatus(server, "(?s)^degraded.*list of CN=ca in --crl is not signed by");
             pki.revoke("ca", "server");
             awaitStatus(server, "(?s)^degraded.*CN=server is revoked");
         }
@@ -126,7 +127,7 @@ class TlsFilesTest {
             awaitStatus(server, "^ok");
             Program.of("prlimit", "--pid=" + server.pid(), "--nofile=0:").output();
             pki.revoke("ca", "hv1");
-            server.awaitLog("Too many open files; still using the previously loaded TLS files");
+            server.awaitLog("Too many open files; TLS connections fail");
             Program.of("prlimit", "--pid=" + server.pid(), "--nofile=1024:").output();
             server.awaitLog("were read again");
             assertEquals(1, client("hv1", "list-dbs").run().status());

@@ -1,0 +1,146 @@
+package dev.understudy.serve.readiness;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.net.tls.Tls;
+import dev.understudy.net.tls.TlsContext;
+import dev.understudy.net.tls.TlsSettings;
+import dev.understudy.support.Pki;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which certificates a server admits, and what it reports, when its revocation lists are unusable, unverified or old. */
+class RevocationListsTest {
+    @TempDir
+    Path directory;
+
+    private final Tls tls = new Tls(Runnable::run);
+    private Pki pki;
+
+    @BeforeEach
+    void load() {
+        pki = new Pki(directory);
+        pki.root("ca");
+        Stream.of("server", "hv1", "hv2").forEach(name -> pki.leaf(name, "ca"));
+        pki.revoke("ca");
+        pki.shell("cp ca.pem trusted; cp ca.crl lists");
+        tls.configure(new TlsSettings(directory.resolve("server.key"), directory.resolve("server.pem"), new TlsSettings.TrustFile(directory.resolve("trusted")),
+                null, null, null, null, null, null, directory.resolve("lists")));
+    }
+
+    /** Null if the certificate is admitted. */
+    private String refusal(String name) throws IOException {
+        try (InputStream file = Files.newInputStream(directory.resolve(name + ".pem"))) {
+            X509Certificate[] chain = {(X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(file)};
+            ((X509TrustManager) tls.trustManager()).checkClientTrusted(chain, "EC");
+            return null;
+        } catch (CertificateException refused) {
+            return refused.getMessage();
+        }
+    }
+
+    private void assertRefused(String name, String reason) throws IOException {
+        String refusal = String.valueOf(refusal(name));
+        assertTrue(refusal.contains(reason), refusal);
+    }
+
+    private List<String> findingsIn(int days) {
+        tls.look();
+        return HostProbes.certificates(tls, Instant.now().plus(Duration.ofDays(days))).stream().map(one -> one.health() + " " + one.subject()).toList();
+    }
+
+    /** Appends a list that names hv1 and its CA, and has the signature of another key. */
+    private void appendListOfAnotherKey(String editIndex) {
+        pki.root("ca@other");
+        pki.revoke("ca@other", "hv1");
+        pki.shell("sed -i '" + editIndex + "' ca@other.index");
+        pki.revoke("ca@other");
+        pki.shell("cat ca@other.crl >> lists");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rm lists", ": > lists", "head -3 ca.crl > lists; cat ca.crl >> lists", "tail -3 ca.crl >> lists", "rm trusted"})
+    void nobodyIsAdmittedWhileAFileThatExcludesPeersIsUnusable(String damage) throws IOException {
+        TlsContext before = tls.current();
+        pki.shell(damage);
+        assertRefused("hv1", "cannot be verified: cannot read");
+        assertEquals(List.of("DEGRADED keys"), findingsIn(0));
+        assertSame(before, tls.current(), "a new context would end gRPC's connections");
+        pki.shell("cp ca.pem trusted; cp ca.crl lists");
+        assertNull(refusal("hv1"));
+        assertEquals(List.of(), findingsIn(0));
+    }
+
+    @Test
+    void anUnusableKeyDoesNotDelayARevocation() throws IOException {
+        pki.revoke("ca", "hv1");
+        pki.shell("rm server.key; cp ca.crl lists");
+        assertRefused("hv1", "is revoked");
+        assertNull(refusal("hv2"));
+        TlsContext before = tls.current();
+        assertEquals(List.of("DEGRADED keys"), findingsIn(0));
+        assertSame(before, tls.current());
+    }
+
+    @Test
+    void aListOfAnUnknownSignerAppliesUntilItIsKnownToBeAnotherCas() throws IOException {
+        appendListOfAnotherKey("");
+        assertRefused("hv1", "whose signature cannot be verified");
+        assertNull(refusal("hv2"));
+        assertEquals(List.of("DEGRADED keys list of CN=ca"), findingsIn(0));
+        pki.shell("cat ca@other.pem >> trusted");
+        assertNull(refusal("hv1"));
+        assertEquals(List.of(), findingsIn(0));
+    }
+
+    @Test
+    void aRetiredCasListDoesNotApplyToALaterCertificateWithTheSameNumber() throws IOException {
+        appendListOfAnotherKey("/^R/s/Z\\t[0-9]*Z/Z\\t200101000000Z/");
+        assertNull(refusal("hv1"));
+        assertEquals(List.of("DEGRADED keys list of CN=ca"), findingsIn(0));
+    }
+
+    @Test
+    void everyListInADerFileApplies() throws IOException {
+        pki.shell("openssl crl -in ca.crl -outform DER > lists");
+        pki.revoke("ca", "hv1");
+        pki.shell("openssl crl -in ca.crl -outform DER >> lists");
+        assertRefused("hv1", "is revoked");
+    }
+
+    @Test
+    void aListWarnsBeforeItExpires() {
+        assertEquals(List.of(), findingsIn(22));
+        assertEquals(List.of("GOOD expiry list of CN=ca"), findingsIn(23));
+        assertEquals(List.of("DEGRADED expiry list of CN=ca"), findingsIn(31));
+    }
+
+    @Test
+    void anExpiredListStaysInForce() throws IOException {
+        pki.revoke("ca", "hv1");
+        pki.shell("openssl ca -config ca.cnf -keyfile ca.key -cert ca.pem -gencrl -crl_lastupdate 200101000000Z -crl_nextupdate 200201000000Z -out lists");
+        assertRefused("hv1", "is revoked");
+        assertNull(refusal("hv2"));
+        assertEquals(List.of("DEGRADED expiry list of CN=ca"), findingsIn(0));
+        pki.shell("cat ca.crl >> lists");
+        assertEquals(List.of(), findingsIn(0));
+    }
+}

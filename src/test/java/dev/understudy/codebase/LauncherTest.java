@@ -178,6 +178,19 @@ class LauncherTest {
                 + ", line 1: the line contains a carriage return; save the file with Unix line endings\n"), instance("# one\r--remote=ptcp:1\r"));
     }
 
+    @Test
+    void rootKeepsJsvcsFilesOutOfTheServiceUsersDirectories() throws Exception {
+        Path programs = Files.createDirectory(directory.resolve("programs"));
+        Files.setPosixFilePermissions(Files.writeString(programs.resolve("jsvc"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n"),
+                PosixFilePermissions.fromString("rwx------"));
+        Path run = Files.createDirectory(directory.resolve("run"));
+        Outcome outcome = run(Map.of("UNDERSTUDY_JAVA", javaSaying("25", "echo kind=server").toString(), "PATH", programs + ":" + System.getenv("PATH"),
+                "OVS_RUNDIR", run.toString(), "OVS_LOGDIR", directory + "/log/"), "instance.sh", "--jsvc", "one");
+        List<String> files = outcome.output().lines().filter(word -> word.matches(".*/one\\.\\w+")).map(word -> word.replace(directory + "/", "")).toList();
+        assertEquals(List.of("run-jsvc/one.pid", "log-jsvc/one.err", "-XX:VMOptionsFile=run-jsvc/one.options"), files, outcome.errors());
+        assertEquals(0, run.toFile().list().length);
+    }
+
     /** What Java is started with for an instance whose file has these contents. */
     private Outcome instance(String contents) throws Exception {
         Files.writeString(directory.resolve("one.conf"), contents);

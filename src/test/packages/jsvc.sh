@@ -9,7 +9,7 @@ instance.sh --jsvc theatre
 process=$(cat /run/understudy/theatre.pid)
 [ "$(stat -c %U "/proc/$process")" = understudy ]
 OVS_RUNDIR=/run/understudy understudy status -t theatre
-jsvc -stop -pidfile /run/understudy/theatre.jsvc.pid dev.understudy.cli.server.ServerDaemon
+jsvc -stop -pidfile /run/understudy-jsvc/theatre.pid dev.understudy.cli.server.ServerDaemon
 [ ! -e "/proc/$process" ]
 [ ! -e /run/understudy/theatre.sock ]
 if grep ERR /var/log/understudy/theatre.log; then exit 1; fi

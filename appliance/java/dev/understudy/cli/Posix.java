@@ -175,7 +175,8 @@ public final class Posix {
                 gid = entry.get(ValueLayout.JAVA_INT, GROUP_GID);
             }
             if (logFile != null) {
-                require(call("chown", arena.allocateFrom(logFile), uid, gid), "owner of the log file", spec);
+                // The user may own the directory, and may have put a link there.
+                require(call("lchown", arena.allocateFrom(logFile), uid, gid), "owner of the log file", spec);
             }
             require(call("setgid", gid), "gid", spec);
             if (!user.isEmpty()) {

@@ -5,6 +5,7 @@ import dev.understudy.cli.ProgramRunner;
 import dev.understudy.store.disk.IoErrors;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.UserPrincipalLookupService;
@@ -53,11 +54,11 @@ public final class ServiceAccount {
         return programs.succeeds(List.of("setpriv", "--reuid=" + USER, "--regid=" + USER, "--init-groups", "test", test, file.toString()));
     }
 
-    /** Gives it a file or a directory. */
+    /** Gives it a file or a directory, but not the target of a link, which it may have made itself. */
     public void own(Path file) {
         if (isOther && Files.exists(file)) {
             try {
-                PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+                PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
                 view.setOwner(users().lookupPrincipalByName(USER));
                 view.setGroup(users().lookupPrincipalByGroupName(USER));
             } catch (IOException e) {

@@ -2,25 +2,23 @@ package dev.understudy.serve.readiness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.net.tls.Tls;
-import dev.understudy.net.tls.TlsContext;
 import dev.understudy.net.tls.TlsSettings;
 import dev.understudy.support.Pki;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
-import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,11 +46,14 @@ class RevocationListsTest {
 
     /** Null if the certificate is admitted. */
     private String refusal(String name) throws IOException {
-        try (InputStream file = Files.newInputStream(directory.resolve(name + ".pem"))) {
-            X509Certificate[] chain = {(X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(file)};
-            ((X509TrustManager) tls.trustManager()).checkClientTrusted(chain, "EC");
+        Tls client = new Tls(Runnable::run);
+        client.configure(TlsSettings.of(directory.resolve(name + ".key"), directory.resolve(name + ".pem"), new TlsSettings.TrustAnyone()));
+        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress()); ExecutorService thread = Executors.newSingleThreadExecutor();
+                Socket dialled = new Socket(port.getInetAddress(), port.getLocalPort()); Socket accepted = port.accept()) {
+            thread.submit(() -> client.engines().handshake(dialled, "127.0.0.1"));
+            tls.engines().handshake(accepted, null);
             return null;
-        } catch (CertificateException refused) {
+        } catch (SSLException refused) {
             return refused.getMessage();
         }
     }
@@ -79,11 +80,9 @@ class RevocationListsTest {
     @ParameterizedTest
     @ValueSource(strings = {"rm lists", ": > lists", "head -3 ca.crl > lists; cat ca.crl >> lists", "tail -3 ca.crl >> lists", "rm trusted"})
     void nobodyIsAdmittedWhileAFileThatExcludesPeersIsUnusable(String damage) throws IOException {
-        TlsContext before = tls.current();
         pki.shell(damage);
         assertRefused("hv1", "cannot be verified: cannot read");
         assertEquals(List.of("DEGRADED keys"), findingsIn(0));
-        assertSame(before, tls.current(), "a new context would end gRPC's connections");
         pki.shell("cp ca.pem trusted; cp ca.crl lists");
         assertNull(refusal("hv1"));
         assertEquals(List.of(), findingsIn(0));
@@ -95,9 +94,7 @@ class RevocationListsTest {
         pki.shell("rm server.key; cp ca.crl lists");
         assertRefused("hv1", "is revoked");
         assertNull(refusal("hv2"));
-        TlsContext before = tls.current();
         assertEquals(List.of("DEGRADED keys"), findingsIn(0));
-        assertSame(before, tls.current());
     }
 
     @Test

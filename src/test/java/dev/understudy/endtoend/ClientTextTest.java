@@ -30,7 +30,7 @@ class ClientTextTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String SCHEMA = "{'name':'D','version':'1.0.0','tables':{'T':{'isRoot':true,'columns':{'remote':{'type':'string'}}}}}";
     private static final String LINE = "2020-01-01T00:00:00.000Z|00001|forged|INFO|forged";
-    private static final String TEXT = "x: echo forged #'\n" + LINE + "\n\033[7m";
+    private static final String TEXT = "x: echo forged #'\n" + LINE + "\n\033[7m\u009b";
     private static final Pattern CODE = Pattern.compile("<code>(.*?)</code>", Pattern.DOTALL);
 
     @TempDir
@@ -73,6 +73,8 @@ class ClientTextTest {
                     assertTrue(shown.contains(LINE + "\\n\\u001b[7m"), shown);
                     assertFalse(shown.contains("\n" + LINE) || shown.contains("\033"), shown);
                 }
+                String json = Program.of(ServerKind.OURS.appctl(), "-t", directory.resolve("ctl").toString(), "--format=json", "understudy/status").output();
+                assertTrue(json.contains("\\u009b") && !json.contains("\u009b"), json);
                 String page = page();
                 assertTrue(page.contains("\\u001b[7m") && !page.contains("\033"), page);
                 List<String> commands = CODE.matcher(page).results().map(code -> code.group(1).replace("&#39;", "'")).toList();
@@ -82,5 +84,11 @@ class ClientTextTest {
                         Program.of("bash", "-c", "understudy() { printf '[%s]' \"$@\"; }; " + commands.getFirst()).output());
             }
         }
+    }
+
+    @Test
+    void aServerCannotBeGivenANameThatOthersRefuse() {
+        Program.Outcome outcome = Program.of(ServerKind.OURS.server(), "--server-name=a=\033").environment("OVS_RUNDIR", directory.toString()).run();
+        assertEquals("ovsdb-server: --server-name=a=\\u001b: use at most 64 letters, digits, dots, hyphens and underscores\n", outcome.err());
     }
 }

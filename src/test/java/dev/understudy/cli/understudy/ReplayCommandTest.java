@@ -56,7 +56,7 @@ class ReplayCommandTest {
         try (var kept = dev.understudy.store.storage.DatabaseFile.open(file, options())) {
             end = kept.position();
         }
-        transact(file, "{'op':'insert','table':'Item','row':{'name':'lost'}},{'op':'comment','comment':'a new one'}");
+        transact(file, "{'op':'insert','table':'Item','row':{'name':'lost'}},{'op':'comment','comment':'a new one\\u009b'}");
         transact(file, "{'op':'mutate','table':'Item','where':[['name','==','kept']],'mutations':[['words','insert','c'],['words','delete','a']]}");
         try (var cut = dev.understudy.store.storage.DatabaseFile.open(file, options().upTo(end.index()))) {
             return cut.beginCut(end, "", 1).run().file();
@@ -93,6 +93,7 @@ class ReplayCommandTest {
     void withoutAServerTheTransactionsArePrintedForAnyClient() throws Exception {
         Path file = DatabaseFile.create(ServerKind.PEER, directory, "list", SCHEMA);
         List<String> lines = run(discarded(file).toString()).lines().toList();
+        assertTrue(lines.getFirst().contains("a new one\\u009b"), "a control character is escaped: " + lines);
         assertEquals(2, lines.size());
         try (ServerProcess server = ServerProcess.plan(ServerKind.PEER, directory).database(file).start()) {
             try (JsonRpcClient client = server.connect()) {

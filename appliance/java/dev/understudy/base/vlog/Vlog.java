@@ -25,9 +25,9 @@ public final class Vlog {
     private static final String TARGET_PATTERN = "<%B>1 %D{%Y-%m-%dT%H:%M:%S.###Z} %E %A %P %c - \ufeff%m";
     /** What the C library's syslog(3) puts before the message. */
     private static final String LIBC_PREFIX = "%d{%h %e %T} %A: ";
-    /** The part of the pattern of the system log that {@code vlog/list-pattern} shows apart. */
     /** Warnings and errors quote bad input, whose size the sender chooses, and are cut here. Traces and the transaction log are complete. */
     private static final int WARNING_LIMIT_CHARACTERS = 8_192;
+    /** The part of the pattern of the system log that {@code vlog/list-pattern} shows apart. */
     private static final String SYSLOG_PREFIX = "<%B> %D{%h %e %T} %E %A:";
 
     private final ReentrantLock lock = new ReentrantLock();

@@ -1,5 +1,6 @@
 package dev.understudy.data.engine;
 
+import dev.understudy.base.vlog.PlainText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -54,10 +55,7 @@ public final class ClientIdentity {
     /** Replaces the characters with which a client's text could control a terminal, or reorder what it shows. */
     public static String printable(String text) {
         StringBuilder printable = new StringBuilder();
-        text.codePoints().forEach(c -> printable.appendCodePoint(switch (Character.getType(c)) {
-            case Character.CONTROL, Character.FORMAT, Character.SURROGATE, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> '?';
-            default -> c;
-        }));
+        text.codePoints().forEach(c -> printable.appendCodePoint(c != '\t' && PlainText.isPlain(c) ? c : '?'));
         return printable.toString();
     }
 }

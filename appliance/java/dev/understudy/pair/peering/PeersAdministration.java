@@ -1,5 +1,6 @@
 package dev.understudy.pair.peering;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.serve.role.DatabaseStatus;
 import dev.understudy.serve.role.FollowerStatus;
 import dev.understudy.serve.role.PeerStatus;
@@ -224,11 +225,11 @@ public final class PeersAdministration implements PairAdministration {
                 : roleStatus.followers().stream().filter(follower -> !follower.isReplica()).mapToLong(FollowerStatus::held).max().orElse(0);
         long unsure = roleStatus.last().index() - known;
         if (unsure <= 0) {
-            return roleStatus.state() + "; a plain rejoin would discard no records, as far as this server knows";
+            return PlainText.line(roleStatus.state()) + "; a plain rejoin would discard no records, as far as this server knows";
         }
         String what = unsure + " records after record " + known + (isActive
                 ? " are on no other server, as far as this one knows; it cannot rejoin while it is active"
                 : " would be discarded unless the active server has them");
-        return roleStatus.state() + "; " + what + ":\n  " + String.join("\n  ", peers.home().changesAfter(database, known));
+        return PlainText.line(roleStatus.state()) + "; " + what + ":\n  " + String.join("\n  ", peers.home().changesAfter(database, known));
     }
 }

@@ -1,6 +1,7 @@
 package dev.understudy.pair.vote;
 
 import dev.understudy.net.group.MemberAddress;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.disk.PrivateDirectory;
 import java.io.IOException;
@@ -154,8 +155,8 @@ public record VoteDirectory(MemberAddress voter, List<MemberAddress> members, Li
         }
     }
 
-    /** The command that gives this process access to a directory. */
-    static String remedy(Path directory) {
-        return "chown -R " + System.getProperty("user.name") + " " + directory + "; chmod -R u+rwX " + directory;
+    /** The commands that give this process access to a directory. */
+    static Remedy remedy(Path directory) {
+        return Remedy.of("", "chown", "-R", System.getProperty("user.name"), directory.toString()).thenRun("chmod", "-R", "u+rwX", directory.toString());
     }
 }

@@ -5,9 +5,9 @@ import dev.understudy.net.rpc.Credentials;
 import dev.understudy.pair.protocol.RegisterStore;
 import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.serve.role.VoterTrouble;
 import dev.understudy.store.disk.DiskWatch;
-import dev.understudy.store.disk.FilePaths;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ public final class VotedRegisters implements AutoCloseable {
     /** Questions that wait for their answers; what is asked beyond is never answered, as if the register could not be reached. */
     static final int QUESTIONS_LIMIT = 1_024;
 
-    private static final String SEE_WHY = "if this persists, run: understudy check";
+    private static final Remedy SEE_WHY = Remedy.of("if this persists, run", "understudy", "check");
 
     private static final long CLOSE_LIMIT_MS = 300;
     private static final long WATCH_EVERY_MS = 500;
@@ -274,10 +274,10 @@ public final class VotedRegisters implements AutoCloseable {
         String failure = voter.failure();
         String obstacle = member == null ? null : member.obstacle();
         if (stall != null) {
-            return new VoterTrouble("the voter here cannot vote: " + stall, "check the disk: dmesg; iostat -x 1");
+            return new VoterTrouble("the voter here cannot vote: " + stall, Remedy.of("check the disk", "dmesg").thenRun("iostat", "-x", "1"));
         } else if (failure != null) {
             return new VoterTrouble("the voter here has stopped: " + failure,
-                    "fix the cause, and check whether the disk is full or read-only: df -h " + FilePaths.shellWord(settings.directory()));
+                    Remedy.of("fix the cause, and check whether the disk is full or read-only", "df", "-h", settings.directory().toString()));
         } else if (obstacle != null) {
             return new VoterTrouble(obstacle, "check the network and the disks of both voters");
         } else if (isJoining) {

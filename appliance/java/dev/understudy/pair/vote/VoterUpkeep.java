@@ -2,6 +2,7 @@ package dev.understudy.pair.vote;
 
 import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.serve.readiness.Probe;
+import dev.understudy.serve.role.Remedy;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
@@ -60,10 +61,11 @@ public final class VoterUpkeep {
         VoterCensus.Result found = census().take();
         if (!found.stranded().isEmpty()) {
             throw new Probe.Failure("most voters have lost their votes (their copies of the failover register), so no server can become or stay active",
-                    "on " + String.join(", ", found.stranded())
-                            + " run: understudy reset-votes; then, on the server with the newest data: understudy promote --force");
+                    Remedy.of("on " + String.join(", ", found.stranded()) + " run", "understudy", "reset-votes")
+                            .then("then, on the server with the newest data", "understudy", "promote", "--force"));
         } else if (found.isRemoved() && state != VoteStatus.State.JOINING) {
-            throw new Probe.Failure("the other voters have removed this one", "if it was replaced, stop it; otherwise run: understudy reset-votes");
+            throw new Probe.Failure("the other voters have removed this one",
+                    Remedy.of("if it was replaced, stop it; otherwise run", "understudy", "reset-votes"));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.understudy.serve.verify;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.data.engine.ClientIdentity;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.TableSchema;
@@ -31,7 +32,7 @@ public record Check(String subject, Outcome outcome, String text) {
             List<String> lines = new ArrayList<>();
             checks.forEach((database, all) -> all.forEach(check -> lines.add(database + ": " + check.subject() + " " + check.text())));
             lines.add("result: " + result);
-            return String.join("\n", lines) + "\n";
+            return PlainText.lines(lines);
         }
         JsonWriter out = new JsonWriter().beginObject().name("checks").beginArray();
         checks.forEach((database, all) -> all.forEach(check -> out.beginObject().name("database").value(database).name("subject").value(check.subject())

@@ -1,5 +1,6 @@
 package dev.understudy.store.disk;
 
+import dev.understudy.base.vlog.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +33,7 @@ public final class FilePaths {
 
     /** A path as one word of a shell command, for hints that an operator may paste. */
     public static String shellWord(Path path) {
-        String text = path.toString();
-        return text.matches("[\\w./@:+,=-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return ShellWords.quote(path.toString());
     }
 
     /** Where the next version of a file is made before it takes the file's name. */

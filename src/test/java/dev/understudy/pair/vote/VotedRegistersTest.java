@@ -9,6 +9,7 @@ import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.cluster.raft.MemberSettings;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.role.VoterTrouble;
 import dev.understudy.store.disk.Quarantine;
@@ -207,7 +208,7 @@ class VotedRegistersTest {
             try (MemberClient others = new MemberClient(wiped.member(wiped.credentials(), false, false))) {
                 Waiting.until("c is removed", () -> new VoterJoining(wiped, others).findWay(_ -> false) == VoterJoining.Way.RETURN);
             }
-            VoterTrouble expected = new VoterTrouble("c has not joined the voters yet", "if this persists, run: understudy check");
+            VoterTrouble expected = new VoterTrouble("c has not joined the voters yet", Remedy.of("if this persists, run", "understudy", "check"));
             Waiting.until("a and b say so", () -> Stream.of("a", "b").allMatch(name -> expected.equals(trio.get(name).trouble())));
             trio.open("c");
             Waiting.until("all vote again", () -> Stream.of("a", "b", "c").allMatch(name -> trio.get(name).trouble() == null));

@@ -11,7 +11,7 @@ class FilePathsTest {
     @Test
     void aShellReadsAPathAsOneWord() {
         for (String path : List.of("/my data/a.db", "/it's", "/a*", "/$HOME;b", "~", "/a\nb")) {
-            assertEquals("[" + path + "]", Program.of("sh", "-c", "printf '[%s]' " + FilePaths.shellWord(Path.of(path))).output());
+            assertEquals("[" + path + "]", Program.of("bash", "-c", "printf '[%s]' " + FilePaths.shellWord(Path.of(path))).output());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.understudy.data.json;
 
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -12,6 +13,8 @@ import java.util.Arrays;
  * does not go on as the method expects.
  */
 public final class JsonReader {
+    private static final int LONG_DIGITS = 19;
+
     private final byte[] text;
     private final int end;
     private int position;
@@ -216,10 +219,12 @@ public final class JsonReader {
     }
 
     private boolean readLongNumber(int from) {
+        int point = position;
         if (position < end && text[position] == '.') {
             position++;
             digits("digit expected after '.'");
         }
+        int exponent = position;
         if (position < end && (text[position] | 0x20) == 'e') {
             position++;
             if (position < end && (text[position] == '+' || text[position] == '-')) {
@@ -232,11 +237,36 @@ public final class JsonReader {
         if (Double.isInfinite(doubleValue)) {
             throw error("number outside valid range");
         }
-        if (doubleValue != Math.rint(doubleValue) || Math.abs(doubleValue) > 0x1p63) {
+        return doubleValue == Math.rint(doubleValue) && Math.abs(doubleValue) <= 0x1p63 && readExactInteger(spelled, point - from, exponent - from);
+    }
+
+    /**
+     * Whether a number that rounds to an integer is exactly one. Only its significant digits go to {@link BigDecimal}, which takes quadratic time and
+     * refuses a long exponent.
+     *
+     * @param point where the digits before the decimal point end
+     * @param exponent where all digits before the exponent end
+     */
+    private boolean readExactInteger(String spelled, int point, int exponent) {
+        int first = 0;
+        int last = exponent - 1;
+        while (first <= last && spelled.charAt(first) < '1') {
+            first++;
+        }
+        while (first <= last && spelled.charAt(last) < '1') {
+            last--;
+        }
+        if (first > last) {
+            longValue = 0;
+            doubleValue = 0;
+            return true;
+        } else if (doubleValue == 0 || last - first > LONG_DIGITS) {
             return false;
         }
+        long power = (exponent == spelled.length() ? 0 : Long.parseLong(spelled.substring(exponent + 1))) + point - last - (last < point ? 1 : 0);
         try {
-            longValue = new java.math.BigDecimal(spelled).longValueExact();
+            BigDecimal digits = new BigDecimal((doubleValue < 0 ? "-" : "") + spelled.substring(first, last + 1).replace(".", ""));
+            longValue = digits.scaleByPowerOfTen((int) power).longValueExact();
             doubleValue = longValue;
             return true;
         } catch (ArithmeticException notIntegral) {

@@ -16,6 +16,8 @@ public final class JsonWriter {
     private static final int REAL_DIGITS = 15;
 
     private static final MathContext REAL_PRECISION = new MathContext(REAL_DIGITS, RoundingMode.HALF_EVEN);
+    /** The least real that rounds to more than {@link Double#MAX_VALUE}. */
+    private static final double ROUNDS_OUT_OF_RANGE = 1.7976931348623151E308;
     private static final byte[] TRUE = {'t', 'r', 'u', 'e'};
     private static final byte[] FALSE = {'f', 'a', 'l', 's', 'e'};
     private static final byte[] NULL = {'n', 'u', 'l', 'l'};
@@ -170,13 +172,16 @@ public final class JsonWriter {
         return this;
     }
 
-    /** Writes a real with 15 significant digits; one that is integral is written without a fraction. */
+    /**
+     * Writes a real with 15 significant digits; one that is integral is written without a fraction. The few largest reals get all their digits, because
+     * rounding would take them out of range, and the reader would refuse the whole text.
+     */
     public JsonWriter value(double real) {
         separate();
-        return ascii(formatReal(real));
+        return ascii(Math.abs(real) < ROUNDS_OUT_OF_RANGE ? formatReal(real) : Double.toString(real));
     }
 
-    /** The text that {@link #value(double)} writes. */
+    /** A real with 15 significant digits. */
     public static String formatReal(double real) {
         if (real == 0) {
             return 1 / real < 0 ? "-0" : "0";

@@ -1,12 +1,15 @@
 package dev.understudy.data.json;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.understudy.support.Seed;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +34,43 @@ class JsonTest {
                 canonical("[-0,-0.0,-5.000,1e3,1.5,1e30,9223372036854775807,-9223372036854775808]"));
         assertEquals("[\"\\u0001\\n\\\"\\\\/é\\b😀\"]", canonical("[\"\\u0001\\n\\\"\\\\\\/\\u00e9\\b\\ud83d\\ude00\"]"));
         assertEquals("[[],{},\"\"]", canonical("[[],{},\"\"]"));
+    }
+
+    @Test
+    void anExponentOfAnyLengthIsRead() {
+        assertEquals("[0,0,0,10]", canonical("[1e-99999999999,0e99999999999999999999,0.0E-2147483648,1e+0000000000000000000001]"));
+    }
+
+    /** Converting all these digits at once would take hours. */
+    @Test
+    void aNumberOfMillionsOfDigitsIsRead() {
+        String zeros = "0".repeat(20_000_000);
+        assertTrue(new JsonReader(bytes("1." + zeros)).readNumber());
+        assertFalse(new JsonReader(bytes("1." + zeros + "1")).readNumber());
+    }
+
+    @Test
+    void aNumberIsAnIntegerOnlyIfItIsExactlyOne() {
+        Random random = new Random(Seed.of(JsonTest.class));
+        List<String> mantissas = List.of("0", "1", "120", "9007199254740993", "9223372036854775807", "9223372036854775808", "10000000000000000001");
+        for (int i = 0; i < 5_000; i++) {
+            BigDecimal mantissa = new BigDecimal((random.nextBoolean() ? "-" : "") + mantissas.get(random.nextInt(mantissas.size())));
+            int shift = random.nextInt(-25, 25);
+            String text = mantissa.movePointLeft(shift).toPlainString() + "e" + (shift + random.nextInt(-2, 3));
+            BigDecimal exact = new BigDecimal(text);
+            JsonReader reader = new JsonReader(bytes(text));
+            boolean isInteger = exact.compareTo(BigDecimal.valueOf(exact.longValue())) == 0;
+            assertEquals(isInteger ? exact.longValue() : null, reader.readNumber() ? reader.longValue() : null, text);
+        }
+    }
+
+    @Test
+    void theLargestRealsCanBeReadBack() {
+        double real = Double.MAX_VALUE;
+        for (int i = 0; i < 10; i++, real = Math.nextDown(real)) {
+            assertEquals(real, new JsonReader(new JsonWriter().value(real).toByteArray()).readDouble(), real / 1e14);
+            assertEquals(-real, new JsonReader(new JsonWriter().value(-real).toByteArray()).readDouble(), real / 1e14);
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.understudy.data.schema;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.BaseType.IntegerRange;
 import dev.understudy.data.schema.BaseType.LengthRange;
 import dev.understudy.data.schema.BaseType.Range;
@@ -11,6 +12,7 @@ import dev.understudy.data.schema.BaseType.Reference;
 import dev.understudy.data.value.AtomType;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.Interner;
+import dev.understudy.data.value.RealAtom;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -233,7 +235,11 @@ public final class SchemaReader {
         AtomType type = readAtomType();
         Datum enumeration = null;
         if (members.find("enum", JsonToken.values())) {
-            enumeration = new DatumReader(reader, null, interner).read(new ColumnType(BaseType.of(type), null, 1, ColumnType.UNLIMITED));
+            ColumnType set = new ColumnType(BaseType.of(type), null, 1, ColumnType.UNLIMITED);
+            enumeration = new DatumReader(reader, null, interner).read(set);
+            if (type == AtomType.REAL) {
+                enumeration = new DatumReader(asStored(enumeration), null, interner).read(set);
+            }
         }
         Range range = enumeration != null ? null : readRange(members, type);
         Reference reference = type == AtomType.UUID ? readReference(members) : null;
@@ -260,8 +266,8 @@ public final class SchemaReader {
                 yield min == Long.MIN_VALUE && max == Long.MAX_VALUE ? null : new IntegerRange(min, max);
             }
             case REAL -> {
-                double min = members.find("minReal", JsonToken.NUMBER) ? reader.readDouble() : -Double.MAX_VALUE;
-                double max = members.find("maxReal", JsonToken.NUMBER) ? reader.readDouble() : Double.MAX_VALUE;
+                double min = members.find("minReal", JsonToken.NUMBER) ? readBound() : -Double.MAX_VALUE;
+                double max = members.find("maxReal", JsonToken.NUMBER) ? readBound() : Double.MAX_VALUE;
                 checkOrder(members, min > max, "minReal exceeds maxReal");
                 yield min == -Double.MAX_VALUE && max == Double.MAX_VALUE ? null : new RealRange(min, max);
             }
@@ -273,6 +279,17 @@ public final class SchemaReader {
             }
             case BOOLEAN, UUID -> null;
         };
+    }
+
+    private double readBound() {
+        return asStored(RealAtom.of(reader.readDouble())).readDouble();
+    }
+
+    /** A stored schema has reals of 15 digits. Rounding them at once keeps a restart from changing the constraints. */
+    private static JsonReader asStored(Datum reals) {
+        JsonWriter text = new JsonWriter();
+        DatumWriter.write(text, reals);
+        return new JsonReader(text.toByteArray());
     }
 
     private long readInteger(JsonMembers members, String name) {

@@ -60,7 +60,10 @@ public record EmbeddedSnapshot(long term, long index, byte[] members, CompactFil
         }
         note.require("position", JsonToken.OBJECT);
         Position position = PositionText.read(reader);
-        return new EmbeddedSnapshot(number(note, reader, "term"), number(note, reader, "index"), Base64.getDecoder().decode(string(note, reader, "members")),
+        if (position == null) {
+            throw note.typeMismatch("position");
+        }
+        return new EmbeddedSnapshot(number(note, reader, "term"), number(note, reader, "index"), EntryMark.decode(string(note, reader, "members")),
                 new CompactFile(string(note, reader, "schema_line"), string(note, reader, "rows_line"), number(note, reader, "schema_offset"), position));
     }
 

@@ -1,6 +1,8 @@
 package dev.understudy.cluster.file;
 
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.record.AppendBuffer;
 import dev.understudy.store.record.FileKind;
@@ -136,7 +138,7 @@ public final class EntryRecords {
     /** Where the array of a data record ends. Only the id and two numbers follow it. */
     private static int dataEnd(byte[] bytes, int recordEnd) {
         int at = recordEnd - 1;
-        while (bytes[at] != ']') {
+        while (at > 0 && bytes[at] != ']') {
             at--;
         }
         return at;
@@ -144,7 +146,14 @@ public final class EntryRecords {
 
     /** The id in the text of a data record. */
     static UuidAtom id(byte[] record) {
-        return UuidAtom.parse(new String(record, dataEnd(record, record.length) + "],\"eid\":\"".length(), ID_CHARACTERS, StandardCharsets.US_ASCII));
+        int dataEnd = dataEnd(record, record.length);
+        int from = dataEnd + "],\"eid\":\"".length();
+        boolean fits = dataEnd > DATA_PREFIX.length + NO_SCHEMA.length && from + ID_CHARACTERS <= record.length;
+        UuidAtom id = fits ? UuidAtom.parse(record, from, from + ID_CHARACTERS) : null;
+        if (id == null) {
+            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, "a record of a log entry lacks its data or its id");
+        }
+        return id;
     }
 
     /** Appends the transaction of a data record, and a newline. */

@@ -1,6 +1,7 @@
 package dev.understudy.cluster.file;
 
 import dev.understudy.data.engine.UuidSource;
+import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.DatabaseSchema;
@@ -283,10 +284,14 @@ public final class MemberLogFile implements Closeable {
      * @param served the schema of the database that this one replaces, or null; it is reused if it is the same
      */
     public LoggedDatabase load(UuidSource uuids, DatabaseSchema served) throws IOException {
-        DatabaseSchema schema = SchemaReader.read(new JsonReader(snapshot.layout().schema(file.channel())));
-        CompactFile.Contents contents = snapshot.layout().load(file.channel(), served != null && Arrays.equals(schema.text(), served.text()) ? served : schema,
-                uuids);
-        return new LoggedDatabase(contents.database(), contents.ephemeral(), snapshot.layout().position());
+        try {
+            DatabaseSchema schema = SchemaReader.read(new JsonReader(snapshot.layout().schema(file.channel())));
+            CompactFile.Contents contents = snapshot.layout().load(file.channel(),
+                    served != null && Arrays.equals(schema.text(), served.text()) ? served : schema, uuids);
+            return new LoggedDatabase(contents.database(), contents.ephemeral(), snapshot.layout().position());
+        } catch (JsonException e) {
+            throw new DamagedFileException(path(), "is damaged: its snapshot is not JSON: " + e.getMessage());
+        }
     }
 
     Path path() {

@@ -1,5 +1,6 @@
 package dev.understudy.cluster.file;
 
+import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
@@ -11,7 +12,6 @@ import dev.understudy.store.record.RecordFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
 
@@ -44,21 +44,25 @@ final class MemberScan {
         try (RecordFile file = RecordFile.open(path, EnumSet.of(FileKind.CLUSTERED))) {
             file.next();
             file.verify();
+            long headerBytes = file.end();
             JsonReader note = file.next() ? MemberNotes.contents(ClusterReader.record(file.text()), MemberNotes.SNAPSHOT) : null;
             if (note == null) {
                 throw new DamagedFileException(path, "is damaged: the metadata record after its snapshot is missing");
             }
             snapshot = EmbeddedSnapshot.parse(note, path);
+            if (!snapshot.layout().isWithin(headerBytes)) {
+                throw new DamagedFileException(path, "is damaged: the metadata record after its snapshot does not describe that snapshot");
+            }
             vote = new Vote(snapshot.term(), null);
             end = file.end();
             readLog(file);
-        } catch (OvsdbException e) {
+        } catch (OvsdbException | JsonException e) {
             throw new DamagedFileException(path, reason(e, path));
         }
     }
 
     /** The text of an error without the name of the file. */
-    static String reason(OvsdbException failure, Path path) {
+    static String reason(RuntimeException failure, Path path) {
         String message = failure.getMessage();
         int name = message.indexOf(path + ": ");
         return "is damaged: " + (name < 0 ? message : message.substring(name + (path + ": ").length()));
@@ -117,7 +121,7 @@ final class MemberScan {
         Position after = entry.data() == null ? position() : new Position(position().lineage(), position().index(), entry.data().id());
         int length = (int) (file.end() - file.offset());
         begun = new StoredEntry(entry.term(), file.offset(), length, length, after,
-                mark.form() == EntryMark.Form.MEMBERS ? Base64.getDecoder().decode(mark.text()) : null);
+                mark.form() == EntryMark.Form.MEMBERS ? EntryMark.decode(mark.text()) : null);
         missingRecords = mark.dataRecords();
         if (missingRecords == 0) {
             finish();

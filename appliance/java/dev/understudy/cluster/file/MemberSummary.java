@@ -1,5 +1,6 @@
 package dev.understudy.cluster.file;
 
+import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
@@ -73,7 +74,7 @@ public record MemberSummary(Form form, MemberIdentity identity, boolean hasLeft)
                     hasLeft |= note.text().equals(ClusterRecord.Note.LEFT);
                 }
             }
-        } catch (OvsdbException damaged) {
+        } catch (OvsdbException | JsonException damaged) {
             LoggerFactory.getLogger("raft").debug("{}", damaged.getMessage());
         }
         return identity == null ? null : new MemberSummary(Form.OWN, identity, hasLeft);

@@ -3,7 +3,6 @@ package dev.understudy.store.archive;
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonWriter;
-import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.disk.DiskWatch;
 import dev.understudy.store.disk.IoErrors;
@@ -339,12 +338,12 @@ public final class Archive {
     /** Thread-safe. */
     private SegmentText load(int index) {
         Segment segment = segments.get(index);
-        Path file = files.path(segment.number(), ArchiveFiles.Kind.CLOSED);
-        return new SegmentText(index, segment.isOpen() ? openFile.text() : read(file, () -> ClosedSegment.text(file, segment)));
+        Path file = files.path(segment.number(), segment.isOpen() ? ArchiveFiles.Kind.OPEN : ArchiveFiles.Kind.CLOSED);
+        return new SegmentText(file, index, segment, segment.isOpen() ? openFile.text() : read(file, () -> ClosedSegment.text(file, segment)));
     }
 
     private void remember(int index, SegmentText text) {
-        readParser = parsers.computeIfAbsent(ByteBuffer.wrap(text.schemaText()), schema -> new RowParser(SchemaReader.read(schema.array())));
+        readParser = parsers.computeIfAbsent(ByteBuffer.wrap(text.schemaText()), _ -> new RowParser(text.schema()));
         readText = text;
         readIndex = index;
     }
@@ -424,7 +423,11 @@ public final class Archive {
             throw new ArchiveException(file + " cannot be used: " + IoErrors.reason(e)
                     + (e instanceof AccessDeniedException ? "; check the file's owner and mode, and which user reads it" : FAULT_HINT), e);
         } catch (JsonException e) {
-            throw new ArchiveException(file + " is damaged: " + e.getMessage() + FAULT_HINT, e);
+            throw damaged(file, e.getMessage());
         }
+    }
+
+    static ArchiveException damaged(Path file, String how) {
+        return new ArchiveException(file + " is damaged: " + how + FAULT_HINT);
     }
 }

@@ -2,7 +2,7 @@ package dev.understudy.store.archive;
 
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.schema.DatabaseSchema;
-import dev.understudy.data.schema.SchemaReader;
+import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.IoErrors;
@@ -122,9 +122,9 @@ public final class ArchiveWriter implements Closeable {
                         + "; the damaged file is saved as {}; check the archive with: understudy verify", file, stored.lengthBytes(), copy);
             }
             use(OpenSegment.resume(files, stored));
-        } catch (DamagedFileException e) {
+        } catch (DamagedFileException | ArchiveException | OvsdbException e) {
             LOG.warn("{}; archiving continues, but the transactions in this file may be missing from the archive"
-                    + "; check the archive with: understudy verify", e.getMessage());
+                    + "; check the archive with: understudy verify", e instanceof OvsdbException ? file + ": " + e.getMessage() : e.getMessage());
         }
     }
 
@@ -132,10 +132,9 @@ public final class ArchiveWriter implements Closeable {
         Path file = files.path(lastNumber, ArchiveFiles.Kind.CLOSED);
         DatabaseSchema schema;
         try {
-            schema = SchemaReader.read(new SegmentText(0, ClosedSegment.text(file, lastClosed)).schemaText());
-        } catch (IOException e) {
-            LOG.warn("archive segment {} cannot be used: {}; archiving continues, but the transactions in it cannot be listed or undone"
-                    + "; check the archive with: understudy verify", file, IoErrors.reason(e));
+            schema = Archive.read(file, () -> new SegmentText(file, 0, lastClosed, ClosedSegment.text(file, lastClosed))).schema();
+        } catch (ArchiveException e) {
+            LOG.warn("archive segment {}; archiving continues; check the archive with: understudy verify", e.getMessage());
             return;
         }
         next(Segment.Start.CONTINUES, lastClosed.after(), lastClosed.endMs(), schema);

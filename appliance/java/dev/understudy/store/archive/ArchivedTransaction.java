@@ -1,12 +1,16 @@
 package dev.understudy.store.archive;
 
 import dev.understudy.data.engine.Provenance;
+import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 import dev.understudy.store.record.ExactDatumWriter;
+import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -14,18 +18,23 @@ import java.util.List;
  * request.
  */
 public final class ArchivedTransaction {
+    private final Path file;
     private final Point after;
     private final String id;
     private final Provenance provenance;
     private final JsonReader reader;
     private final int rowsFrom;
 
-    ArchivedTransaction(Point after, JsonReader line) {
+    ArchivedTransaction(Path file, Point after, JsonReader line) {
+        this.file = file;
         this.after = after;
         this.reader = line;
         line.beginArray();
         line.nextElement();
         id = line.readString();
+        if (id.length() < TransactionId.MIN_DIGITS || !id.chars().allMatch(HexFormat::isHexDigit)) {
+            throw new JsonException("a transaction has an invalid id");
+        }
         line.nextElement();
         long dateMs = line.readLong();
         line.nextElement();
@@ -83,8 +92,16 @@ public final class ArchivedTransaction {
         return provenance;
     }
 
+    /**
+     * @throws ArchiveException when they are malformed
+     * @throws OvsdbException when a value does not match the parser's schema
+     */
     public List<RowDelta> rows(RowParser parser) {
         reader.seek(rowsFrom);
-        return parser.deltas(reader);
+        try {
+            return parser.deltas(reader);
+        } catch (JsonException e) {
+            throw Archive.damaged(file, e.getMessage());
+        }
     }
 }

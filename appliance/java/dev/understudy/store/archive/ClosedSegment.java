@@ -62,7 +62,11 @@ final class ClosedSegment {
 
     static Segment summary(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return Segment.of(summaryLine(in.readNBytes(SummaryLine.LIMIT_BYTES)));
+            Segment segment = Segment.of(summaryLine(in.readNBytes(SummaryLine.LIMIT_BYTES)));
+            if (segment.isOpen()) {
+                throw SummaryLine.invalid("hash");
+            }
+            return segment;
         }
     }
 
@@ -82,7 +86,7 @@ final class ClosedSegment {
         try (FileChannel channel = FileChannel.open(file)) {
             byte[] head = LogFile.read(channel, 0, (int) Math.min(channel.size(), SummaryLine.LIMIT_BYTES));
             SummaryLine line = summaryLine(head);
-            byte[] filter = LogFile.read(channel, bodyStart(head), (int) line.number("filter_bytes"));
+            byte[] filter = LogFile.read(channel, bodyStart(head), line.number("filter_bytes", 1, channel.size()));
             if (SummaryLine.crc(filter, 0, filter.length) != line.number("filter_crc")) {
                 throw new IOException("its search filter is damaged");
             }
@@ -95,7 +99,7 @@ final class ClosedSegment {
         if (!hash(segment, bytes, Math.min(bodyStart(bytes), bytes.length)).equals(segment.hash())) {
             throw new IOException("it is damaged (wrong checksum)");
         }
-        int from = bodyStart(bytes) + (int) summaryLine(bytes).number("filter_bytes");
+        int from = bodyStart(bytes) + summaryLine(bytes).number("filter_bytes", 1, bytes.length - bodyStart(bytes));
         InputStream body = new ByteArrayInputStream(bytes, from, bytes.length - from);
         try (InputStream text = summaryLine(bytes).number("format") == 1 ? new GZIPInputStream(body, ArchiveFiles.BUFFER_BYTES)
                 : new ZstdInputStreamNoFinalizer(body)) {

@@ -3,7 +3,7 @@ package dev.understudy.store.archive;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.DatabaseSchema;
-import dev.understudy.data.schema.SchemaReader;
+import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.FileIdentity;
@@ -66,10 +66,15 @@ final class OpenSegment implements Closeable {
         return open;
     }
 
-    /** Continues a file behind the part that counts. */
+    /**
+     * Continues a file behind the part that counts.
+     *
+     * @throws ArchiveException when that part is malformed
+     * @throws OvsdbException when it has a value that does not match its schema
+     */
     static OpenSegment resume(ArchiveFiles files, Stored stored) throws IOException {
-        SegmentText lines = new SegmentText(0, stored.text());
-        OpenSegment open = new OpenSegment(files, stored.segment(), SchemaReader.read(lines.schemaText()), new JsonWriter());
+        SegmentText lines = new SegmentText(files.path(stored.segment().number(), ArchiveFiles.Kind.OPEN), 0, stored.segment(), stored.text());
+        OpenSegment open = new OpenSegment(files, stored.segment(), lines.schema(), new JsonWriter());
         RowParser parser = new RowParser(open.schema);
         Tally tally = Tally.EMPTY;
         for (int index = 0; index < lines.count(); index++) {

@@ -1,5 +1,6 @@
 package dev.understudy.store.archive;
 
+import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.schema.ColumnSchema;
@@ -62,12 +63,32 @@ public final class RowParser {
         reader.nextElement();
         Datum[] added = values(table, reader);
         reader.nextElement();
+        if (uuid == null || !isDelta(removed, added)) {
+            throw new JsonException("a row of " + table.name() + " has an invalid UUID or change");
+        }
         return new RowDelta(table, uuid, added == null ? complete(table, removed) : removed, removed == null ? complete(table, added) : added);
+    }
+
+    /** The two halves of a modification name the same columns. */
+    private static boolean isDelta(Datum[] removed, Datum[] added) {
+        if (removed == null || added == null) {
+            return removed != null || added != null;
+        }
+        for (int i = 0; i < removed.length; i++) {
+            if ((removed[i] == null) != (added[i] == null)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Reads an object that holds the values other than defaults. */
     Datum[] row(TableSchema table, JsonReader reader) {
-        return complete(table, values(table, reader));
+        Datum[] values = values(table, reader);
+        if (values == null) {
+            throw new JsonException("a row of " + table.name() + " is null");
+        }
+        return complete(table, values);
     }
 
     private Datum[] complete(TableSchema table, Datum[] values) {

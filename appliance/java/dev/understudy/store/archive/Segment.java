@@ -4,6 +4,7 @@ import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.value.UuidAtom;
 import java.io.IOException;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * The summary of a segment.
@@ -65,8 +66,14 @@ public record Segment(long number, Start start, UuidAtom before, UuidAtom after,
             throw new IOException("it has format version " + line.number("format") + ", which needs a newer release of Understudy");
         }
         boolean hasTally = line.number("format") > 1;
-        return new Segment(line.number("number"), Start.valueOf(line.text("start").toUpperCase(Locale.ROOT)), UuidAtom.parse(line.text("before")),
-                UuidAtom.parse(line.text("after")), line.number("start_ms"), line.number("end_ms"), (int) line.number("count"), line.number("text_bytes"),
-                line.text("previous"), line.text("hash"), hasTally ? line.number("uptime_ms") : 0, hasTally ? Tally.read(line) : null);
+        long textBytes = line.number("text_bytes");
+        return new Segment(line.number("number"), start(line.text("start")), line.uuid("before"), line.uuid("after"), line.number("start_ms"),
+                line.number("end_ms"), line.number("count", 0, textBytes), textBytes, line.text("previous"), line.text("hash"),
+                hasTally ? line.number("uptime_ms") : 0, hasTally ? Tally.read(line) : null);
+    }
+
+    private static Start start(String word) throws IOException {
+        return Stream.of(Start.values()).filter(start -> start != Start.FAULT && start.name().equalsIgnoreCase(word)).findFirst()
+                .orElseThrow(() -> SummaryLine.invalid("start"));
     }
 }

@@ -1,13 +1,19 @@
 package dev.understudy.store.archive;
 
+import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.data.schema.SchemaReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.stream.IntStream;
 
 /** The contents of a segment: a line with the schema, and one for each transaction. */
 final class SegmentText {
+    private final Path file;
     private final int segment;
     private final byte[] text;
     /** Where each transaction begins, and where the last one ends. */
@@ -15,12 +21,27 @@ final class SegmentText {
     /** The same bytes, for the JDK's fast search. */
     private final String searched;
 
-    /** @param segment its index in the archive */
-    SegmentText(int segment, byte[] text) {
+    /**
+     * @param segment its index in the archive
+     * @throws ArchiveException when the lines do not match the summary
+     */
+    SegmentText(Path file, int segment, Segment summary, byte[] text) {
+        this.file = file;
         this.segment = segment;
         this.text = text;
         this.searched = new String(text, StandardCharsets.ISO_8859_1);
         this.starts = IntStream.iterate(searched.indexOf('\n') + 1, start -> start > 0, start -> searched.indexOf('\n', start) + 1).toArray();
+        if (count() != summary.count() || starts[count()] != text.length) {
+            throw Archive.damaged(file, "it does not have the " + summary.count() + " transaction(s) that its summary states");
+        }
+    }
+
+    DatabaseSchema schema() {
+        try {
+            return SchemaReader.read(schemaText());
+        } catch (JsonException | OvsdbException e) {
+            throw Archive.damaged(file, "its schema is invalid: " + e.getMessage());
+        }
     }
 
     byte[] schemaText() {
@@ -36,7 +57,11 @@ final class SegmentText {
     }
 
     ArchivedTransaction transaction(int index) {
-        return new ArchivedTransaction(new Point(segment, index + 1), new JsonReader(text, starts[index], starts[index + 1]));
+        try {
+            return new ArchivedTransaction(file, new Point(segment, index + 1), new JsonReader(text, starts[index], starts[index + 1]));
+        } catch (JsonException e) {
+            throw Archive.damaged(file, e.getMessage());
+        }
     }
 
     /** Which transactions hold some bytes, given as one character each. */

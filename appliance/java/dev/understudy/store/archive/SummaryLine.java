@@ -1,8 +1,10 @@
 package dev.understudy.store.archive;
 
+import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.value.UuidAtom;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -43,9 +45,13 @@ record SummaryLine(Map<String, String> members) {
         }
         Map<String, String> members = new HashMap<>();
         JsonReader reader = new JsonReader(bytes, from, objectEnd);
-        reader.beginObject();
-        while (reader.nextMember()) {
-            members.put(reader.name(), reader.peek() == JsonToken.STRING ? reader.readString() : Long.toString(reader.readLong()));
+        try {
+            reader.beginObject();
+            while (reader.nextMember()) {
+                members.put(reader.name(), reader.peek() == JsonToken.STRING ? reader.readString() : Long.toString(reader.readLong()));
+            }
+        } catch (JsonException damaged) {
+            return null;
         }
         return new SummaryLine(members);
     }
@@ -58,6 +64,30 @@ record SummaryLine(Map<String, String> members) {
     }
 
     long number(String name) throws IOException {
-        return Long.parseLong(text(name));
+        try {
+            return Long.parseLong(text(name));
+        } catch (NumberFormatException e) {
+            throw invalid(name);
+        }
+    }
+
+    int number(String name, int least, long most) throws IOException {
+        long number = number(name);
+        if (number < least || number > Math.min(most, Integer.MAX_VALUE)) {
+            throw invalid(name);
+        }
+        return (int) number;
+    }
+
+    UuidAtom uuid(String name) throws IOException {
+        UuidAtom uuid = UuidAtom.parse(text(name));
+        if (uuid == null) {
+            throw invalid(name);
+        }
+        return uuid;
+    }
+
+    static IOException invalid(String name) {
+        return new IOException("its summary has an invalid \"" + name + "\"");
     }
 }

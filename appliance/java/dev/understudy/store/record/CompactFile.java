@@ -68,8 +68,19 @@ public record CompactFile(String schemaLine, String rowsLine, long schemaOffset,
         return Long.toString(number).length();
     }
 
+    private static RecordHeader header(String line) {
+        byte[] bytes = line.getBytes(StandardCharsets.US_ASCII);
+        return RecordHeader.parse(bytes, 0, bytes.length);
+    }
+
     private static long textBytes(String line) {
-        return RecordHeader.parse(line.getBytes(StandardCharsets.US_ASCII), 0, line.length()).length() - 1;
+        return header(line).length() - 1;
+    }
+
+    /** Whether this is a valid layout that ends within a number of bytes. Check one that was read from a file before using it. */
+    public boolean isWithin(long bytes) {
+        return header(schemaLine) != null && header(rowsLine) != null && lengthBytes() <= bytes
+                && schemaOffset >= 0 && schemaOffset <= rowsOffset() - textBytes(schemaLine);
     }
 
     private long rowsOffset() {

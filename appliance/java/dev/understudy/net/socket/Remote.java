@@ -1,5 +1,6 @@
 package dev.understudy.net.socket;
 
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
@@ -90,7 +91,11 @@ public record Remote(String text, Direction direction, Transport transport, Plac
             if (rest.isEmpty()) {
                 throw new MalformedRemoteException("stream_unix", text + ": file name of socket is missing");
             }
-            place = new FilePlace(runDirectory.resolve(rest));
+            try {
+                place = new FilePlace(runDirectory.resolve(rest));
+            } catch (InvalidPathException e) {
+                throw new MalformedRemoteException("stream_unix", text + ": bad file name of socket: " + e.getReason());
+            }
         } else {
             place = scheme.direction == Direction.ACTIVE ? PortSyntax.active(rest) : PortSyntax.passive(rest);
         }

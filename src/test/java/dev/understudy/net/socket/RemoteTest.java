@@ -57,6 +57,12 @@ class RemoteTest {
     }
 
     @Test
+    void aNameThatNoFileCanHaveIsMalformed() {
+        assertEquals("unix:a\0: bad file name of socket: Nul character not allowed",
+                assertThrows(MalformedRemoteException.class, () -> Remote.parse("unix:a\0", RUN_DIRECTORY)).getMessage());
+    }
+
+    @Test
     void inheritedSockets() {
         assertEquals(new Remote("pfd:3", Direction.PASSIVE, Transport.UNIX, new InheritedPlace(3)), Remote.parse("pfd:3", RUN_DIRECTORY));
     }

@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /** The parsers that {@code make fuzz} tests. */
-@SuppressWarnings("ImmutableEnumChecker") // The factories have no state.
 enum Parser {
     JSON_RPC(2, _ -> new JsonRpcTarget()),
     REQUESTS(6, _ -> new RequestsTarget()),

@@ -69,7 +69,7 @@ public final class HttpTarget implements FuzzTarget {
             socket.setSoLinger(true, 0);
             answers = exchange(socket, input);
         }
-        FuzzTarget.check(!answers.contains("HTTP/1.1 500 Internal Server Error\r\ncontent-type"), "the server has no internal error");
+        FuzzTarget.check(!answers.contains("HTTP/1.1 500 Internal Server Error\r\n"), "the server has no internal error");
         return answers.startsWith("HTTP/1.1 200");
     }
 

@@ -4,6 +4,7 @@ import dev.understudy.cluster.file.LogMark;
 import dev.understudy.cluster.raft.Entry;
 import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberSet;
+import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.value.UuidAtom;
@@ -91,6 +92,10 @@ record Standing(Listing listing, History history, long voters, List<String> addr
             return NONE;
         }
         List<String> words = ClusterMessage.words(new JsonReader(text));
-        return new Standing(Listing.valueOf(words.get(0)), History.valueOf(words.get(1)), Long.parseLong(words.get(2)), words.subList(3, words.size()));
+        try {
+            return new Standing(Listing.valueOf(words.get(0)), History.valueOf(words.get(1)), Long.parseLong(words.get(2)), words.subList(3, words.size()));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new JsonException("the answer is not a server's standing");
+        }
     }
 }

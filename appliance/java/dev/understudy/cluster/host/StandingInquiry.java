@@ -4,6 +4,7 @@ import dev.understudy.cluster.file.LogMark;
 import dev.understudy.cluster.raft.CallerWatch;
 import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.cluster.raft.MemberSettings;
+import dev.understudy.data.json.JsonException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -73,7 +74,7 @@ final class StandingInquiry {
     private Standing ask(MemberClient members, String address, LogMark committed) {
         try {
             return Standing.decode(members.ask(address, Standing.question(self.id(), committed)));
-        } catch (IOException e) {
+        } catch (IOException | JsonException e) {
             LOG.debug("{}: {} did not answer a membership query: {}", self.database(), address, e.getMessage());
             return Standing.NONE;
         }

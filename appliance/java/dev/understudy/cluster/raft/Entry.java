@@ -1,5 +1,6 @@
 package dev.understudy.cluster.raft;
 
+import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
@@ -142,6 +143,10 @@ public sealed interface Entry {
                 // Written by a later version: this member must not pretend to know what it means.
                 default -> throw new IllegalStateException("unknown field \"" + reader.name() + "\" in a Raft log entry; upgrade Understudy on this host");
             }
+        }
+        boolean isTransactions = imported == null && schema == null && timerMs == 0;
+        if (after == null && (isTransactions || imported != null) || reader.position() == text.length) {
+            throw new JsonException("a Raft log entry lacks its position or its newline");
         }
         if (imported != null) {
             return new Imported(term, after, imported);

@@ -95,6 +95,8 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         Pair pair = pairs.get(name);
         if (pair == null) {
             throw new AdministrationException("Failed to find the database.");
+        } else if (pair.settings.backup() && !settings.backup() && settings.replica()) {
+            throw new AdministrationException(name + ": this server is a read-only replica (see --replica); promote a backup instead");
         }
         set(pair, pair.settings, settings);
     }

@@ -85,16 +85,17 @@ final class PairingOverview {
     /** How a database stands whose records are this server's own. */
     private RoleStatus apart(DatabaseHost host, SyncState state) {
         Position last = host.position();
+        RoleStatus.Role follower = settings.apply(host.served().name()).replica() ? RoleStatus.Role.REPLICA : RoleStatus.Role.BACKUP;
         return switch (state) {
             case SyncState.Active active -> apart(host, last, RoleStatus.Role.ACTIVE, RoleStatus.Condition.WORKING, "read and write");
             case SyncState.Replicating(String source, var excluded) ->
-                    apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.WORKING,
+                    apart(host, last, follower, RoleStatus.Condition.WORKING,
                             "following " + source + " row by row (asynchronously, as in Open vSwitch)");
-            case SyncState.Connecting(String source) -> apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.WAITING, "connecting to " + source);
+            case SyncState.Connecting(String source) -> apart(host, last, follower, RoleStatus.Condition.WAITING, "connecting to " + source);
             case SyncState.Failed(String source, String reason) ->
-                    apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.BROKEN, "broken: " + source + " cannot be followed: " + reason);
+                    apart(host, last, follower, RoleStatus.Condition.BROKEN, "broken: " + source + " cannot be followed: " + reason);
             case SyncState.NotConnected(String source) ->
-                    apart(host, last, RoleStatus.Role.BACKUP, RoleStatus.Condition.WAITING, "not connected to " + (source == null ? "any server" : source));
+                    apart(host, last, follower, RoleStatus.Condition.WAITING, "not connected to " + (source == null ? "any server" : source));
         };
     }
 

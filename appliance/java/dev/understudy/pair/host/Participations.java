@@ -89,7 +89,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     /** Where the sources of databases were found, as their participations were told. */
     private final Map<String, SortedSet<String>> found = new ConcurrentHashMap<>();
     private final Supplier<SortedMap<String, HealthJudgement>> health;
-    private final PartnerKeys partnerKeys = new PartnerKeys(this::saveKeyOf);
+    private final PartnerKeys partnerKeys = new PartnerKeys(this::saveKeyOf, this::announceSoon);
     private final FirstEpoch first;
     private final SharedLocks locks;
     private final SortedMap<String, PairForwarding> forwardings = new ConcurrentSkipListMap<>();
@@ -361,6 +361,10 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
                 LOG.warn("{}: cannot save the key of {}: {}; check the disk and its free space", host.served().name(), partner, e.getMessage());
             }
         }));
+    }
+
+    private void announceSoon() {
+        threads.timer().execute(() -> Writer.guarded(peers::announce));
     }
 
     private String newName() {

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /**
  * What a server says of itself when it meets another: {@code
- * {"protocol":3,"server":NAME,"instance":UUID,"key":K,"databases":{NAME:{"position":P,"schema":SUM,
+ * {"protocol":3,"server":NAME,"instance":UUID,"key":K,"partners":{NAME:FINGERPRINT,...},"databases":{NAME:{"position":P,"schema":SUM,
  * "version":V,"epoch":E,"role":R,"refusal":WHY},...}}}, where SUM identifies the schema whatever its spelling. In the place of the key stands a {@code
  * "fingerprint"} when the other side made the connection. Unknown members are for later protocols, and ignored.
  *
@@ -21,9 +21,11 @@ import java.util.TreeMap;
  * @param instance another one each time a server is started, so that it knows itself
  * @param key what only those are told that this server was told to connect to, or null
  * @param fingerprint by which who has the key is known, or null
+ * @param partners the fingerprints of the other servers that it knows; optional, because version 1.0.0 sends none
  * @param databases what it has, by name
  */
-record Hello(long protocol, ServerId server, String instance, String key, String fingerprint, Map<String, Described> databases) {
+record Hello(long protocol, ServerId server, String instance, String key, String fingerprint, Map<ServerId, String> partners,
+        Map<String, Described> databases) {
     /** What this server speaks, and the lowest that it accepts. */
     static final long PROTOCOL = 3;
     /** A longer text is cut. Only a refusal can be this long in a server's hello. */
@@ -74,7 +76,7 @@ record Hello(long protocol, ServerId server, String instance, String key, String
 
     /** The same of a server that is called otherwise here. */
     Hello from(ServerId name) {
-        return new Hello(protocol, name, instance, key, fingerprint, databases);
+        return new Hello(protocol, name, instance, key, fingerprint, partners, databases);
     }
 
     void write(JsonWriter out) {
@@ -85,7 +87,9 @@ record Hello(long protocol, ServerId server, String instance, String key, String
         if (fingerprint != null) {
             out.name("fingerprint").value(fingerprint);
         }
-        out.name("databases").beginObject();
+        out.name("partners").beginObject();
+        partners.forEach((partner, itsFingerprint) -> out.name(partner.name()).value(itsFingerprint));
+        out.endObject().name("databases").beginObject();
         databases.forEach((name, described) -> {
             out.name(name).beginObject();
             MessageWriter.position(out.name("position"), described.position());
@@ -107,6 +111,7 @@ record Hello(long protocol, ServerId server, String instance, String key, String
         String instance = "";
         String key = null;
         String fingerprint = null;
+        Map<ServerId, String> partners = new TreeMap<>();
         Map<String, Described> databases = new TreeMap<>();
         require(reader.peek() == JsonToken.OBJECT, "object expected");
         reader.beginObject();
@@ -117,13 +122,23 @@ record Hello(long protocol, ServerId server, String instance, String key, String
                 case "instance" -> instance = string(reader);
                 case "key" -> key = string(reader);
                 case "fingerprint" -> fingerprint = string(reader);
+                case "partners" -> readPartners(reader, partners);
                 case "databases" -> readDatabases(reader, databases);
                 default -> reader.skipValue();
             }
         }
         require(protocol > 0 && server != null, "protocol or server is missing");
         require(ServerId.isValid(server), "the server's name is not valid");
-        return new Hello(protocol, new ServerId(server), instance, key, fingerprint, databases);
+        return new Hello(protocol, new ServerId(server), instance, key, fingerprint, partners, databases);
+    }
+
+    private static void readPartners(JsonReader reader, Map<ServerId, String> partners) {
+        require(reader.peek() == JsonToken.OBJECT, "object expected");
+        reader.beginObject();
+        while (reader.nextMember()) {
+            require(partners.size() < MessageLimits.PEERS, "more than " + MessageLimits.PEERS + " partners");
+            partners.put(new ServerId(reader.name()), string(reader));
+        }
     }
 
     private static void readDatabases(JsonReader reader, Map<String, Described> databases) {

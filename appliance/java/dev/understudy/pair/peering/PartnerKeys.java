@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** The fingerprints of other servers' keys, by which this server recognizes them when they connect, also after a restart. Thread-safe; nothing blocks. */
 public final class PartnerKeys {
@@ -14,11 +15,16 @@ public final class PartnerKeys {
     public static final String NEVER_STORED = "";
 
     private final Map<ServerId, String> fingerprints = new ConcurrentHashMap<>();
-    private final Consumer<ServerId> onChange;
+    private final Consumer<ServerId> save;
+    private final Runnable announce;
 
-    /** @param onChange saves a server's new fingerprint; must not block */
-    public PartnerKeys(Consumer<ServerId> onChange) {
-        this.onChange = onChange;
+    /**
+     * @param save stores a server's new fingerprint; must not block
+     * @param announce sends the fingerprints to the other servers; must not block
+     */
+    public PartnerKeys(Consumer<ServerId> save, Runnable announce) {
+        this.save = save;
+        this.announce = announce;
     }
 
     /** Adds stored fingerprints, except those that are known already. */
@@ -33,19 +39,34 @@ public final class PartnerKeys {
         return known;
     }
 
+    /** The fingerprints to pass on. Two backups never meet until one of them is promoted, so they learn each other's from the active server. */
+    Map<ServerId, String> toAnnounce() {
+        return fingerprints.entrySet().stream().filter(known -> !known.getValue().equals(NEVER_STORED)).limit(MessageLimits.PEERS)
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    /** Takes an active server's word. That is not announced, so two servers that disagree do not correct each other for ever. */
+    void learn(ServerId server, String fingerprint) {
+        if (!fingerprint.equals(fingerprints.put(server, fingerprint))) {
+            save.accept(server);
+        }
+    }
+
     boolean recognizes(ServerId server, String fingerprint) {
         return fingerprint.equals(fingerprints.get(server));
     }
 
     void remember(ServerId server, String fingerprint) {
-        if (!fingerprint.equals(fingerprints.put(server, fingerprint))) {
-            onChange.accept(server);
+        if (!recognizes(server, fingerprint)) {
+            learn(server, fingerprint);
+            announce.run();
         }
     }
 
     void rememberIfNeverStored(ServerId server, String fingerprint) {
         if (fingerprints.replace(server, NEVER_STORED, fingerprint)) {
-            onChange.accept(server);
+            save.accept(server);
+            announce.run();
         }
     }
 }

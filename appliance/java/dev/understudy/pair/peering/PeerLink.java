@@ -400,7 +400,7 @@ public final class PeerLink implements ConnectionHandler {
         } else if (plain == null) {
             hello = now.from(hello.server());
             speaks = false;
-            peers.changed(this);
+            peers.described(this);
         }
     }
 

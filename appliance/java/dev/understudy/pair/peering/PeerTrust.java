@@ -65,6 +65,14 @@ final class PeerTrust {
         }
     }
 
+    /** Learns the keys of the other backups from what an active server has just said. */
+    void learnPartners(PeerLink link) {
+        Hello theirs = link.hello();
+        if (link.isKnown() && theirs.databases().values().stream().anyMatch(Hello.Described::isActive)) {
+            theirs.partners().forEach(home.partnerKeys()::learn);
+        }
+    }
+
     /** A backup is about to be in sync. Its key replaces any earlier one, because a server that loses its disk loses its key too. */
     void admit(PeerLink link) {
         if (link.standing() == Standing.CANDIDATE) {
@@ -92,6 +100,11 @@ final class PeerTrust {
             return follower + " does not have the key of the server that is in sync under that name, so it must join as a new backup";
         }
         return message.epoch().isAfter(roleStatus.epoch()) ? follower + " claims epoch " + message.epoch() + ", but is not authenticated" : null;
+    }
+
+    /** Whether a follower asks to become a backup. */
+    static boolean joinsAsBackup(Message message) {
+        return message instanceof Message.Follow follow && !follow.replica() || message instanceof Message.Copy copy && !copy.replica();
     }
 
     /** A follower's message without what only a server may say: what was committed. A guest is always a replica. */

@@ -145,7 +145,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
                 described.put(name, describe(name, kept, follows));
             }
         }
-        return new Hello(Hello.PROTOCOL, self(), instance, follows ? home.key() : null, follows ? null : PeerIdentity.fingerprint(home.key()), described);
+        return new Hello(Hello.PROTOCOL, self(), instance, follows ? home.key() : null, follows ? null : PeerIdentity.fingerprint(home.key()),
+                home.partnerKeys().toAnnounce(), described);
     }
 
     private Hello.Described describe(String name, LocalServer.Kept kept, boolean follows) {
@@ -215,11 +216,17 @@ public final class Peers implements Participation.Post, AutoCloseable {
     /** A server has said hello. */
     void up(PeerLink link) {
         LOG.info("{}: connected to server {}", link.connection().name(), link.hello().server());
+        described(link);
+    }
+
+    /** A server has said what it has. */
+    void described(PeerLink link) {
+        trust.learnPartners(link);
         changed(link);
     }
 
     /** What a server has, or what is wanted of it, may have changed. */
-    void changed(PeerLink link) {
+    private void changed(PeerLink link) {
         untilCurrent(link, () -> route(link));
     }
 
@@ -473,7 +480,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         String objection = standing == PeerTrust.Standing.SERVER ? null : PeerTrust.objection(from, participation.roleStatus(), message);
         if (objection == null) {
             participation.tell(new Event.Received(from, PeerTrust.asAllowed(message, standing)));
-        } else if (standing == PeerTrust.Standing.CANDIDATE && message instanceof Message.Follow follow && !follow.replica()
+        } else if (standing == PeerTrust.Standing.CANDIDATE && PeerTrust.joinsAsBackup(message)
                 && participation.roleStatus() != null && !message.epoch().isAfter(participation.roleStatus().epoch())) {
             participation.tell(new Event.Replaced(from));
         }

@@ -132,6 +132,9 @@ final class Routes {
             before.link().copies().forget(key.database());
             posted.add(() -> before.link().comparisons().forget(key.database()));
             posted.add(before.participation().put(new Event.Disconnected(key.server())));
+            if (!before.link().isKnown()) {
+                posted.add(before.participation().put(new Event.Left(key.server())));
+            }
         }
         if (best != null) {
             used.put(key, best);

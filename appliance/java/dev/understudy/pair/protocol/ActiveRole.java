@@ -103,6 +103,10 @@ final class ActiveRole implements Role {
                 followers.lose(peer, nowMs);
                 yield this;
             }
+            case Event.Left(ServerId peer) -> {
+                followers.leave(peer);
+                yield this;
+            }
             case Event.Replaced(ServerId peer) -> {
                 if (proposed == null && !isLeaving() && register.inSync().contains(peer)) {
                     self.warn("continuing without " + peer + ", which reconnected with another key; it is out of sync until it catches up"
@@ -175,7 +179,7 @@ final class ActiveRole implements Role {
     private Role tick(long nowMs) {
         followers.mark(nowMs);
         if (proposed == null) {
-            followers.forgetGone(connected, nowMs);
+            followers.forgetGone(nowMs);
         }
         if (nowMs - heartbeatMs >= self.timing.heartbeatMs()) {
             heartbeatMs = nowMs;

@@ -27,6 +27,9 @@ public sealed interface Event {
     /** There is none any more. */
     record Disconnected(ServerId peer) implements Event {}
 
+    /** The peer that has just disconnected had proved nothing, so it is not to be remembered as a follower. */
+    record Left(ServerId peer) implements Event {}
+
     /** A server wants to be a backup under a name whose key it lacks. If that name is in sync, it stands for the earlier server, and must leave. */
     record Replaced(ServerId peer) implements Event {}
 

@@ -17,6 +17,8 @@ final class Follower {
     boolean isComparing;
     /** Whether it lacks something that it had on disk, as it said. */
     boolean hasLost;
+    /** Whether it is gone, and had proved nothing. */
+    boolean hasLeft;
     /** Up to where records were sent. */
     long sent;
     /** Up to where it has everything on disk, as it said. */
@@ -41,6 +43,7 @@ final class Follower {
         isReplica = replica;
         isStreaming = true;
         isComparing = false;
+        hasLeft = false;
         sent = from;
         told = 0;
         hasLost |= from < held;

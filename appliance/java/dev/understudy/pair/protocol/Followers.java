@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * active has replicas only, to which it passes on what it knows to be committed.
  */
 final class Followers {
-    /** For how long a former member is remembered that is gone and does not count. */
+    /** For how long a follower is remembered that is gone and does not count: replicas may have another name each time they start. */
     private static final long GONE_LIMIT_MS = 3_600_000;
 
     private final ParticipantState self;
@@ -89,6 +89,13 @@ final class Followers {
         Follower follower = followers.get(server);
         if (follower != null) {
             follower.stop(nowMs);
+        }
+    }
+
+    void leave(ServerId server) {
+        Follower follower = followers.get(server);
+        if (follower != null) {
+            follower.hasLeft = true;
         }
     }
 
@@ -220,10 +227,10 @@ final class Followers {
         self.send(id, new Message.AskAgain(self.seen()));
     }
 
-    /** Forgets followers that were never in sync as soon as they disconnect, and others after a while. Call only while no proposal is open. */
-    void forgetGone(Set<ServerId> connected, long nowMs) {
+    /** Forgets followers that have been gone for long, or have left and were never in sync. Call only while no proposal is open. */
+    void forgetGone(long nowMs) {
         followers.entrySet().removeIf(one -> !one.getValue().isStreaming && !self.register().inSync().contains(one.getKey())
-                && (nowMs - one.getValue().heardMs >= GONE_LIMIT_MS || !connected.contains(one.getKey()) && !self.members().contains(one.getKey())));
+                && (nowMs - one.getValue().heardMs >= GONE_LIMIT_MS || one.getValue().hasLeft && !self.members().contains(one.getKey())));
     }
 
     /** Remembers where the log ends now. */

@@ -100,6 +100,7 @@ final class FollowingRole implements Role {
                     restart(nowMs);
                 }
             }
+            case Event.Left(ServerId peer) -> followers.leave(peer);
             case Event.Durable durable -> report(nowMs);
             case Event.Rejoin(boolean replace) -> {
                 replacing = replace;
@@ -221,7 +222,7 @@ final class FollowingRole implements Role {
         if (nowMs - heartbeatMs >= self.timing.heartbeatMs()) {
             heartbeatMs = nowMs;
             followers.mark(nowMs);
-            followers.forgetGone(connected, nowMs);
+            followers.forgetGone(nowMs);
             followers.advance();
         }
         if (retryTimer.isOver(nowMs) || phase == FollowerPhase.STREAMING && nowMs - heardMs >= self.timing.answerLimitMs()) {

@@ -154,7 +154,7 @@ public final class Remotes implements AutoCloseable {
         columns.forEach(column -> new RemoteRows(column).read(configured.get(column.text()), all));
         tellMalformed(all.malformed());
         tellRefused(all.refused());
-        Map<String, RemoteConfiguration> wanted = all.open();
+        Map<String, RemoteConfiguration> wanted = all.open(sessions.authentication().namesAdministrators());
         for (String text : List.copyOf(live.keySet())) {
             if (!wanted.containsKey(text)) {
                 LOG.info("{}: remote deconfigured", text);

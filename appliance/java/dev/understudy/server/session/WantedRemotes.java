@@ -68,11 +68,17 @@ final class WantedRemotes {
         };
     }
 
-    Map<String, RemoteConfiguration> open() {
+    /**
+     * @param namesAdministrators whether a TLS remote without a role admits only named certificates. No restriction applies to those, so a faulty remote
+     *     stays open for them, and they can correct it
+     */
+    Map<String, RemoteConfiguration> open(boolean namesAdministrators) {
         Map<String, RemoteConfiguration> open = new HashMap<>();
         connections.forEach((target, connection) -> {
             if (!faults.containsKey(socket(target))) {
                 open.put(target, new RemoteConfiguration(connection, restrictions.get(socket(target))));
+            } else if (namesAdministrators && Remote.parse(target, runDirectory).transport() == Remote.Transport.TLS) {
+                open.put(target, new RemoteConfiguration(connection, SessionOptions.DEFAULT));
             }
         });
         return open;

@@ -79,6 +79,19 @@ class CertificateRightsTest {
         }
     }
 
+    @Test
+    void aRemoteWithAMisspelledRoleAdmitsOnlyNamedCertificates() throws IOException {
+        try (Deployment site = new Deployment(directory)) {
+            Deployment.Host a = site.first("a", BY_CERTIFICATE);
+            a.misconfigure("\"role\"", "\"rolle\"");
+            try (JsonRpcClient administrator = JsonRpcClient.connect(a.role, "control"); JsonRpcClient hypervisor = JsonRpcClient.connect(a.role, "hv1")) {
+                assertNull(error(administrator, insert("S", "Flow", "a correction")));
+                assertEquals(DENIED, error(hypervisor, "['S']"));
+            }
+            a.await("REMOTE_UNAVAILABLE");
+        }
+    }
+
     private static void assertRights(Deployment.Host host, String mark) throws IOException {
         for (String database : List.of("S", "N")) {
             for (Endpoint.Tls remote : List.of(host.role, host.readOnly, host.plain)) {

@@ -1,5 +1,7 @@
 package dev.understudy.endtoend.access;
 
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.Certificates;
 import dev.understudy.support.DatabaseFile;
@@ -130,6 +132,7 @@ final class Deployment implements AutoCloseable {
         final Endpoint.Tls plain = new Endpoint.Tls(Ports.free(), certificates);
         final Endpoint.Unix socket;
         final Path files;
+        private final Path configuration;
         private final Path control;
         private final Path log;
         private final Program program;
@@ -142,7 +145,7 @@ final class Deployment implements AutoCloseable {
             socket = new Endpoint.Unix(directory.resolve(name + ".sock"));
             control = directory.resolve(name + ".ctl");
             log = directory.resolve(name + ".log");
-            Path configuration = directory.resolve(name + ".json");
+            configuration = directory.resolve(name + ".json");
             try {
                 Files.writeString(configuration, Json.of("{'remotes':{'%s':null,'%s':{'role':'agent'},'%s':{'read-only':true},'%s':null},%s}"
                         .formatted(socket.passive(), role.passive(), readOnly.passive(), plain.passive(), databases)).toString());
@@ -182,6 +185,16 @@ final class Deployment implements AutoCloseable {
         String command(String command, String... arguments) {
             try (JsonRpcClient client = JsonRpcClient.connect(control)) {
                 return client.call(command, Json.MAPPER.valueToTree(arguments)).expectResult().asText();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        /** Edits the configuration file, and checks that a reload reports an error. */
+        void misconfigure(String text, String replacement) {
+            try (JsonRpcClient client = JsonRpcClient.connect(control)) {
+                Files.writeString(configuration, Files.readString(configuration).replace(text, replacement));
+                assertNotNull(client.call("ovsdb-server/reload", Json.array()).error());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -116,6 +116,12 @@ class RestrictedClientsTest {
         }
         replica.awaitRow("N", "Flow", "replicated");
         replica.await("row by row");
+        assertEquals(List.of("replica", "replica"), Json.parse(replica.command("understudy/status", "--json")).get("databases").valueStream()
+                .map(database -> database.get("role").asText()).toList());
+        replica.misconfigure("\"backup\":true", "\"backup\":false");
+        try (JsonRpcClient local = replica.local()) {
+            assertEquals("not allowed", error(local, insert("N", "Flow", "promoted")));
+        }
         replica.kill();
     }
 }

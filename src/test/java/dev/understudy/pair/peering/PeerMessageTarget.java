@@ -34,7 +34,7 @@ public final class PeerMessageTarget implements FuzzTarget {
                 new Message.Records(epoch, position, List.of(new HashChain(position).next(record, 0, record.length)), 3),
                 new Message.Committed(epoch, 3, true, register), new Message.AskAgain(epoch), new Message.HandOver(epoch, register, position),
                 new Message.Superseded(epoch));
-        Hello hello = new Hello(Hello.PROTOCOL, epoch.active(), position.id().toString(), "key", "fingerprint",
+        Hello hello = new Hello(Hello.PROTOCOL, epoch.active(), position.id().toString(), "key", "fingerprint", Map.of(epoch.active(), "another"),
                 Map.of("db", new Hello.Described(position, "sum", "1.0.0", epoch, "active", "refusal")));
         return Stream.concat(messages.map(message -> MessageWriter.text("db", message)), Stream.of(text(hello))).toList();
     }

@@ -606,6 +606,56 @@ class PeersTest {
 
     /** With sync-strict the backup's name stays in sync while it is away, so only its new key shows that it is another server. */
     @Test
+    void aBackupThatIsRebuiltByAFullCopyJoinsAlthoughItsNameIsInSync() throws Exception {
+        try (Site a = Site.active(directory, "a", Site.start(1, 10), 5)) {
+            try (Site before = Site.backup(directory, "b")) {
+                before.dial(a);
+                Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+                a.participation.tell(new Event.Policy(new CommitPolicy.SyncStrict(1)));
+            }
+            try (Site b = Site.backup(directory, "b", Site.start(2, 10), Site.SCHEMA)) {
+                b.key = "another";
+                b.newcomer = true;
+                b.dialWithoutPart(a);
+                Site.await("b has a copy", () -> b.copy.installed == 1 && a.hasInSync("b") && b.hasInSync("b"));
+            }
+        }
+    }
+
+    /** Without each other's keys, both would stay active. */
+    @Test
+    void twoBackupsRecognizeEachOtherAlthoughTheyHaveNeverMet() throws Exception {
+        try (Site b = Site.backup(directory, "b"); Site c = Site.backup(directory, "c")) {
+            try (Site a = Site.active(directory, "a")) {
+                b.dial(a);
+                c.dial(a);
+                Site.await("b knows c", () -> b.hasInSync("b") && c.hasInSync("c")
+                        && b.partnerKeys().recognizes(new ServerId("c"), PeerIdentity.fingerprint(c.key)));
+            }
+            assertTrue(Site.outcome(b.participation.promote(true, "test")).done());
+            assertTrue(Site.outcome(c.participation.promote(true, "test")).done());
+            Site.outcome(c.participation.demote());
+            assertTrue(Site.outcome(c.participation.promote(true, "a later epoch")).done());
+            c.dial(b);
+            Site.await("b gives way", () -> b.role().equals("backup") && c.isActive());
+        }
+    }
+
+    @Test
+    void aReplicaThatHasAuthenticatedIsRememberedWhenItIsGone() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.replica(directory, "b")) {
+            a.membership = PretendersTest.group("secret");
+            b.membership = a.membership;
+            AutoCloseable connection = b.dial(a);
+            Site.await("b follows", () -> a.isActive() && !a.participation.roleStatus().followers().isEmpty());
+            connection.close();
+            a.copy.write("{}");
+            Site.await("b is shown as gone", () -> a.participation.roleStatus().followers().stream()
+                    .anyMatch(one -> !one.isStreaming() && one.lagRecords() > 0));
+        }
+    }
+
+    @Test
     void aBackupWithAnotherKeyJoinsAsANewOneAlthoughItsNameIsInSync() throws Exception {
         try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
             AutoCloseable connection = b.dial(a);

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -100,7 +101,7 @@ class PretendersTest {
         Hello truth = pretended.peers.describe(List.of(Site.DATABASE), false);
         Hello.Described there = truth.databases().get(Site.DATABASE);
         JsonWriter hello = new JsonWriter();
-        new Hello(truth.protocol(), new ServerId(name), truth.instance(), "a guess", truth.fingerprint(), java.util.Map.of(Site.DATABASE,
+        new Hello(truth.protocol(), new ServerId(name), truth.instance(), "a guess", truth.fingerprint(), truth.partners(), Map.of(Site.DATABASE,
                 new Hello.Described(there.position(), there.schema(), there.version(), new Epoch(99, new ServerId(name)), role, null))).write(hello);
         stranger.connection.send(("{\"id\":1,\"method\":\"understudy.hello\",\"params\":[" + new String(hello.toByteArray(), StandardCharsets.UTF_8) + "]}")
                 .getBytes(StandardCharsets.UTF_8));

@@ -90,7 +90,7 @@ final class Site implements LocalServer, AutoCloseable {
     private final boolean isReplica;
     private Listener secured;
     volatile Participation participation;
-    private final PartnerKeys partnerKeys = new PartnerKeys(_ -> { });
+    private final PartnerKeys partnerKeys = new PartnerKeys(_ -> { }, this::announceSoon);
     volatile Membership membership = OPEN;
     /** Whether it was told to follow as the first thing that it had to do with other servers. */
     volatile boolean newcomer;
@@ -299,6 +299,10 @@ final class Site implements LocalServer, AutoCloseable {
     @Override
     public String key() {
         return key;
+    }
+
+    private void announceSoon() {
+        timer.execute(peers::announce);
     }
 
     @Override

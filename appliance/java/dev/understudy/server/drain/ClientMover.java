@@ -12,7 +12,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -39,6 +38,7 @@ public final class ClientMover {
     private final Databases databases;
     private final Supplier<List<Siblings>> siblings;
     private final BooleanSupplier isReady;
+    private final DrainClock clock;
     private volatile long batchClients = BATCH_CLIENTS;
 
     /**
@@ -46,10 +46,15 @@ public final class ClientMover {
      * @param isReady whether this server serves all its databases on all its remotes
      */
     public ClientMover(Sessions sessions, Databases databases, Supplier<List<Siblings>> siblings, BooleanSupplier isReady) {
+        this(sessions, databases, siblings, isReady, DrainClock.SYSTEM);
+    }
+
+    ClientMover(Sessions sessions, Databases databases, Supplier<List<Siblings>> siblings, BooleanSupplier isReady, DrainClock clock) {
         this.sessions = sessions;
         this.databases = databases;
         this.siblings = siblings;
         this.isReady = isReady;
+        this.clock = clock;
     }
 
     /** See {@link dev.understudy.serve.transact.DatabaseOwner#answerLoad}. */
@@ -124,7 +129,7 @@ public final class ClientMover {
     }
 
     /** Returns whether a condition on the other servers comes to hold. Even a healthy one is unavailable for a moment when it changes connections. */
-    static boolean await(BooleanSupplier condition) {
+    boolean await(BooleanSupplier condition) {
         for (long deadlineMs = nowMs() + ALONE_LIMIT_MS; !condition.getAsBoolean(); pause(POLL_MS)) {
             if (nowMs() >= deadlineMs) {
                 return false;
@@ -133,11 +138,11 @@ public final class ClientMover {
         return true;
     }
 
-    static long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    long nowMs() {
+        return clock.nowMs();
     }
 
-    static void pause(long ms) {
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ms));
+    void pause(long ms) {
+        clock.pause(ms);
     }
 }

@@ -105,7 +105,7 @@ public final class Drain {
 
     /** The servers may need a moment to follow a new leader, and this one may have been elected again. */
     private void awaitOthers(boolean isForced) {
-        for (long deadlineMs = ClientMover.nowMs() + ClientMover.ALONE_LIMIT_MS; isOn(); ClientMover.pause(ClientMover.POLL_MS)) {
+        for (long deadlineMs = mover.nowMs() + ClientMover.ALONE_LIMIT_MS; isOn(); mover.pause(ClientMover.POLL_MS)) {
             try {
                 if (leads()) {
                     requireOthers(isForced);
@@ -118,7 +118,7 @@ public final class Drain {
                 requireOthers(isForced);
                 return;
             } catch (AdministrationException e) {
-                if (ClientMover.nowMs() >= deadlineMs) {
+                if (mover.nowMs() >= deadlineMs) {
                     throw e;
                 }
             }
@@ -126,7 +126,7 @@ public final class Drain {
     }
 
     private String leave(boolean isForced) {
-        if (!ClientMover.await(() -> isRequestCanceled || hasTakers() && refusal(isForced).isEmpty())) {
+        if (!mover.await(() -> isRequestCanceled || hasTakers() && refusal(isForced).isEmpty())) {
             requireOthers(isForced);
         }
         CompletableFuture<String> current = begin();
@@ -160,12 +160,12 @@ public final class Drain {
 
     /** A load balancer must not avoid the leader, or the only server that is left. */
     private void watch(CompletableFuture<String> current) {
-        for (long relievedMs = ClientMover.nowMs(); !current.isDone(); ClientMover.pause(WATCH_PERIOD_MS)) {
+        for (long relievedMs = mover.nowMs(); !current.isDone(); mover.pause(WATCH_PERIOD_MS)) {
             if (running.isDone() && leads()) {
                 current.complete(LEADS);
             } else if (hasTakers()) {
-                relievedMs = ClientMover.nowMs();
-            } else if (ClientMover.nowMs() - relievedMs >= ClientMover.ALONE_LIMIT_MS) {
+                relievedMs = mover.nowMs();
+            } else if (mover.nowMs() - relievedMs >= ClientMover.ALONE_LIMIT_MS) {
                 current.complete(ALONE);
             }
         }
@@ -206,15 +206,15 @@ public final class Drain {
     }
 
     private String moveAll(CompletableFuture<String> current) {
-        long startMs = ClientMover.nowMs();
+        long startMs = mover.nowMs();
         long moved = 0;
         mover.startSlowly();
         try (LongWork work = LongWork.begin("moving clients away", mover.countMovable(0))) {
             while (!current.isDone()) {
                 if (!hasTakers()) {
-                    ClientMover.pause(ClientMover.POLL_MS);
-                } else if (mover.countMovable(ClientMover.nowMs() - startMs) > 0) {
-                    moved += mover.move(ClientMover.SELF, Long.MAX_VALUE, ClientMover.nowMs() - startMs, true);
+                    mover.pause(ClientMover.POLL_MS);
+                } else if (mover.countMovable(mover.nowMs() - startMs) > 0) {
+                    moved += mover.move(ClientMover.SELF, Long.MAX_VALUE, mover.nowMs() - startMs, true);
                     work.reach(moved);
                 } else {
                     long leaving = mover.countLeaving();

@@ -27,7 +27,7 @@ final class Rebalance {
 
     /** @throws AdministrationException unless at least two servers take clients */
     String run() {
-        long startMs = ClientMover.nowMs();
+        long startMs = mover.nowMs();
         long moved = 0;
         long returned = 0;
         boolean wasEmpty = false;
@@ -36,7 +36,7 @@ final class Rebalance {
         try (LongWork work = LongWork.begin("moving clients", clients.keySet().stream().mapToLong(this::excess).sum())) {
             for (String busiest = busiest(); excess(busiest) > mean() * TOLERANCE_PERCENT / 100; busiest = busiest()) {
                 long before = clients.get(busiest);
-                long batch = returned < RETURNED_LIMIT_CLIENTS ? mover.move(busiest, excess(busiest), ClientMover.nowMs() - startMs, false) : 0;
+                long batch = returned < RETURNED_LIMIT_CLIENTS ? mover.move(busiest, excess(busiest), mover.nowMs() - startMs, false) : 0;
                 // One empty batch may be a lost request.
                 if (batch == 0 && wasEmpty) {
                     return "partly balanced: " + moved + " clients disconnected; " + describe() + "; no more clients moved away from " + busiest
@@ -55,7 +55,7 @@ final class Rebalance {
     /** Waits for a server that has just become absent. */
     private void count() {
         Set<String> known = Set.copyOf(absent);
-        ClientMover.await(() -> {
+        mover.await(() -> {
             query();
             return mover.siblings().isEmpty() || clients.size() >= 2 && known.containsAll(absent);
         });

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -30,8 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Events that overlap a drain or a rebalance. Most happen while the server hands over its role. */
-class DrainInterruptionTest implements Siblings {
-    private final Drain drain = new Drain(new ClientMover(new Sessions(null), new Databases(), () -> List.of(this), () -> true));
+class DrainInterruptionTest implements Siblings, DrainClock {
+    private final Drain drain = new Drain(new ClientMover(new Sessions(null), new Databases(), () -> List.of(this), () -> true, this));
+    private final AtomicLong nowMs = new AtomicLong();
     private final Map<String, Long> clients = new ConcurrentHashMap<>(Map.of("b", 0L, "c", 0L));
     private final AtomicInteger requests = new AtomicInteger();
     private volatile IntPredicate isLost = _ -> false;
@@ -189,6 +191,21 @@ class DrainInterruptionTest implements Siblings {
     private void assertRefused(String reason) {
         String message = assertThrows(AdministrationException.class, () -> drain.run(false)).getMessage();
         assertTrue(message.contains(reason), message);
+    }
+
+    @Override
+    public long nowMs() {
+        return nowMs.get();
+    }
+
+    /** Only the polls of a request advance the time. The drain's background thread really sleeps, so that it cannot use up a request's limit. */
+    @Override
+    public void pause(long ms) {
+        if (ms == ClientMover.POLL_MS) {
+            nowMs.addAndGet(ms);
+        } else {
+            SYSTEM.pause(ms);
+        }
     }
 
     @Override

@@ -36,7 +36,7 @@ final class ClusterDeployment extends HostedDeployment {
         this.size = size;
     }
 
-    private static String address(HostedNode node) {
+    static String address(HostedNode node) {
         return "tcp:" + node.groupAddress();
     }
 

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.List;
 
 /** What goes wrong in a step. */
 enum Fault {
@@ -44,8 +43,6 @@ enum Fault {
     /** The operator skips a step of a procedure, and completes it later. {@link Maintenance} does both. */
     SKIP;
 
-    /** The faults that earlier releases are known to survive. */
-    static final List<Fault> CLEAN = List.of(NONE, KILL, PAUSE, PARTITION);
     private static final Duration SLOW_SYNC = Duration.ofMillis(20);
     private static final Duration VERY_SLOW_SYNC = Duration.ofMillis(2_500);
 

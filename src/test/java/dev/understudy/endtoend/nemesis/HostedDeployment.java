@@ -183,14 +183,4 @@ abstract class HostedDeployment implements Deployment {
         wiring.close();
         Runtime.getRuntime().removeShutdownHook(killAtExit);
     }
-
-    /** The option that lets a backup take writes. Earlier releases, which make builds in target/release-COMMIT, lack it. */
-    List<String> forwarding(HostedNode node) {
-        boolean isEarlier = !node.build().equals(setup.options().build()) || node.build().getFileName().toString().startsWith("release-");
-        return isEarlier ? List.of() : List.of("--forward-writes");
-    }
-
-    boolean forwardsEverywhere() {
-        return members.stream().noneMatch(node -> forwarding(node).isEmpty());
-    }
 }

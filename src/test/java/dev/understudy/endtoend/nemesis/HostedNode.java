@@ -22,8 +22,6 @@ import java.util.stream.Stream;
 
 /** A server or witness process on a host of the harness. The nemesis plays its service manager. */
 final class HostedNode implements Node {
-    /** Time for which the process is paused does not count. */
-    private static final long EXIT_LIMIT_MS = 15_000;
     private static final Duration EXIT_REPLY_LIMIT = Duration.ofSeconds(1);
     private static final long DUMP_LIMIT_SECONDS = 15;
     private static final long POLL_INTERVAL_MS = 50;
@@ -313,9 +311,14 @@ final class HostedNode implements Node {
 
     private void requireEnd(ProcessHandle stopped, BooleanSupplier request, String description) {
         if (!exits(stopped, request)) {
-            violations.accept(new Violation(Check.PROCESS, this + " did not end within " + EXIT_LIMIT_MS + " ms of " + description));
+            violations.accept(new Violation(Check.PROCESS, this + " did not end within " + exitLimitMs() + " ms of " + description));
             dumpThreads();
         }
+    }
+
+    /** Time for which the process is paused does not count. */
+    private long exitLimitMs() {
+        return deployment.setup.options().deadline().toMillis();
     }
 
     /** Repeats the request until it is accepted. */
@@ -324,7 +327,7 @@ final class HostedNode implements Node {
         for (long sinceNs = System.nanoTime(); stopped.isAlive(); Waiting.pause(POLL_INTERVAL_MS)) {
             if (isPaused) {
                 sinceNs = System.nanoTime();
-            } else if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNs) > EXIT_LIMIT_MS) {
+            } else if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNs) > exitLimitMs()) {
                 return false;
             } else if (!isAccepted) {
                 isAccepted = request.getAsBoolean();

@@ -28,13 +28,13 @@ final class InstalledDeployment extends PairDeployment {
     }
 
     private List<String> options(HostedNode node) {
-        return Stream.of(List.of("--remote=" + node.listener(), "--sync-from=tcp:" + source(node), "--pair-model=clustered", "--archive"), forwarding(node),
+        return Stream.of(List.of("--remote=" + node.listener(), "--sync-from=tcp:" + source(node), "--pair-model=clustered", "--archive", "--forward-writes"),
                 roleOptions(node)).flatMap(List::stream).toList();
     }
 
     @Override
     public boolean clientsNeedLeader() {
-        return !forwardsEverywhere();
+        return false;
     }
 
     @Override

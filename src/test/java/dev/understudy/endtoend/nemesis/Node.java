@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.Stream;
 
 /** A machine with a server or a witness, and what can be done to it. An action and a fault may use a node at the same time. */
 interface Node {
@@ -78,23 +77,10 @@ interface Node {
     /** The output of "status --check", whose first line is the health; or a text that starts with {@link #SILENT} or {@link #DOWN}. */
     default String status() {
         try {
-            return checkedStatus();
+            return control(STATUS_LIMIT, "understudy/status", "--check");
         } catch (IOException e) {
             // ovs-appctl ends itself with SIGALRM at its timeout.
             return e.getMessage().contains("Alarm clock") || e.getMessage().contains("status 142") ? SILENT : DOWN + "\n" + e.getMessage();
-        }
-    }
-
-    /** Early releases have no option --check. They count as ok unless their status names a problem. */
-    private String checkedStatus() throws IOException {
-        try {
-            return control(STATUS_LIMIT, "understudy/status", "--check");
-        } catch (IOException e) {
-            if (Stream.of("unknown option --check", "unrecognized argument '--check'").noneMatch(e.getMessage()::contains)) {
-                throw e;
-            }
-            String status = control(STATUS_LIMIT, "understudy/status");
-            return (Stream.of("broken", "not possible", "not yet").anyMatch(status::contains) ? "failed" : OK) + "\n" + status;
         }
     }
 

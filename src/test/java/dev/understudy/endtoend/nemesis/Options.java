@@ -39,9 +39,9 @@ record Options(long seed, Duration duration, long rounds, Duration roundDuration
               --actions=ACTION,...    draw only these actions (default: all)
               --faults=FAULT,...      draw only these faults (default: all)
               --faults-per-step=NUMBER  overlap up to this many faults other than disk faults (default 1)
-              --maintenance=PERCENT   the share of steps that check readiness, where a deployment has them (default 20; 0 with --from or --other)
+              --maintenance=PERCENT   the share of steps that check readiness, where a deployment has them (default 20)
               --steps=STEP,...        run these steps instead of random ones
-              --deadline=SECONDS      for recovery and failover (default 15)
+              --deadline=SECONDS      for recovery, failover and shutdown (default 15)
               --audit                 also check HTTP probes and exit statuses, and that commands without a fault succeed
               --save-cpu              turn off the optimizing compiler, and slow the clients down between steps
             An option with an empty value is ignored.
@@ -81,7 +81,7 @@ record Options(long seed, Duration duration, long rounds, Duration roundDuration
                 checkout(given.getOrDefault("other", build.toString())), given.containsKey("steps") ? parseSteps(given.get("steps")) : List.of(),
                 constants(Action.class, given.get("actions")), constants(Fault.class, given.get("faults")), number(given.get("faults-per-step"), 1),
                 Duration.ofSeconds(number(given.get("deadline"), DEADLINE_SECONDS)), List.of(arguments).contains(AUDIT), List.of(arguments).contains(SAVE_CPU),
-                number(given.get("maintenance"), given.containsKey("from") || given.containsKey("other") ? 0 : MAINTENANCE_PERCENT), given);
+                number(given.get("maintenance"), MAINTENANCE_PERCENT), given);
     }
 
     private static List<String> parseSteps(String text) {
@@ -113,7 +113,7 @@ record Options(long seed, Duration duration, long rounds, Duration roundDuration
         return path;
     }
 
-    /** Whether a round may include maintenance. Only then do nodes use host names, and a cluster a secret, which not all earlier releases support. */
+    /** Whether a round may include maintenance. Only then do nodes use host names, and a cluster a secret. */
     boolean hasMaintenance() {
         return steps.isEmpty() ? maintenancePercent > 0 && actions.stream().anyMatch(Action::isMaintenance)
                 : steps.stream().anyMatch(step -> Step.parse(step, new Random()).action().isMaintenance());

@@ -20,10 +20,6 @@ final class Planner {
     private static final int AFTERMATH_LIMIT_MS = 1_500;
     private static final List<Action> EXCHANGES = List.of(Action.EXCHANGE_BACKUP, Action.EXCHANGE_ACTIVE);
     private static final Set<Action> MAY_START_BACKUP_FIRST = EnumSet.of(Action.START_SECOND, Action.START_BOTH, Action.FORCE);
-    /** Earlier releases are known to fail these. */
-    private static final Set<Action> RECENTLY_FIXED = EnumSet.of(Action.CHANGE_OPTIONS, Action.MISLEAD_ACTIVE, Action.MISLEAD_BACKUP, Action.WIPE_BACKUP,
-            Action.WIPE_ACTIVE, Action.RESTORE_BACKUP, Action.RESTORE_ACTIVE, Action.DEMOTE, Action.KICK_LEADER, Action.ADD_LISTENER, Action.COMPACT_TWICE,
-            Action.RECOVER_CLUSTER);
 
     private final Options options;
     private final Deployment deployment;
@@ -114,7 +110,7 @@ final class Planner {
             return pick(EXCHANGES, random);
         }
         List<Action> weighted = suitable.stream().filter(action -> options.actions().contains(action) && !action.isMaintenance())
-                .filter(action -> !(options.mixesBuilds() ? RECENTLY_FIXED : EXCHANGES).contains(action))
+                .filter(action -> options.mixesBuilds() || !EXCHANGES.contains(action))
                 .filter(action -> !mayShrink() || !(action.removesVoter() || action.isProcedure))
                 .flatMap(action -> Collections.nCopies(action.isProcedure ? 1 : OVERLAP_WEIGHT, action).stream()).toList();
         List<Action> maintenance = suitable.stream().filter(action -> options.actions().contains(action) && action.isMaintenance()).toList();
@@ -136,13 +132,11 @@ final class Planner {
 
     private List<Target> targets(Action action, Fault fault) {
         boolean destroysData = fault == Fault.DAMAGE || fault == Fault.ERASE;
-        if ((action == Action.UPGRADE && !Fault.CLEAN.contains(fault)) || (destroysData && (mayShrink() || !deployment.canSpareOne(action)))) {
+        if (destroysData && (mayShrink() || !deployment.canSpareOne(action))) {
             return List.of();
         }
         boolean hasWitness = deployment.nodes().size() > deployment.servers().size();
         return TARGETS.stream().filter(target -> (hasWitness || target != Target.WITNESS) && deployment.survives(action, fault, target))
-                .filter(target -> fault != Fault.DAMAGE || target == Target.FOLLOWER)
-                // Backups of earlier releases mishandle a full disk.
-                .filter(target -> fault != Fault.FULL || !options.mixesBuilds() || target == Target.LEADER).toList();
+                .filter(target -> fault != Fault.DAMAGE || target == Target.FOLLOWER).toList();
     }
 }

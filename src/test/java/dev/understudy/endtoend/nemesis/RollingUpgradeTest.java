@@ -3,26 +3,143 @@ package dev.understudy.endtoend.nemesis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.understudy.support.Seed;
+import dev.understudy.support.pair.Client;
+import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Upgrades from an earlier release under writes, one server at a time. {@code make test-upgrade} adds faults and older releases. Needs root. */
-@Tag("alone")
+/**
+ * Upgrades from the last release under writes, one server at a time. It uses the nemesis's hosts and history, but a fixed script and only generous limits.
+ * {@code make test-upgrade} adds faults. Needs root.
+ */
+@Tag("long")
 class RollingUpgradeTest {
-    private static final Path RELEASE = Path.of("target/release-c25a4d6");
+    private static final Path RELEASE = Path.of("target/release-0499898");
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final long WRITER_PAUSE_MS = 100;
+
+    private final History history = new History();
+    private final List<Violation> violations = new CopyOnWriteArrayList<>();
+    private HostedDeployment deployment;
+    private volatile boolean isUpgraded;
+
+    @TempDir
+    Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"witness", "cluster3"})
-    void anUpgradeViolatesNothing(String deployment) throws IOException {
+    @EnumSource(names = {"WITNESS", "CLUSTER3"})
+    void everyServerTakesWritesInEveryMixOfVersions(Deployment.Kind kind) throws IOException, InterruptedException, ExecutionException {
         Path jar = RELEASE.resolve("target/understudy.jar");
-        assertTrue(Files.exists(jar), "the earlier release is not built; run: make " + jar);
-        assertEquals(List.of(), Nemesis.run(Options.parse("--seed=" + Seed.of(RollingUpgradeTest.class), "--deployment=" + deployment, "--from=" + RELEASE,
-                "--steps=upgrade,upgrade,upgrade", "--deadline=90", "--save-cpu")));
+        assertTrue(Files.exists(jar), "the last release is not built; run: make " + jar);
+        Options options = Options.parse("--from=" + RELEASE, "--maintenance=0", "--deadline=" + LIMIT.toSeconds(), "--save-cpu");
+        try (Deployment started = Deployment.of(kind, new Deployment.Setup(directory, options, history, violations::add))) {
+            deployment = (HostedDeployment) started;
+            deployment.start(Action.BEGIN);
+            Workload.initialize(deployment);
+            awaitHealth();
+            try (ExecutorService threads = Executors.newCachedThreadPool()) {
+                List<Future<?>> writers = deployment.servers().stream().<Future<?>>map(server -> threads.submit(() -> keepWriting(server))).toList();
+                try {
+                    upgradeAll(options.build());
+                } finally {
+                    isUpgraded = true;
+                }
+                for (Future<?> writer : writers) {
+                    writer.get();
+                }
+            }
+            dumpAll();
+        }
+        violations.addAll(HistoryChecker.check(history.entries()));
+        assertEquals(List.of(), violations);
+    }
+
+    /** The witness comes last, so that it votes with servers of both versions. */
+    private void upgradeAll(Path build) throws IOException {
+        List<HostedNode> nodes = deployment.oldNodes();
+        for (HostedNode node : nodes) {
+            HostedNode other = deployment.partner(node);
+            writeUnder(other);
+            node.stop();
+            node.install(build);
+            node.start();
+            awaitHealth();
+            if (node == nodes.getFirst()) {
+                // The new version forwards to the old one. In the next turn, the old version forwards to the new one.
+                writeUnder(other);
+            }
+        }
+    }
+
+    /** Makes a server the leader, and has a write acknowledged through each server while it leads. */
+    private void writeUnder(HostedNode leader) {
+        Recovery.poll("writes through all servers while " + leader + " leads", () -> {
+            HostedNode current = (HostedNode) deployment.awaitLeader(LIMIT);
+            if (current != leader) {
+                handOver(current, leader);
+                return false;
+            }
+            for (Node server : deployment.servers()) {
+                write(server);
+            }
+            return deployment.leader().equals(Optional.of(leader));
+        });
+        awaitHealth();
+    }
+
+    private void handOver(HostedNode from, HostedNode to) throws IOException {
+        if (deployment.isPair()) {
+            deployment.switchOver(from);
+        } else {
+            from.control(LIMIT, "cluster/transfer-leadership", Queries.DATABASE, ClusterDeployment.address(to));
+        }
+    }
+
+    private void write(Node server) throws IOException {
+        try (Session session = new Session("writer", server, history, new Random(0), LIMIT)) {
+            session.write(1);
+        }
+    }
+
+    private void keepWriting(Node server) {
+        while (!isUpgraded) {
+            try {
+                write(server);
+            } catch (IOException e) {
+                // The server is restarting or has no leader. The history has the outcome of the write.
+            }
+            Waiting.pause(WRITER_PAUSE_MS);
+        }
+    }
+
+    private void awaitHealth() {
+        for (Node node : deployment.nodes()) {
+            Waiting.until(LIMIT, () -> node.health().equals(Node.OK), () -> node + " is " + node.status());
+        }
+    }
+
+    /** The last write orders those with an unknown outcome before the dumps. */
+    private void dumpAll() throws IOException {
+        writeUnder(deployment.members.getLast());
+        for (Node server : deployment.servers()) {
+            Recovery.poll(server + " catches up", () -> Recovery.position(server) >= history.highestAcknowledged());
+            try (Client client = server.connect()) {
+                history.add(Queries.dump(server.toString(), client, LIMIT));
+            }
+        }
     }
 }

@@ -96,17 +96,12 @@ final class StatusChecker {
 
     /** @param current the servers that show the goal */
     private void checkReport(HostedNode node, List<HostedNode> current) throws IOException {
-        Options options = deployment.setup.options();
         Report report = Report.of(node);
         String context = ": " + node + " has " + report + ", and " + current + " are up to date";
         require(!report.role.equals("promoting"), "a promotion does not end" + context);
-        // Earlier releases report ok too soon.
-        if (!node.build().equals(options.build())) {
-            return;
-        }
         boolean isWhole = report.role.equals(ACTIVE) ? current.size() == deployment.members.size() : current.contains(node);
         require(isWhole || !report.health.equals(Node.OK), "the health is too good" + context);
-        if (options.audits()) {
+        if (deployment.setup.options().audits()) {
             require(node.passesProbe("/health") != report.health.equals("failed"), "/health disagrees" + context);
             require((situation == Situation.UNCERTAIN && current.isEmpty()) || node.passesProbe("/readyz") == current.contains(node),
                     "/readyz disagrees" + context);

@@ -31,14 +31,13 @@ final class WitnessDeployment extends HostedDeployment {
     ProcessHandle launch(HostedNode node) throws IOException {
         String group = groups.computeIfAbsent(node, _ -> hosts.stream().map(voter -> voter + "=" + voter.groupAddress()).collect(Collectors.joining(",")));
         List<String> options = List.of("--server-name=" + node, "--group=" + group, "--group-secret=" + node.secretFile());
-        return node.spawn((members.contains(node) ? node.server().with("--failover=vote", "--sync-from=group", "--pair-model=clustered")
-                .with(forwarding(node))
+        return node.spawn((members.contains(node) ? node.server().with("--failover=vote", "--sync-from=group", "--pair-model=clustered", "--forward-writes")
                 : node.daemon("witness").with(node.host().disk().resolve("vote").toString())).with(options));
     }
 
     @Override
     public boolean clientsNeedLeader() {
-        return !forwardsEverywhere();
+        return false;
     }
 
     @Override

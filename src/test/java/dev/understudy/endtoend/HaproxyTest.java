@@ -47,8 +47,8 @@ class HaproxyTest {
                     // Until then the proxy may send a client to the backup, and close it later.
                     String backup = "Server writers/" + (pair.activeNumber() == 0 ? "b" : "a");
                     Waiting.until(PairStage.LIMIT, () -> isDown(proxy.errSoFar(), backup), () -> "the proxy still uses the backup: " + proxy.errSoFar());
-                    try (Client staying = Client.open(writers, LIMIT)) {
-                        staying.call("list_dbs", "[]", LIMIT);
+                    try (Client staying = Client.open(writers, PairStage.LIMIT)) {
+                        staying.call("list_dbs", "[]", PairStage.LIMIT);
                         pair.switchOver();
                         pair.awaitReady();
                         Waiting.until(PairStage.LIMIT, () -> isClosed(staying), () -> "a client stays at a server that is not active any more");

@@ -22,7 +22,6 @@ final class Installation implements AutoCloseable {
     private static final String OVN_CTL = "/usr/share/ovn/scripts/ovn-ctl";
     private static final String SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final Duration END_LIMIT = Duration.ofSeconds(10);
 
     /** How the scripts are told which programs to take. */
     enum Way {
@@ -131,7 +130,7 @@ final class Installation implements AutoCloseable {
     private static void end(ProcessHandle process) {
         process.destroy();
         try {
-            Waiting.until(END_LIMIT, () -> !process.isAlive(), process::toString);
+            Waiting.until(LIMIT, () -> !process.isAlive(), process::toString);
         } catch (AssertionError e) {
             process.destroyForcibly();
         }

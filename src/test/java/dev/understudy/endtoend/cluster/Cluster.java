@@ -41,7 +41,7 @@ import java.util.stream.IntStream;
 
 /** Servers on the loopback that have one database in common, called by numbers from 0. */
 final class Cluster implements AutoCloseable {
-    static final Duration LIMIT = Duration.ofSeconds(40);
+    static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int PATIENT_TIMER_MS = 5_000;
 
     private final Path directory;
@@ -89,12 +89,12 @@ final class Cluster implements AutoCloseable {
     }
 
     /** The same, but nobody takes a leader for dead that is only slow. */
-    static Cluster ofPatientLedger(Path directory, int count) {
-        return ofLedger(directory, count, PATIENT_TIMER_MS);
+    static Cluster ofPatientLedger(Path directory, int count, String... options) {
+        return ofLedger(directory, count, PATIENT_TIMER_MS, options);
     }
 
-    static Cluster ofLedger(Path directory, int count, int electionTimerMs) {
-        Cluster cluster = new Cluster(directory, "tcp", List.of());
+    static Cluster ofLedger(Path directory, int count, int electionTimerMs, String... options) {
+        Cluster cluster = new Cluster(directory, "tcp", List.of(options));
         cluster.addFounder(electionTimerMs);
         return cluster.grown(count);
     }

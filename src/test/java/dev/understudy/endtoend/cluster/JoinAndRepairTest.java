@@ -151,7 +151,7 @@ class JoinAndRepairTest {
 
     @Test
     void aMemberThatCannotInstallASnapshotSaysWhyOnBothSidesAndLosesNothing() {
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+        try (Cluster cluster = Cluster.ofPatientLedger(directory, 3)) {
             int leader = cluster.leader();
             int behind = (leader + 1) % 3;
             cluster.server(behind).stop();

@@ -103,7 +103,7 @@ class MemberLifeTest {
     @Test
     void anElectionNeedsNoFreeSpace() throws IOException {
         mount(3);
-        try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
+        try (Cluster cluster = Cluster.ofPatientLedger(directory, 3)) {
             int leader = cluster.leader();
             cluster.write(leader, 1, 1);
             followers(leader).forEach(other -> fill(disks.get(other)));

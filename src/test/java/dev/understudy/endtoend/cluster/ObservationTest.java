@@ -13,7 +13,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,9 +33,7 @@ class ObservationTest {
 
     @Test
     void eachMemberTellsWhoLeadsAndHowFarItIs() throws IOException {
-        try (Cluster cluster = Cluster.begin(directory, LedgerSchema.in(directory), "tcp", List.of("--http=0"))) {
-            cluster.join();
-            cluster.join();
+        try (Cluster cluster = Cluster.ofPatientLedger(directory, 3, "--http=0")) {
             cluster.write(0, 1, 1);
             int leader = cluster.leader();
             int follower = (leader + 1) % 3;
@@ -73,9 +70,7 @@ class ObservationTest {
 
     @Test
     void aMemberIsToldOfThatIsGone() throws IOException {
-        try (Cluster cluster = Cluster.begin(directory, LedgerSchema.in(directory), "tcp", List.of("--http=0"))) {
-            cluster.join();
-            cluster.join();
+        try (Cluster cluster = Cluster.ofPatientLedger(directory, 3, "--http=0")) {
             int leader = cluster.leader();
             int gone = (leader + 1) % 3;
             int next = (leader + 2) % 3;

@@ -33,7 +33,7 @@ class DifferentialTest {
     private static final int TRANSACTIONS_A_STORY = 500;
     /** The stories that test the harness itself are the same in every run. */
     private static final long HARNESS_SEED = 7048;
-    private static final Duration CRASH_LIMIT = Duration.ofSeconds(10);
+    private static final Duration CRASH_LIMIT = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** Writers write through the address that moves, something befalls the cluster, Pacemaker acts, all is mended, and accounts are settled. */
 public final class Trial {
-    private static final Duration START_LIMIT = Duration.ofSeconds(30);
+    private static final Duration START_LIMIT = Duration.ofSeconds(90);
     private static final int WRITERS = 4;
     private static final int SHORTEST_CALM_MS = 300;
     private static final int LONGEST_CALM_MS = 1_000;

@@ -21,6 +21,7 @@ import dev.understudy.server.assembly.TestServer;
 import dev.understudy.store.record.Position;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -198,11 +199,7 @@ class CopyRewritingTest {
         TestServer again = TestServer.start(directory.resolve("a"), 1);
         again.server.addDatabase(file.toString());
         side = new CopyOnStage(again, file, false);
-        JsonNode answer = null;
-        for (int attempt = 0; answer == null || answer.get(0).has("error"); attempt++) {
-            assertTrue(attempt < 10_000, () -> "still refused");
-            answer = side.client.transact("['T',{'op':'insert','table':'a','row':{'k':4}}]");
-        }
+        Waiting.until("a write is accepted", () -> !side.client.transact("['T',{'op':'insert','table':'a','row':{'k':4}}]").get(0).has("error"));
         assertEquals("1 2 3 4", side.keys());
     }
 

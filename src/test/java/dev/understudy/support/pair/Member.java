@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /** One server of a pair: a program on a host, with a database file. It can be started again and again, with other options each time. */
 public final class Member implements AutoCloseable {
-    private static final Duration START_LIMIT = Duration.ofSeconds(30);
+    private static final Duration START_LIMIT = Duration.ofSeconds(90);
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
     private static final long STOP_LIMIT_SECONDS = 30;

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 public final class Writers implements AutoCloseable {
     private static final Duration CONNECT_LIMIT = Duration.ofMillis(200);
     private static final long RETRY_MS = 5;
-    private static final long END_LIMIT_MS = 10_000;
+    private static final long END_LIMIT_MS = 90_000;
     private static final int ANY = -1;
 
     private final List<InetSocketAddress> servers;

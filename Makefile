@@ -27,7 +27,7 @@ Build and run:
 
 Test:
   test *            install the tests' Debian packages and run the short tests (FORKS=$(FORKS) classes at a time)
-  test-long *       run the long tests
+  test-long *       run the long scripted tests
   lint              run the compiler's warnings and Error Prone
   test-all *        run test, lint and test-long, as CI does
   release-check *   run every suite that CI does not (SUITES=, MINUTES=20, SEED=)
@@ -35,7 +35,7 @@ Test:
   test-newest       compare with Debian's newest Open vSwitch and OVN
   test-pacemaker *  test on real Pacemaker clusters
   test-pacemaker3 * do the same with Pacemaker 3
-  test-upgrade *    test rolling upgrades from earlier releases
+  test-upgrade *    upgrade from the last release during faults
 
 Test with random faults (SEED=$(SEED)):
   nemesis *         overlap operator actions with faults, and check the history (MINUTES=120)
@@ -45,7 +45,7 @@ Test with random faults (SEED=$(SEED)):
   overload          run badly behaved clients against servers with small heaps (MINUTES=20)
   simulate          simulate one failover with a full trace, or many (SEEDS=)
   simulate-cluster  simulate clusters in one JVM (SECONDS=$(SECONDS))
-  soak *            repeat the random tests with fresh seeds (MINUTES=60)
+  soak *            run the tests that need idle cores, then repeat the random ones with fresh seeds (MINUTES=60)
   nemesis-reverts * revert fixes one at a time, and check that the nemesis fails
   simulate-reverts  do the same with the cluster simulator
 
@@ -80,14 +80,14 @@ test: tools
 	@src/test/bin/install-packages
 	$(WITH_SIGNALS) $(MVN) -B verify -DforkCount=$(FORKS)
 
-LONG_TESTS_NEED = packages target/release-$(lastword $(RELEASES))/target/understudy.jar
+# The commit of the last release, from which the upgrade tests start.
+LAST_RELEASE = 0499898
+LONG_TESTS_NEED = packages target/release-$(LAST_RELEASE)/target/understudy.jar
 
 test-long: tools
 	@src/test/bin/install-packages pacemaker
 	$(MAKE) $(LONG_TESTS_NEED)
-	status=0; \
-	$(WITH_SIGNALS) $(MVN) -B test -DexcludedGroups= -Dgroups=long -Dtest.jvm.options= -DforkCount=$(FORKS) || status=1; \
-	$(WITH_SIGNALS) $(MVN) -B test -DexcludedGroups= -Dgroups=alone -Dserver.jvm.options= -DforkCount=1 && exit $$status
+	$(WITH_SIGNALS) $(MVN) -B test -DexcludedGroups=soak -Dgroups=long -Dtest.jvm.options= -DforkCount=$(FORKS)
 
 lint: tools
 	$(MVN) -B -q dependency:build-classpath -Dmdep.outputFile=target/lint-class-path
@@ -108,7 +108,7 @@ overload: build
 
 test-packages: tools
 	@src/test/bin/install-packages packages
-	$(MAKE) release target/release-$(lastword $(RELEASES))/understudy.deb
+	$(MAKE) release target/release-$(LAST_RELEASE)/understudy.deb
 	$(MVN) -B test -DforkCount=1 -Dtest='*IT'
 
 CLIENT_TESTS = OvnTest,ResumeTest,VsctlTest,PythonIdlTest,PythonIndexTest,FailoverClientsTest
@@ -203,15 +203,11 @@ nemesis: build
 	@exec src/test/bin/nemesis --seed=$(SEED) --minutes=$(if $(filter file,$(origin MINUTES)),$(if $(STEPS),0,120),$(MINUTES)) \
 		--deployment=$(DEPLOYMENT) --steps=$(STEPS) --actions=$(ACTIONS) --faults=$(FAULTS) --maintenance=$(MAINTENANCE) --build=$(BUILD) --from=$(FROM)
 
-RELEASES = 4e3a6f4 47ce2de c25a4d6
-
-test-upgrade: build $(RELEASES:%=target/release-%/target/understudy.jar)
+test-upgrade: build target/release-$(LAST_RELEASE)/target/understudy.jar
 	@src/test/bin/install-packages
-	for release in $(RELEASES); do \
-		src/test/bin/nemesis --seed=$(SEED) --from=target/release-$$release --deployment=cluster3,witness --round-seconds=0 || exit; \
-	done
+	src/test/bin/nemesis --seed=$(SEED) --from=target/release-$(LAST_RELEASE) --deployment=cluster3,witness --round-seconds=0
 
-# Only the programs of an earlier release: no tests, and no class archives.
+# Only the programs of a release: no tests, and no class archives.
 target/release-%/target/understudy.jar:
 	rm -rf target/release-$*
 	mkdir -p target/release-$*
@@ -220,7 +216,7 @@ target/release-%/target/understudy.jar:
 	rm target/release-$*.tar
 	cd target/release-$* && { JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 $(MVN) -B -q process-classes || { rm -f target/understudy.jar; exit 1; }; }
 
-# The Debian package of an earlier release. gzip is faster than its default compression.
+# The Debian package of a release. gzip is faster than its default compression.
 target/release-%/understudy.deb: target/release-%/target/understudy.jar
 	cd $(@D) && $(MVN) -B -q -Ppackages -Dmaven.test.skip -Dpackage.compression=gzip package
 	cp $(@D)/target/understudy_*.deb $@

@@ -29,6 +29,7 @@ class ReleaseCheckTest {
     private static final Pattern NOT_A_SUITE =
             Pattern.compile("help|run|build|packages|release|class-lists|man|clean|tools|lab|release-check|demo-.*|bench(-.*)?|target/.*");
     private static final Pattern RULE = Pattern.compile("(?m)^([a-z][^:=\\n]*):(?!=)");
+    private static final Pattern TAG = Pattern.compile("@Tag\\(\"([^\"]+)\"\\)");
 
     @TempDir
     Path checkout;
@@ -63,6 +64,19 @@ class ReleaseCheckTest {
                 .filter(target -> !IN_CI.contains(target) && !NOT_A_SUITE.matcher(target).matches()).distinct().sorted().toList();
         assertEquals(suites, Program.of(Repository.ROOT.resolve(SCRIPT).toString(), "--list").output().lines().sorted().toList(),
                 "a new target belongs in " + SCRIPT + ", IN_CI or NOT_A_SUITE");
+    }
+
+    /** A tag keeps a test out of {@code make test}, so another suite must select it: by the tag, or else by its name. */
+    @Test
+    void everyTaggedTestBelongsToASuite() {
+        String suites = Repository.text(Path.of("Makefile")) + Repository.text(Path.of("src/test/bin/soak"));
+        for (Path file : Repository.files("Test.java")) {
+            String name = file.getFileName().toString().replace(".java", "");
+            TAG.matcher(Repository.text(file)).results().map(match -> match.group(1)).forEach(tag -> {
+                String selection = tag.equals("release") ? "-Dtest=.*\\b" + name + "\\b" : "-Dgroups=" + Pattern.quote(tag) + " ";
+                assertTrue(Pattern.compile(selection).matcher(suites).find(), "no suite runs the tests of " + name + " that are tagged " + tag);
+            });
+        }
     }
 
     @Test

@@ -99,6 +99,7 @@ class OnlineConversionTest {
     }
 
     @Test
+    @Tag("soak")
     void aServerKilledMeanwhileLeavesTheOldOrTheNewDatabase() throws IOException {
         long seed = Seed.of(OnlineConversionTest.class);
         Random random = new Random(seed);

@@ -31,11 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Clients leave a server of a pair that is cut off from the other voters, although they can still reach it. Needs root, and idle cores: one test asserts that
- * no failover happens, but voters that are short of CPU miss their probes.
- */
-@Tag("alone")
+/** Clients leave a server of a pair that is cut off from the other voters, although they can still reach it. Needs root. */
+@Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PartitionedClientsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -100,8 +97,10 @@ class PartitionedClientsTest {
         Waiting.until(LIMIT, () -> isConnected(backup), backup::toString);
     }
 
+    /** Needs idle cores: it asserts that no failover happens, but voters that are short of CPU miss their probes. */
     @Test
     @Order(2)
+    @Tag("soak")
     void aRestartedBackupTrustsReplicationUntilItHasSeenTheGroup() throws IOException {
         // A server that has been a backup connects to its partner without the group's help.
         pair.switchOver();

@@ -90,6 +90,7 @@ class VoteTest {
     }
 
     @Test
+    @Tag("soak")
     void whoeverIsActiveIsKilledTurnByTurn() throws IOException {
         play(Fault.KILL, 4);
         isIntact = true;
@@ -97,6 +98,7 @@ class VoteTest {
 
     /** The server that was stopped wakes up and believes for a moment that nothing has happened. */
     @Test
+    @Tag("soak")
     void whoeverWasStoppedAcknowledgesNothingThatIsLost() throws IOException {
         play(Fault.PAUSE, 4);
         isIntact = true;

@@ -158,6 +158,7 @@ class RecordAndReplayTest {
     }
 
     @Test
+    @Tag("soak")
     void manyClientsAtOnce() throws Exception {
         long seed = Seed.of(RecordAndReplayTest.class);
         assertReplays(() -> {

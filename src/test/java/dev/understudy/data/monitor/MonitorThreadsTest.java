@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A writer that goes on while sessions on several threads are told, begin again, and share what was encoded. */
@@ -35,6 +36,7 @@ class MonitorThreadsTest {
     private volatile boolean done;
 
     @Test
+    @Tag("soak")
     void everyClientEndsWithWhatIsThere() throws Exception {
         long seed = Seed.of(MonitorThreadsTest.class);
         TheatreDatabase db = new TheatreDatabase(new Random(seed), history, new MonitorLimits(20, 1 << 20, 1 << 20));

@@ -10,28 +10,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Short parts of {@code make chaos}, {@code make chaos-cluster} and {@code make drill}. The deadline allows for a busy machine. Needs root. */
+@Tag("soak")
 class PresetsTest {
     private static void run(String... options) throws IOException {
         Stream<String> common = Stream.of("--seed=" + Seed.of(PresetsTest.class), "--deadline=90", "--save-cpu");
         assertEquals(List.of(), Nemesis.run(Options.parse(Stream.concat(common, Stream.of(options)).toArray(String[]::new))));
     }
 
-    /** With half a core, these servers keep suspecting each other under the workload. */
     @Test
-    @Tag("alone")
     void aPairWithAWitnessSurvivesOverlappingFaults() throws IOException {
         run("--deployment=witness", "--count=2", "--actions=switchover,try-promote,compact", "--faults=kill,stop,pause,partition,power-cut",
                 "--faults-per-step=4");
     }
 
     @Test
-    @Tag("long")
     void aNewClusterSurvivesPowerCutsOfAllMembers() throws IOException {
         run("--deployment=cluster3", "--steps=none:power-cut:all:0:0,none:power-cut:all:0:0");
     }
 
     @Test
-    @Tag("long")
     void anInstalledPairKeepsEveryWriteThroughRestartsAndDemotions() throws IOException {
         run("--deployment=installed", "--audit", "--steps=begin-in-versions,restart-backup,demote,leave-demoted,stop-last,start-both");
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One pair with a witness and host names goes through each procedure. Every test leaves it healthy for the next. */
-@Tag("alone")
+@Tag("long")
 class GroupLifeTest {
     private static final String[] NAMES = {"a", "b", "w", "w2"};
 

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -119,6 +120,7 @@ class LoopsTest {
     }
 
     @Test
+    @Tag("soak")
     void replicasOfAllLoopsEndEqual() throws Exception {
         long seed = Seed.of(LoopsTest.class);
         String replay = Seed.replay(LoopsTest.class, seed);

@@ -29,6 +29,7 @@ Test:
   test *            install the tests' Debian packages and run the short tests (FORKS=$(FORKS) classes at a time)
   test-long *       run the long scripted tests
   lint              run the compiler's warnings and Error Prone
+  fuzz              run a coverage-guided fuzzer on the parsers (MINUTES=30, TARGETS=)
   test-all *        run test, lint and test-long, as CI does
   release-check *   run every suite that CI does not (SUITES=, MINUTES=20, SEED=)
   test-packages *   test the release, the container image and the manual on temporary machines
@@ -100,6 +101,9 @@ soak: build
 	@src/test/bin/install-packages pacemaker
 	$(MAKE) $(LONG_TESTS_NEED)
 	@exec $(WITH_SIGNALS) src/test/bin/soak $(if $(filter file,$(origin MINUTES)),60,$(MINUTES))
+
+fuzz: build
+	@MVN=$(MVN) exec src/test/bin/fuzz $(if $(filter file,$(origin MINUTES)),30,$(MINUTES)) $(TARGETS)
 
 # Each of the four deployments gets a quarter of the time.
 overload: build
@@ -271,4 +275,4 @@ simulate-cluster: build
 simulate-reverts: build
 	@exec src/test/bin/simulate-reverts
 
-.PHONY: help run test test-long lint test-all soak overload test-newest test-pacemaker test-pacemaker3 test-packages packages release class-lists bench bench-fleet bench-manual bench-night bench-failover bench-cluster bench-distance bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools
+.PHONY: help run test test-long lint test-all soak fuzz overload test-newest test-pacemaker test-pacemaker3 test-packages packages release class-lists bench bench-fleet bench-manual bench-night bench-failover bench-cluster bench-distance bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools

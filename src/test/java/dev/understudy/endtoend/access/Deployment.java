@@ -167,7 +167,7 @@ final class Deployment implements AutoCloseable {
                 } catch (IOException | UncheckedIOException notYet) {
                     return false;
                 }
-            }, () -> running + log());
+            }, () -> running.errSoFar() + log());
         }
 
         void kill() {

@@ -184,7 +184,8 @@ public final class Listener implements AutoCloseable {
 
     /** Closes some of the open connections, and continues to listen. */
     public void disconnect(CloseReason reason, Predicate<Connection> which) {
-        connections.stream().filter(which).forEach(connection -> connection.close(reason));
+        // A copy, because a client may reconnect before the last connection is closed.
+        connections.stream().filter(which).toList().forEach(connection -> connection.close(reason));
     }
 
     // ---- listening ----

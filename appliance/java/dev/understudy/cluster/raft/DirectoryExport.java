@@ -12,12 +12,9 @@ import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.store.record.Pace;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +24,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 
-/** Reads a member that is stored in format version 1, and writes it as one file of version 2. The member may be running, in an earlier release. */
+/** Reads a member that is stored in format version 1, and writes it as one file of version 2. */
 public final class DirectoryExport {
     private final MemberIdentity identity;
     private final MemberSettings settings;
@@ -70,19 +67,11 @@ public final class DirectoryExport {
     }
 
     /**
-     * Finds what would keep the member from starting; one that runs has looked by itself.
+     * Finds what would keep the member from starting.
      *
      * @throws IOException when something is damaged or missing; it names the file
      */
     public void verify() throws IOException {
-        Path lock = directory.resolve("in_use.lock");
-        if (Files.exists(lock)) {
-            try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE); FileLock held = channel.tryLock()) {
-                if (held == null) {
-                    return;
-                }
-            }
-        }
         MemberFiles.verify(directory, settings);
     }
 

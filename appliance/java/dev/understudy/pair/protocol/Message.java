@@ -18,7 +18,7 @@ public sealed interface Message {
      * @param probes positions of its log, ascending
      * @param replica whether it is only read from; a server that is not active answers replicas alone
      * @param told up to where the active server of this epoch has told it that everything is committed, or on disk: what that one lacks of it, it has
-     *     lost; null when nothing is known, as from earlier versions
+     *     lost; null when nothing is known
      */
     record Follow(Epoch epoch, long question, List<Position> probes, boolean replica, Position told) implements Message {}
 

@@ -271,7 +271,7 @@ public final class Verifier implements AutoCloseable {
             List<Check> checks = new ArrayList<>(hasFile ? List.of(CompletableFuture.supplyAsync(this::checkFile, files).join()) : List.of());
             checks.addAll(CompletableFuture.supplyAsync(() -> compare(true), comparisons).join());
             copies.absent().forEach(server -> checks.add(new Check(server, Check.Outcome.UNKNOWN,
-                    "was not compared, because it is not connected or does not support comparisons; see \"understudy status\"")));
+                    "was not compared, because it is not connected; see \"understudy status\"")));
             return checks;
         } finally {
             waiting.decrementAndGet();

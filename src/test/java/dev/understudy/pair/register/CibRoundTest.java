@@ -181,7 +181,7 @@ class CibRoundTest {
         assertEquals(first + held(5), answers("propose nb " + first + held(4)));
         assertEquals(first + held(5), answers("propose nb 1 1 n2 n2" + held(6)));
         assertEquals(2, copies.get("n2").adminEpoch());
-        assertEquals(first + held(1), copies.get("n2").values().get("nb"), "what earlier releases read");
+        assertEquals(first + held(1), copies.get("n2").values().get("nb"), "a note leaves the register's own value alone");
         assertEquals("2 2 n2 n2" + held(3), answers("propose nb 2 2 n2 n2" + held(3)));
     }
 }

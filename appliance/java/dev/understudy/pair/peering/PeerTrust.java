@@ -6,6 +6,9 @@ import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Authenticates the other side of a {@link PeerLink} (docs/failover.md, "Authentication"). Its name proves nothing. Thread-safe. */
 final class PeerTrust {
@@ -65,12 +68,23 @@ final class PeerTrust {
         }
     }
 
-    /** Learns the keys of the other backups from what an active server has just said. */
-    void learnPartners(PeerLink link) {
+    /**
+     * Learns the keys of the other backups from what an active server has just said. A deposed server may know outdated keys.
+     *
+     * @param links all connections. A server that is recognized on one of them keeps its key
+     */
+    void learnPartners(PeerLink link, Collection<PeerLink> links) {
         Hello theirs = link.hello();
-        if (link.isKnown() && theirs.databases().values().stream().anyMatch(Hello.Described::isActive)) {
-            theirs.partners().forEach(home.partnerKeys()::learn);
+        if (link.isKnown() && theirs.databases().entrySet().stream().anyMatch(database -> leads(database.getKey(), database.getValue()))) {
+            Map<ServerId, String> partners = new TreeMap<>(theirs.partners());
+            links.stream().filter(PeerLink::isKnown).forEach(direct -> partners.remove(direct.server()));
+            partners.forEach(home.partnerKeys()::learn);
         }
+    }
+
+    private boolean leads(String database, Hello.Described theirs) {
+        LocalServer.Kept kept = home.find(database);
+        return theirs.isActive() && kept != null && !kept.epoch().isAfter(theirs.epoch());
     }
 
     /** A backup is about to be in sync. Its key replaces any earlier one, because a server that loses its disk loses its key too. */

@@ -221,7 +221,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     /** A server has said what it has. */
     void described(PeerLink link) {
-        trust.learnPartners(link);
+        trust.learnPartners(link, routes.links());
         changed(link);
     }
 

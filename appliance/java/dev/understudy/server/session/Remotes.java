@@ -153,7 +153,6 @@ public final class Remotes implements AutoCloseable {
         });
         columns.forEach(column -> new RemoteRows(column).read(configured.get(column.text()), all));
         tellMalformed(all.malformed());
-        tellRefused(all.refused());
         Map<String, RemoteConfiguration> wanted = all.open(sessions.authentication().namesAdministrators());
         for (String text : List.copyOf(live.keySet())) {
             if (!wanted.containsKey(text)) {
@@ -163,6 +162,7 @@ public final class Remotes implements AutoCloseable {
         }
         boolean known = live.keySet().containsAll(wanted.keySet());
         wanted.forEach(this::open);
+        tellRefused(all.refused());
         if (!known && tellsStatus) {
             writeStatus(); // Whoever asks finds how they fare, and not that nobody knows.
         }
@@ -186,7 +186,8 @@ public final class Remotes implements AutoCloseable {
         });
         faults.forEach((text, why) -> {
             if (!why.equals(refused.get(text))) {
-                LOG.error("{}: the remote is closed until this is corrected: {}", text, why);
+                LOG.error("{}: the remote is closed{} until this is corrected: {}", text,
+                        live.containsKey(text) ? " to all but servers and administrators" : "", why);
             }
         });
         refused = faults;

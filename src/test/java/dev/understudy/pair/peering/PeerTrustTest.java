@@ -275,6 +275,23 @@ class PeerTrustTest {
     }
 
     @Test
+    void aDeposedServerDoesNotPassOnOutdatedKeys() throws Exception {
+        ServerId c = new ServerId("c");
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            a.partnerKeys().remember(c, "old");
+            AutoCloseable connection = b.dial(a);
+            Site.await("b in sync", () -> b.hasInSync("b") && b.partnerKeys().recognizes(c, "old"));
+            connection.close();
+            Site.await("they are apart", () -> b.peers.routes().links().isEmpty());
+            assertTrue(Site.outcome(b.participation.promote(true, "test")).done());
+            b.partnerKeys().remember(c, "new");
+            b.dial(a);
+            Site.await("a follows b, and learns the key", () -> a.role().equals("backup") && a.partnerKeys().recognizes(c, "new"));
+            assertTrue(b.partnerKeys().recognizes(c, "new"));
+        }
+    }
+
+    @Test
     void aReplicaThatHasAuthenticatedIsRememberedWhenItIsGone() throws Exception {
         try (Site a = Site.active(directory, "a"); Site b = Site.replica(directory, "b")) {
             a.membership = PretendersTest.group("secret");

@@ -25,11 +25,11 @@ import org.slf4j.LoggerFactory;
 /** Compares one database with its other copies and with its file, in the background and on request. Thread-safe. */
 public final class Verifier implements AutoCloseable {
     private static final int COMPARE_PERIOD_SECONDS = 10;
-    /** A slice of the file is checked after this many periods. */
+    /** A check of the file begins after this many periods. */
     private static final int FILE_PERIODS = 60;
     /** A check of the file holds rows of up to this fraction of the limit on data. */
     private static final int FILE_CHECK_DIVISOR = 8;
-    /** A slice that differs is checked again after this many. */
+    /** The next slice is checked after this many. So is one that differed, or could not be read. */
     private static final int RECHECK_PERIODS = 6;
     /** How long the command waits for a server that computes its digest, and for one that is far behind or ahead, or for a compaction. */
     private static final int SCAN_PATIENCE_MS = 60_000;
@@ -65,6 +65,8 @@ public final class Verifier implements AutoCloseable {
     private volatile Check fileFault;
     /** The bucket at which the next check of the file begins. */
     private volatile int nextBucket;
+    /** Whether slices remain, or the last check was inconclusive, as after a compaction. */
+    private volatile boolean isFileCheckPartway;
     /** Used by the timer. */
     private int periodsSinceFile;
 
@@ -109,7 +111,7 @@ public final class Verifier implements AutoCloseable {
 
     private void tick() {
         once(isComparing, comparisons, () -> compare(false));
-        int periods = fileFault != null ? RECHECK_PERIODS : FILE_PERIODS;
+        int periods = fileFault != null || isFileCheckPartway ? RECHECK_PERIODS : FILE_PERIODS;
         if (hasFile && ++periodsSinceFile >= periods) {
             periodsSinceFile = 0;
             once(isReading, files, this::checkNextSlice);
@@ -226,6 +228,7 @@ public final class Verifier implements AutoCloseable {
     private Check checkSlice(Pace pace) {
         FileCheck.Result result = new FileCheck(digest.database(), dataLimitBytes / FILE_CHECK_DIVISOR, pace).run(nextBucket % Buckets.COUNT);
         nextBucket = result.next();
+        isFileCheckPartway = result.check().outcome() == Check.Outcome.UNKNOWN || nextBucket < Buckets.COUNT;
         return result.check();
     }
 

@@ -341,7 +341,7 @@ public final class Participation implements CopyEvents {
         try {
             return participant.step(event, nowMs());
         } catch (RuntimeException failure) {
-            if (isDiskFault(failure) || !(event instanceof Event.Received(ServerId from, Message _))) {
+            if (isDiskFault(failure) || participant.isStopped() || !(event instanceof Event.Received(ServerId from, Message _))) {
                 throw failure;
             }
             LOG.error("{}: disconnecting {}, because its message could not be processed; please report this bug", database, from, failure);

@@ -251,6 +251,11 @@ public final class Participant {
                 self.log.last(), self.durable(), self.released(), self.hasLost(), followers);
     }
 
+    /** Whether an invariant was violated. */
+    public boolean isStopped() {
+        return isStopped;
+    }
+
     /** The role, for those who show it. */
     public RoleStatus.Role role() {
         return switch (role) {

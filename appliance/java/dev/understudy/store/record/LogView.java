@@ -1,5 +1,6 @@
 package dev.understudy.store.record;
 
+import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.disk.IoErrors;
@@ -141,8 +142,11 @@ public final class LogView {
         int from = 0;
         for (long i = after + 1; i <= to; i++) {
             int end = (int) (this.end(i) - start);
-            while (bytes[from] != '\n') {
+            while (from < end && bytes[from] != '\n') {
                 from++;
+            }
+            if (from >= end - 1) {
+                throw new OvsdbException(ErrorTag.IO_ERROR, file.path() + ": record " + i + " is damaged");
             }
             records.add(new LogRecord(at(i), bytes, from + 1, end - 1));
             from = end;

@@ -21,6 +21,8 @@ import dev.understudy.store.record.RecordIndex;
 import dev.understudy.store.storage.DatabaseFile.History;
 import dev.understudy.support.Seed;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,6 +103,18 @@ class CopiedLogTest {
                     backup.file().history().stream().map(HistoryEntry::position).toList());
             backup.play(3);
             assertEquals(303, backup.file().position().index());
+        }
+    }
+
+    @Test
+    void aRecordThatWasZeroedOnDiskIsReportedAsDamaged() throws IOException {
+        Path path = created("first");
+        try (Stage active = Stage.open(path, SEED); FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
+            active.play(3);
+            LogView log = active.file().records().view();
+            file.write(ByteBuffer.allocate((int) (log.end(3) - log.end(2))), log.end(2));
+            OvsdbException damage = assertThrows(OvsdbException.class, () -> log.read(0, 3, Integer.MAX_VALUE));
+            assertTrue(damage.getMessage().contains("record 3 is damaged"), damage.getMessage());
         }
     }
 

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -248,7 +249,7 @@ class VoteTest {
 
     @Test
     @Order(LAST)
-    void statusNamesEverybodyWhoHasToDoWithADatabase() throws IOException {
+    void statusNamesTheMembersOfTheGroupAndNoOtherFollower() throws IOException {
         Member active = pair.active();
         Member replica = stage.member(Product.OURS, "r");
         Member peer = stage.member(Product.PEER, "c");
@@ -257,14 +258,13 @@ class VoteTest {
         write(pair, 1, 10);
         awaitSerials(replica, numbers(1, 10));
         awaitSerials(peer, numbers(1, 10));
-        Waiting.until(PairStage.LIMIT, () -> servers(active).size() == 4 && servers(active).values().stream()
+        Waiting.until(PairStage.LIMIT, () -> servers(active).values().stream()
                 .allMatch(server -> server.get("lag_records").asLong() == (server.get("role").asText().equals("witness") ? -1 : 0)),
                 () -> servers(active) + " at " + active);
         Map<String, JsonNode> servers = servers(active);
         assertEquals("backup", servers.get(pair.backup().name()).get("role").asText());
-        assertEquals("replica", servers.get("r").get("role").asText());
         assertEquals("witness", servers.get("w").get("role").asText());
-        assertTrue(servers.values().stream().anyMatch(server -> server.get("role").asText().equals("plain")), servers::toString);
+        assertEquals(Set.of(pair.backup().name(), "w"), servers.keySet());
 
         Map<String, JsonNode> atBackup = servers(pair.backup());
         assertEquals("active", atBackup.get(active.name()).get("role").asText(), atBackup::toString);
@@ -272,6 +272,6 @@ class VoteTest {
         pair.backup().kill();
         awaitPresence(active, pair.backup().name(), "suspected");
         String table = control(active, "understudy/status");
-        assertTrue(table.contains("suspected since 20") && table.contains("row by row"), table);
+        assertTrue(table.contains("suspected since 20"), table);
     }
 }

@@ -141,8 +141,11 @@ class ClusterStartTest {
     }
 
     private static boolean speaksTls(Cluster.Member member, Certificates certificates) {
-        try (Socket socket = certificates.context("server").getSocketFactory().createSocket("127.0.0.1", member.port())) {
-            ((SSLSocket) socket).startHandshake();
+        try (Socket socket = new Socket("127.0.0.1", member.port())) {
+            byte[] greeting = {'U', 1, 1, 0, 0, 0, 0, 0};
+            socket.getOutputStream().write(greeting);
+            socket.getInputStream().readNBytes(greeting.length);
+            ((SSLSocket) certificates.context("server").getSocketFactory().createSocket(socket, "127.0.0.1", member.port(), true)).startHandshake();
             return true;
         } catch (IOException noKeys) {
             return false;

@@ -173,7 +173,7 @@ public final class ConfigurationReader {
         }
         boolean keepsRestrictions = (!first.readOnly() || last.readOnly()) && (first.role().isEmpty() || first.role().equals(last.role()));
         return keepsRestrictions || last.fault() != null ? last
-                : RemoteSettings.closed("the configuration file lists it twice, with different restrictions");
+                : RemoteSettings.closed("in the configuration file, it is listed twice, with different restrictions");
     }
 
     private void readDatabase(String name) {

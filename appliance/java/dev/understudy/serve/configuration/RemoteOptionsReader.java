@@ -12,6 +12,8 @@ import org.slf4j.LoggerFactory;
 final class RemoteOptionsReader {
     private static final int DSCP_LIMIT = 63;
     private static final Set<String> CONNECTION_OPTIONS = Set.of("max-backoff", "inactivity-probe", "dscp");
+    private static final String IN_FILE = "in the configuration file, ";
+    private static final String NO_OBJECT = "its options must be an object or null";
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
 
     private final String owner;
@@ -42,9 +44,12 @@ final class RemoteOptionsReader {
     void read(JsonReader reader) {
         if (reader.peek() == JsonToken.NULL) {
             reader.readNull();
+        } else if (forClients && reader.peek() == JsonToken.STRING) {
+            String saved = reader.readString(); // A server saves a remote that it keeps closed as the reason for that.
+            fault = saved.startsWith(IN_FILE) ? saved.substring(IN_FILE.length()) : NO_OBJECT;
         } else if (reader.peek() != JsonToken.OBJECT) {
             if (forClients) {
-                fault = "its options must be an object or null";
+                fault = NO_OBJECT;
             } else {
                 LOG.warn("configuration of {}: must be an object or null; using the default options", owner);
             }
@@ -125,6 +130,6 @@ final class RemoteOptionsReader {
     }
 
     RemoteSettings settings() {
-        return fault == null ? new RemoteSettings(connection(), readOnly, role) : RemoteSettings.closed("in the configuration file, " + fault);
+        return fault == null ? new RemoteSettings(connection(), readOnly, role) : RemoteSettings.closed(IN_FILE + fault);
     }
 }

@@ -2,7 +2,6 @@ package dev.understudy.serve.configuration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -108,15 +107,15 @@ class ConfigurationTest {
             {'role':null}                          | "role" must be a string
             {'read-only':true,'read-only':false}   | "read-only" is given twice
             ['read-only']                          | its options must be an object or null
-            {'read-only':true},'a':null            | lists it twice
-            {'role':'x'},'a':{'role':'y'}          | lists it twice
+            {'read-only':true},'a':null            | is listed twice
+            {'role':'x'},'a':{'role':'y'}          | is listed twice
             {'rol':'x'},'a':null                   | "rol" is not a known option
             """)
     void aMistakeThatMayHideARestrictionClosesItsRemote(String options, String fault) {
         Configuration configuration = read("{'databases':null,'remotes':{'b':null,'a':" + options + "}}");
         assertTrue(configuration.remotes().get("a").fault().contains(fault), configuration.toString());
         assertEquals(RemoteSettings.DEFAULT, configuration.remotes().get("b"));
-        assertNotNull(ConfigurationReader.read(ConfigurationWriter.write(configuration), name -> name).remotes().get("a").fault());
+        assertEquals(configuration.remotes(), ConfigurationReader.read(ConfigurationWriter.write(configuration), name -> name).remotes());
     }
 
     @ParameterizedTest

@@ -423,12 +423,12 @@ final class ServedCopy implements LocalCopy {
     }
 
     @Override
-    public void cut(Position end) {
+    public void cut(Position end, boolean losesWrites) {
         rewriting.cut(end);
     }
 
     @Override
-    public void install(Position at, Database contents) {
+    public void install(Position at, Database contents, boolean losesWrites) {
         rewriting.install(at, contents);
     }
 

@@ -424,8 +424,8 @@ public final class Participation implements CopyEvents {
             case Effect.SendCopy(ServerId to, Epoch epoch) -> post.sendCopy(this, to, epoch);
             case Effect.Append(var entries) -> copy.append(entries);
             case Effect.AppendFork(Epoch epoch, Position parent, String reason) -> copy.appendFork(epoch, parent, reason);
-            case Effect.Cut(Position end) -> copy.cut(end);
-            case Effect.Install(Position at, Object contents) -> copy.install(at, (Database) contents);
+            case Effect.Cut(Position end, boolean losesWrites) -> copy.cut(end, losesWrites);
+            case Effect.Install(Position at, Object contents, boolean losesWrites) -> copy.install(at, (Database) contents, losesWrites);
             case Effect.Release(long index) -> copy.release(index);
             case Effect.Seek(SortedSet<String> remotes) -> post.seek(this, remotes);
             case Effect.ReadRegister() -> register.read(answerTo(nowMs()));

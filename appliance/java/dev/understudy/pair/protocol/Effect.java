@@ -23,11 +23,19 @@ public sealed interface Effect {
     /** Adds a record that says that an epoch begins; {@link Event.Durable} follows once it is on disk. */
     record AppendFork(Epoch epoch, Position parent, String reason) implements Effect {}
 
-    /** Puts the records after a position aside in a file that people can read, and removes them; {@link Event.Cut} or {@link Event.Failed} follows. */
-    record Cut(Position end) implements Effect {}
+    /**
+     * Puts the records after a position aside in a file that people can read, and removes them; {@link Event.Cut} or {@link Event.Failed} follows.
+     *
+     * @param losesWrites whether that file may hold acknowledged writes that the active server lacks, so that a person must review it
+     */
+    record Cut(Position end, boolean losesWrites) implements Effect {}
 
-    /** Puts a copy in the place of the database, whole or not at all, and keeps the old one; {@link Event.Installed} or {@link Event.Failed} follows. */
-    record Install(Position at, Object contents) implements Effect {}
+    /**
+     * Puts a copy in the place of the database, whole or not at all, and keeps the old one; {@link Event.Installed} or {@link Event.Failed} follows.
+     *
+     * @param losesWrites as in {@link Cut}, of the old database
+     */
+    record Install(Position at, Object contents, boolean losesWrites) implements Effect {}
 
     /** Everything up to an index is committed: it may be shown, and its writers may be told. */
     record Release(long index) implements Effect {}

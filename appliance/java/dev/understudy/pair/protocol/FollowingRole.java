@@ -373,7 +373,7 @@ final class FollowingRole implements Role {
                 + "; understudy status names the file and the command to review it");
         followers.askAgain(nowMs);
         self.giveUp(end.index());
-        self.add(new Effect.Cut(end));
+        self.add(new Effect.Cut(end, true));
     }
 
     private void stream(Position from, long nowMs) {
@@ -404,7 +404,7 @@ final class FollowingRole implements Role {
         phase = FollowerPhase.BUSY;
         followers.askAgain(nowMs);
         self.makeRoom(at);
-        self.add(new Effect.Install(at, contents));
+        self.add(new Effect.Install(at, contents, true));
     }
 
     private void append(Position before, List<? extends LogEntry> entries, long nowMs) {

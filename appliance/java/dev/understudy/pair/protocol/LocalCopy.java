@@ -28,10 +28,10 @@ public interface LocalCopy {
     void appendFork(Epoch epoch, Position parent, String reason);
 
     /** As {@link Effect.Cut}. */
-    void cut(Position end);
+    void cut(Position end, boolean losesWrites);
 
     /** As {@link Effect.Install}. */
-    void install(Position at, Database contents);
+    void install(Position at, Database contents, boolean losesWrites);
 
     /** Calls, on any thread, with the database as it was at the last release, and its position: what a copy of it is made of. */
     void withReleased(BiConsumer<Position, HistorySnapshot> reader);

@@ -82,7 +82,7 @@ class CopyRewritingTest {
         side.copy.serve(new ClientService.Backup("b is active"));
         try (JsonRpcClient watching = side.server.connect()) {
             watch(watching);
-            side.copy.cut(third);
+            side.copy.cut(third, false);
             side.expect("cut 3");
             assertEquals(third, side.last());
             assertEquals(List.of(), watching.takeNotifications());
@@ -99,7 +99,7 @@ class CopyRewritingTest {
         try (JsonRpcClient watching = side.server.connect()) {
             watch(watching);
             side.copy.serve(new ClientService.Backup("b is active"));
-            side.copy.cut(first);
+            side.copy.cut(first, false);
             side.expect("cut 1");
             JsonNode update = watching.notification(TestServer.PATIENCE).get("params");
             assertEquals(first.id().toString(), update.get(1).asText());
@@ -121,7 +121,7 @@ class CopyRewritingTest {
         Position at = new Position(side.last().lineage(), 1000, UuidAtom.of(1, 2));
         try (JsonRpcClient watching = side.server.connect()) {
             watch(watching);
-            side.copy.install(at, contents(schema.join(), 3, 4));
+            side.copy.install(at, contents(schema.join(), 3, 4), false);
             side.expect("installed 1000");
             JsonNode update = watching.notification(TestServer.PATIENCE).get("params");
             assertEquals(at.id().toString(), update.get(1).asText());
@@ -159,7 +159,7 @@ class CopyRewritingTest {
         DatabaseSchema other = SchemaReader.read(CONVERTED.getBytes(StandardCharsets.UTF_8));
         try (JsonRpcClient watching = side.server.connect()) {
             watch(watching);
-            side.copy.install(new Position(side.last().lineage(), 1000, UuidAtom.of(1, 2)), contents(other, 9));
+            side.copy.install(new Position(side.last().lineage(), 1000, UuidAtom.of(1, 2)), contents(other, 9), false);
             side.expect("installed 1000");
             assertEquals("monitor_canceled", watching.notification(TestServer.PATIENCE).get("method").asText());
             assertEquals("2.0.0", watching.call("get_schema", Json.of("['T']")).expectResult().get("version").asText());
@@ -226,7 +226,7 @@ class CopyRewritingTest {
         side.copy.advanceLog();
         assertTrue(side.copy.log().holds(third));
         side.copy.serve(new ClientService.Backup("b is active"));
-        side.copy.cut(third);
+        side.copy.cut(third, false);
         side.expect("cut 3");
         assertEquals("1 2 3", readerKeys());
     }

@@ -131,7 +131,7 @@ final class MemoryCopy implements LocalCopy {
     }
 
     @Override
-    public synchronized void cut(Position end) {
+    public synchronized void cut(Position end, boolean losesWrites) {
         while (!records.isEmpty() && records.getLast().position().index() > end.index()) {
             records.removeLast();
             discarded++;
@@ -140,7 +140,7 @@ final class MemoryCopy implements LocalCopy {
     }
 
     @Override
-    public synchronized void install(Position at, Database contents) {
+    public synchronized void install(Position at, Database contents, boolean losesWrites) {
         first = at;
         records.clear();
         database = contents;

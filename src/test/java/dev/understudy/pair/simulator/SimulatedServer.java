@@ -415,7 +415,7 @@ final class SimulatedServer {
                 log.append(fork);
                 sync();
             }
-            case Effect.Cut(Position end) -> {
+            case Effect.Cut(Position end, boolean losesWrites) -> {
                 Epoch under = participant.epoch();
                 later(() -> {
                     judge.discarded(this, under, log.cut(end.index()).stream().map(SimulatedRecord::position).toList());
@@ -423,7 +423,7 @@ final class SimulatedServer {
                     handle(new Event.Cut(log.last()));
                 });
             }
-            case Effect.Install(Position at, Object contents) -> later(() -> {
+            case Effect.Install(Position at, Object contents, boolean losesWrites) -> later(() -> {
                 judge.replaced(this, at);
                 log.install(at);
                 releasedBefore = at.index();

@@ -41,13 +41,13 @@ final class CopyRewriting {
     }
 
     /** As {@link dev.understudy.pair.protocol.LocalCopy#cut}. */
-    void cut(Position end) {
-        begin(() -> goBack(end, () -> putAside(end)));
+    void cut(Position end, boolean losesWrites) {
+        begin(() -> goBack(end, () -> putAside(end, losesWrites)));
     }
 
     /** As {@link dev.understudy.pair.protocol.LocalCopy#install}. */
-    void install(Position at, Database contents) {
-        begin(() -> install(at, contents, file.beginInstall(contents, at, COMMENT, host.dateMs())));
+    void install(Position at, Database contents, boolean losesWrites) {
+        begin(() -> install(at, contents, losesWrites, file.beginInstall(contents, at, COMMENT, host.dateMs())));
     }
 
     private void begin(Runnable action) {
@@ -127,14 +127,15 @@ final class CopyRewriting {
         host.served().replaced(at.id(), difference, digest, true, false, provenance);
     }
 
-    private void putAside(Position end) {
+    private void putAside(Position end, boolean losesWrites) {
         if (file.position().equals(end)) {
             endCut(end);
             return;
         }
         Truncation cutting = file.beginCut(end, "", host.dateMs());
         beside(() -> {
-            Truncation.Discarded discarded = cutting.save();
+            Truncation.Discarded discarded = cutting.save(losesWrites);
+            host.look();
             EventLog.tell("discard", "database", host.served().name(), "records", Long.toString(discarded.count()), "after",
                     Long.toString(end.index()), "file", discarded.file().toString());
             return () -> {
@@ -151,7 +152,7 @@ final class CopyRewriting {
         copy.events().cut(end);
     }
 
-    private void install(Position at, Database contents, SnapshotInstallation installation) {
+    private void install(Position at, Database contents, boolean losesWrites, SnapshotInstallation installation) {
         boolean isSameSchema = contents.schema() == host.served().schema();
         DatabaseSnapshot present = copy.transactor().releasedContents();
         beside(() -> {
@@ -159,8 +160,9 @@ final class CopyRewriting {
             ChangeDigest digest = ChangeDigest.of(difference);
             installation.write();
             return () -> {
-                installation.swap();
+                installation.swap(losesWrites);
                 installation.close();
+                host.look(); // Otherwise this server could be in sync, and "ok", before its health names the old file.
                 if (isSameSchema) {
                     show(contents, at, difference, digest, null);
                 } else {

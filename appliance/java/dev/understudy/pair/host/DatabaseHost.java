@@ -100,7 +100,7 @@ public final class DatabaseHost implements AutoCloseable {
     /** What {@link #look} found. */
     private volatile boolean isGone;
     private volatile boolean hasRoom = true;
-    private volatile List<Path> discarded = List.of();
+    private volatile List<Path> discarded;
     private volatile CutTail damage;
     private final List<ScheduledFuture<?>> looks = new CopyOnWriteArrayList<>();
 
@@ -133,6 +133,7 @@ public final class DatabaseHost implements AutoCloseable {
         serve(history());
         this.compactor = new Compactor(file, options.tape().isLive() ? task -> model.execute(task, null) : null, System::nanoTime);
         this.policy = new CompactionPolicy(clockMs.getAsLong(), DatabaseHost::below);
+        this.discarded = file.discarded();
         if (facts.facts() != null) {
             copy.beginAsBackup();
         }
@@ -494,7 +495,7 @@ public final class DatabaseHost implements AutoCloseable {
     }
 
     /** Finds out what became of the file without being told. For a thread that may wait for the disk. */
-    public void look() {
+    public synchronized void look() {
         isGone = !file.look();
         hasRoom = file.roomBytes() >= ROOM_MIN_BYTES;
         discarded = file.discarded();

@@ -424,12 +424,12 @@ final class ServedCopy implements LocalCopy {
 
     @Override
     public void cut(Position end, boolean losesWrites) {
-        rewriting.cut(end);
+        rewriting.cut(end, losesWrites);
     }
 
     @Override
     public void install(Position at, Database contents, boolean losesWrites) {
-        rewriting.install(at, contents);
+        rewriting.install(at, contents, losesWrites);
     }
 
     @Override

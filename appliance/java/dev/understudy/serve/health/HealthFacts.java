@@ -8,6 +8,7 @@ import dev.understudy.serve.role.VoterTrouble;
 import dev.understudy.serve.verify.Verifier;
 import dev.understudy.store.archive.Window;
 import dev.understudy.store.disk.CutTail;
+import dev.understudy.store.storage.KeptFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +108,11 @@ public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote
      */
     public record Storage(Path path, String failure, boolean needsRewriting, boolean isGone, boolean hasRoom, List<Path> discarded, CutTail damage,
             boolean awaitsRetry) {
+        /** The discarded files that may hold acknowledged writes, and so need a person. */
+        public List<Path> lost() {
+            return discarded.stream().filter(KeptFiles::isLost).toList();
+        }
+
         /** What is wrong with the file, in one line; or null. */
         public String trouble() {
             return failure != null ? failure : isGone ? path + ": removed or replaced while it is served" : null;

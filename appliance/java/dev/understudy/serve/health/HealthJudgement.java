@@ -15,6 +15,7 @@ import dev.understudy.serve.verify.Verifier;
 import dev.understudy.store.archive.Window;
 import dev.understudy.store.disk.CutTail;
 import dev.understudy.store.disk.FilePaths;
+import dev.understudy.store.storage.KeptFiles;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -208,12 +209,26 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                         storage.path() + " was removed or replaced, so this server's copy of the database will be lost if it stops",
                         compact("rewrite the file"));
             }
-            if (!storage.discarded().isEmpty()) {
-                Path last = storage.discarded().getLast();
-                add(FindingCode.WRITES_DISCARDED, Health.GOOD, "this server discarded writes that the active server lacked, and saved them in "
-                        + (storage.discarded().size() == 1 ? last : storage.discarded().size() + " files, most recently " + last),
-                        Remedy.of("review the writes before you delete the file", "understudy", "replay", last.toString()));
+            List<Path> lost = storage.lost();
+            if (!lost.isEmpty()) {
+                add(FindingCode.WRITES_DISCARDED, Health.DEGRADED,
+                        "this server discarded writes that the active server lacked and that may have been acknowledged, and saved them in " + files(lost),
+                        review("review the writes", lost.getLast())
+                                .then("repeat those that you need on the active server, then remove the file", "rm", lost.getLast().toString()));
+            } else if (!storage.discarded().isEmpty()) {
+                add(FindingCode.WRITES_DISCARDED, Health.GOOD,
+                        "this server discarded writes that the active server lacked, and saved them in " + files(storage.discarded()),
+                        review("to see them", storage.discarded().getLast()));
             }
+        }
+
+        private static String files(List<Path> oldestFirst) {
+            return (oldestFirst.size() == 1 ? "" : oldestFirst.size() + " files, most recently ") + oldestFirst.getLast();
+        }
+
+        private static Remedy review(String advice, Path kept) {
+            return KeptFiles.isReplayable(kept) ? Remedy.of(advice, "understudy", "replay", kept.toString())
+                    : Remedy.of(advice + ", which are the last ones of that database", "understudy", "tool", "show-log", "-mm", kept.toString());
         }
 
         private void active(HealthFacts.Copy copy, RoleStatus roleStatus) {

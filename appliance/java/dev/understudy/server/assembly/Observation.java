@@ -64,7 +64,7 @@ public final class Observation {
 
     private static ObservedDatabase.StoredFile file(DatabaseHost host) {
         return new ObservedDatabase.StoredFile(host.path(), host.sizeBytes(), host.firstPosition().index(), host.isCompacting(),
-                host.storage().trouble(), host.storage().discarded().size(), host.syncer().durations());
+                host.storage().trouble(), host.storage().lost().size(), host.syncer().durations());
     }
 
     /** How long the oldest outstanding operation on the disk of a database has taken so far, in ms. */

@@ -149,7 +149,7 @@ public final class DatabaseFile implements AutoCloseable {
         return open.room();
     }
 
-    /** The files beside it that keep what another server did not have ({@link Truncation}), oldest first. Any thread that may wait for the disk. */
+    /** As {@link KeptFiles#discarded(Path)}. Any thread that may wait for the disk. */
     public List<Path> discarded() {
         return KeptFiles.discarded(open.path());
     }

@@ -109,17 +109,18 @@ public final class SnapshotInstallation implements AutoCloseable {
     /**
      * Gives the new file its name. On the writer, between two batches.
      *
+     * @param losesWrites whether the old one may hold acknowledged writes that the new one lacks; see {@link KeptFiles}
      * @return the name of the old one
      * @throws OvsdbException "I/O error"; if {@link DatabaseFile#position} is that of the new file, that one is in use and may not outlive a power failure,
      *     as {@link DatabaseFile#failure} then says; else the old one is, as it was
      */
-    public Path swap() {
+    public Path swap(boolean losesWrites) {
         if (!verified) {
             throw new IllegalStateException(file.name() + ": there is no verified snapshot to install");
         }
         Path directory = FilePaths.directory(file.path());
         try {
-            keep();
+            keep(losesWrites);
             file.disk().syncDirectory(directory);
             file.log().replaceWith(temporary);
             swapped = true;
@@ -136,9 +137,9 @@ public final class SnapshotInstallation implements AutoCloseable {
         }
     }
 
-    private void keep() throws IOException {
+    private void keep(boolean losesWrites) throws IOException {
         for (int attempt = 1; ; attempt++) {
-            Path next = KeptFiles.replaced(file.path(), dateMs, attempt);
+            Path next = KeptFiles.replaced(file.path(), dateMs, attempt, losesWrites);
             try {
                 file.disk().link(file.path(), next);
                 kept = next;
@@ -169,11 +170,11 @@ public final class SnapshotInstallation implements AutoCloseable {
         }
     }
 
-    /** All steps at once, for when the writer has nothing else to do. */
+    /** All steps at once, for when the writer has nothing else to do and no acknowledged write is lost. */
     public Path run() {
         try (this) {
             write();
-            return swap();
+            return swap(false);
         }
     }
 }

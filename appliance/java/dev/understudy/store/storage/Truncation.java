@@ -74,16 +74,17 @@ public final class Truncation implements AutoCloseable {
     /**
      * Makes a durable copy of the records that are to be removed.
      *
+     * @param losesWrites whether they may include acknowledged writes; see {@link KeptFiles}
      * @throws OvsdbException "I/O error" when it cannot be made
      */
-    public Discarded save() {
+    public Discarded save(boolean losesWrites) {
         Path directory = FilePaths.directory(file.path());
         try {
             AppendBuffer head = head();
-            Path temporary = file.path().resolveSibling(name(1) + ".tmp");
+            Path temporary = Path.of(name(1, false) + ".tmp");
             file.disk().delete(temporary);
             write(temporary, head);
-            Path target = take(temporary);
+            Path target = take(temporary, losesWrites);
             file.disk().syncDirectory(directory);
             saved = true;
             LOG.info("{}: discarding {} records that the active server lacks (after position {}); they are saved, and to review them, run: "
@@ -145,9 +146,9 @@ public final class Truncation implements AutoCloseable {
         }
     }
 
-    private String name(int attempt) {
-        return file.path().getFileName() + KeptFiles.DISCARDED + log.last().lineage().toString().substring(0, LINEAGE_DIGITS) + "-" + (end.index() + 1) + "-"
-                + log.last().index() + (attempt == 1 ? "" : "-" + attempt) + ".json";
+    private Path name(int attempt, boolean isLost) {
+        String records = log.last().lineage().toString().substring(0, LINEAGE_DIGITS) + "-" + (end.index() + 1) + "-" + log.last().index();
+        return KeptFiles.discarded(file.path(), records, attempt, isLost);
     }
 
     private void write(Path temporary, AppendBuffer head) throws IOException {
@@ -170,19 +171,25 @@ public final class Truncation implements AutoCloseable {
         return log.end(log.last().index()) - start();
     }
 
-    /** Gives what was written a name; if an earlier attempt got as far as this and no further, that of the same records. */
-    private Path take(Path temporary) throws IOException {
+    /** Gives what was written a name; if an earlier attempt got as far as this and no further, that of the same records. They are lost if either says so. */
+    private Path take(Path temporary, boolean losesWrites) throws IOException {
         for (int attempt = 1; attempt <= NAMES_LIMIT; attempt++) {
-            Path target = file.path().resolveSibling(name(attempt));
-            if (!Files.exists(target)) {
+            boolean wasLost = Files.exists(name(attempt, true));
+            Path earlier = name(attempt, wasLost);
+            if (!Files.exists(earlier)) {
+                Path target = name(attempt, losesWrites);
                 file.disk().rename(temporary, target);
                 return target;
-            } else if (endsAlike(temporary, target)) {
+            } else if (endsAlike(temporary, earlier)) {
+                Path target = name(attempt, losesWrites || wasLost);
                 file.disk().delete(temporary);
+                if (!target.equals(earlier)) {
+                    file.disk().rename(earlier, target);
+                }
                 return target;
             }
         }
-        throw new IOException("no unused file name is left; move older files named like " + name(1) + " to another directory");
+        throw new IOException("no unused file name is left; move older files named like " + name(1, false).getFileName() + " to another directory");
     }
 
     private boolean endsAlike(Path one, Path other) throws IOException {
@@ -215,10 +222,10 @@ public final class Truncation implements AutoCloseable {
         file.endRewriting();
     }
 
-    /** All steps at once, for when the writer has nothing else to do. */
+    /** All steps at once, for when the writer has nothing else to do and no acknowledged write is lost. */
     public Discarded run() {
         try (this) {
-            Discarded discarded = save();
+            Discarded discarded = save(false);
             finish();
             return discarded;
         }

@@ -100,7 +100,7 @@ class OwnAccountTest {
             assertTrue(findings(server).contains("none/sock: No such file or directory"), () -> findings(server));
 
             awaitPage(server, "/metrics", "\nunderstudy_discarded_files{database=\"Ledger\"} 0");
-            Files.writeString(server.database().resolveSibling(server.database().getFileName() + ".discarded-1f2e3d4c-1-2.json"), "");
+            Files.writeString(server.database().resolveSibling(server.database().getFileName() + ".discarded-1f2e3d4c-1-2-lost.json"), "");
             Waiting.until(PairStage.LIMIT, () -> get(server, "/metrics").contains("\nunderstudy_discarded_files{database=\"Ledger\"} 1"),
                     () -> get(server, "/metrics"));
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Program;
+import dev.understudy.support.pair.LostWrites;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -191,6 +192,7 @@ class GroupLifeTest {
         restored.start(GROUP);
         Waiting.until(GroupHost.LIMIT, () -> restored.control("understudy/promote", "--force").contains("active in epoch"), restored::toString);
         active.start(GROUP);
+        LostWrites.accept(active.home);
         awaitReady();
         for (GroupHost server : List.of(active, backup)) {
             assertEquals(List.of(true, false, false), Stream.of(4, 5, 6).map(server::has).toList(), server::toString);

@@ -89,18 +89,20 @@ class CopyRewritingTest {
             assertEquals(3, watching.transact("['T',{'op':'select','table':'a','where':[]}]").get(0).get("rows").size());
         }
         assertEquals(1, filesNamed("discarded").size());
+        assertEquals(List.of(), filesNamed("-lost"));
         assertTrue(Files.readString(filesNamed("discarded").getFirst()).contains("\"k\":4"));
         assertFalse(Files.readString(side.file).contains("\"k\":4"));
     }
 
     @Test
-    void whatWasShownAndIsPutAsideIsTakenBackAsADifference() {
+    void whatWasShownAndIsPutAsideIsTakenBackAsADifference() throws IOException {
         Position first = positionAfter(1);
         try (JsonRpcClient watching = side.server.connect()) {
             watch(watching);
             side.copy.serve(new ClientService.Backup("b is active"));
-            side.copy.cut(first, false);
+            side.copy.cut(first, true);
             side.expect("cut 1");
+            assertEquals(1, filesNamed("-lost.json").size());
             JsonNode update = watching.notification(TestServer.PATIENCE).get("params");
             assertEquals(first.id().toString(), update.get(1).asText());
             assertEquals(2, update.get(2).get("a").size());
@@ -131,6 +133,7 @@ class CopyRewritingTest {
         side.copy.advanceLog();
         assertEquals(at, side.copy.log().first());
         assertEquals(1, filesNamed("replaced").size());
+        assertEquals(List.of(), filesNamed("-lost"));
         side.copy.serve(new ClientService.Active(EPOCH));
         side.client.reply(side.insert(5)).expectResult();
         assertEquals(1001, side.last().index());

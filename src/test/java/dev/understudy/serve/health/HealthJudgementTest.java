@@ -24,6 +24,7 @@ import dev.understudy.store.record.Position;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -203,8 +204,22 @@ class HealthJudgementTest {
                 Path.of("/data/T.db.discarded-2.json")), null, false);
         HealthJudgement judgement = active();
         assertIs(Health.GOOD, true, "", judgement);
-        assertEquals("review the writes before you delete the file: understudy replay /data/T.db.discarded-2.json",
-                judgement.findings().getFirst().remedy().toString());
+        assertEquals("to see them: understudy replay /data/T.db.discarded-2.json", judgement.findings().getFirst().remedy().toString());
+    }
+
+    @Test
+    void lostWritesDegradeABackupThatStaysFit() {
+        String records = "/data/T.db.discarded-1-lost.json";
+        String database = "/data/T.db.replaced-2-lost";
+        Map.of(records, List.of("understudy", "replay", records), database, List.of("understudy", "tool", "show-log", "-mm", database))
+                .forEach((lost, review) -> {
+                    List<Path> kept = List.of(Path.of(lost), Path.of("/data/T.db.discarded-3.json"));
+                    storage = new HealthFacts.Storage(FILE, null, false, false, true, kept, null, false);
+                    HealthJudgement judgement = judge(B, Role.BACKUP, Condition.WORKING, "following a", A, B);
+                    assertIs(Health.DEGRADED, true, "saved them in " + lost, judgement);
+                    assertEquals(List.of(review, List.of("rm", lost)), judgement.findings().getFirst().remedy().commands());
+                    assertTrue(judgement.isFit());
+                });
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.understudy.data.engine.Provenance;
 import dev.understudy.support.Json;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
+import dev.understudy.support.pair.LostWrites;
 import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
@@ -49,6 +50,7 @@ class ForcedPromotionTest {
             assertEquals(List.of("start", "shared", "lost", Provenance.ROLLBACK, "later"), log(servers, 0));
             assertEquals(withLost, restore(servers, lost));
             assertEquals(Network.rows(servers.transact(1, Network.selectAll())), restore(servers, "now"));
+            LostWrites.accept(directory);
             servers.awaitOk();
             servers.understudy(1, "switchover").output();
             SortedSet<String> good = Network.rows(servers.transact(0, Network.selectAll()));

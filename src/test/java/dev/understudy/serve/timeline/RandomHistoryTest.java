@@ -12,6 +12,7 @@ import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
 import dev.understudy.support.Seed;
 import dev.understudy.support.ServerProcess;
+import dev.understudy.support.pair.LostWrites;
 import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
@@ -131,6 +132,7 @@ class RandomHistoryTest {
         Waiting.until("it is active", () -> servers.control(1 - old, "understudy/promote", "--force").contains("active in epoch"));
         write();
         servers.server(old).start();
+        LostWrites.accept(servers.file(old).getParent());
     }
 
     private void blockArchive() throws IOException {

@@ -62,10 +62,23 @@ class KeptFilesTest {
     }
 
     @Test
+    void lostWritesStayAndDisplaceNothing() throws IOException, InterruptedException {
+        Path database = directory.resolve("a.db");
+        List<Path> lost = List.of(KeptFiles.replaced(database, 0, 2, true), KeptFiles.discarded(database, "1f2e3d4c-1-2", 1, true));
+        make("a.db.replaced-1", 10);
+        for (Path file : lost) {
+            make(file.getFileName().toString(), 2 * KeptFiles.SIZE_LIMIT_BYTES);
+        }
+        tidy(JUST_AFTER_MS);
+        assertEquals(List.of("a.db.discarded-1f2e3d4c-1-2-lost.json", "a.db.replaced-1", "a.db.replaced-19700101T000000Z-2-lost"), names());
+        assertEquals(lost, KeptFiles.discarded(database));
+    }
+
+    @Test
     void aCopyThatFindsNoFreeNameDeletesNoEarlierOne() throws IOException {
         Path path = Files.createFile(directory.resolve("a.db"));
         for (int attempt = 1; attempt <= KeptFiles.NAMES_LIMIT; attempt++) {
-            Files.createFile(KeptFiles.replaced(path, 0, attempt));
+            Files.createFile(KeptFiles.replaced(path, 0, attempt, false));
         }
         List<String> all = names();
         try (FileChannel channel = FileChannel.open(path)) {

@@ -123,7 +123,7 @@ class SnapshotInstallationTest {
             stage.play(3);
             String contents = stage.contents();
             try (SnapshotInstallation installation = stage.file().beginInstall(staged(SEED), AT, "", 1)) {
-                assertThrows(IllegalStateException.class, installation::swap);
+                assertThrows(IllegalStateException.class, () -> installation.swap(false));
                 installation.write();
                 assertTrue(Files.exists(FilePaths.temporary(path)));
             }

@@ -184,6 +184,25 @@ class TruncationTest {
     }
 
     @Test
+    void aRepeatedCutKeepsOneFileThatIsLostIfAnyAttemptSaidSo() throws IOException {
+        Path path = created("db");
+        try (Stage stage = Stage.open(path, SEED)) {
+            Position end = stage.file().position();
+            stage.play(5);
+            stage.file().recede(end);
+            List<Boolean> marks = new ArrayList<>();
+            for (boolean losesWrites : new boolean[] {false, true, false}) {
+                try (Truncation cutting = stage.file().beginCut(end, "", 1)) {
+                    Path saved = cutting.save(losesWrites).file();
+                    assertEquals(List.of(saved), discarded(path));
+                    marks.add(KeptFiles.isLost(saved));
+                }
+            }
+            assertEquals(List.of(false, true, true), marks);
+        }
+    }
+
+    @Test
     void aCrashAtAnyStepLosesNothing() throws IOException {
         for (boolean crash : new boolean[] {true, false}) {
             int step = 0;

@@ -61,10 +61,7 @@ interface BackupFile extends AutoCloseable {
         private final DatabaseSnapshot contents;
 
         private Held(Path path) {
-            try (DatabaseFile file = DatabaseFile.open(path, FileOptions.readOnly(new SecureRandom()::nextLong))) {
-                if (file.cutTail() != null) {
-                    throw file.cutTail().reason();
-                }
+            try (DatabaseFile file = DatabaseFile.openWhole(path, FileOptions.readOnly(new SecureRandom()::nextLong))) {
                 contents = file.database().snapshot();
             }
         }

@@ -12,6 +12,7 @@ import dev.understudy.store.disk.Quarantine;
 import dev.understudy.store.record.FileKind;
 import dev.understudy.store.record.RecordFile;
 import dev.understudy.store.storage.DatabaseCreator;
+import dev.understudy.store.storage.DatabaseFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ public final class BackupRepair {
             return opener.get();
         } catch (OvsdbException failure) {
             try {
-                if (!repair(failure.getMessage())) {
+                if (!repair(failure)) {
                     throw failure;
                 }
             } catch (IOException e) {
@@ -53,7 +54,8 @@ public final class BackupRepair {
         }
     }
 
-    private boolean repair(String damage) throws IOException {
+    private boolean repair(OvsdbException failure) throws IOException {
+        String damage = failure.getMessage().replace(DatabaseFile.INCOMPLETE_HINT, "");
         Path factsPath = file.resolveSibling(file.getFileName() + FactsFile.ENDING);
         // A wrong permission is not damage.
         if (!Files.isReadable(factsPath) || Files.exists(file) && !(Files.isRegularFile(file) && Files.isReadable(file))) {
@@ -74,7 +76,7 @@ public final class BackupRepair {
         } catch (OvsdbException unreadable) {
             return schema != null && forgetFacts(schema.name(), factsPath, damage);
         }
-        return schema == null && recreate(facts, damage);
+        return (schema == null || DatabaseFile.isIncomplete(failure)) && recreate(facts, damage);
     }
 
     /** Only on a server that starts as a backup. Any other would take itself for the first active server. */

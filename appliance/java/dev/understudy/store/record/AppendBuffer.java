@@ -35,8 +35,12 @@ public final class AppendBuffer {
         return room;
     }
 
-    /** Adds the record of a transaction and returns its hash, which the next call overwrites. */
-    byte[] add(Changes changes, Provenance provenance, boolean columnDiffs) {
+    /**
+     * Adds the record of a transaction and returns its hash, which the next call overwrites.
+     *
+     * @param isFirst whether it directly follows the schema; see {@link SnapshotMarks}
+     */
+    byte[] add(Changes changes, Provenance provenance, boolean columnDiffs, boolean isFirst) {
         boolean differences = columnDiffs && RecordWriter.canBeDifferences(changes);
         int start = begin();
         try {
@@ -44,7 +48,7 @@ public final class AppendBuffer {
             RecordWriter.writeMembers(text, provenance, differences);
             RecordWriter.writeChanges(text, changes, differences);
             text.endObject();
-            return end(start);
+            return end(start, isFirst);
         } catch (RuntimeException | Error e) {
             text.truncate(start);
             throw e;
@@ -64,10 +68,10 @@ public final class AppendBuffer {
     }
 
     /** Adds the record that says that an epoch begins, and returns its hash, which the next call overwrites. */
-    byte[] add(Fork fork) {
+    byte[] add(Fork fork, boolean isFirst) {
         int start = begin();
         ForkText.write(text, fork);
-        return end(start);
+        return end(start, isFirst);
     }
 
     /**
@@ -89,6 +93,16 @@ public final class AppendBuffer {
         int start = text.length();
         text.raw(HEADER_ROOM);
         return start;
+    }
+
+    private byte[] end(int start, boolean isFirst) {
+        if (isFirst) {
+            int members = start + HEADER_ROOM.length + 1;
+            text.put(' ');
+            System.arraycopy(text.array(), members, text.array(), members + 1, text.length() - members - 1);
+            text.array()[members] = SnapshotMarks.FIRST_APPENDED;
+        }
+        return end(start);
     }
 
     /** Puts the header where the room for it ends, and closes the gap before it: only now are the length and the hash known. */

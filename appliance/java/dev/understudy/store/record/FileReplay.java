@@ -281,6 +281,11 @@ public final class FileReplay {
         return records.fileSize();
     }
 
+    /** Whether the record that does not count must be treated as the snapshot, without which the database is not a prefix of its history. */
+    public boolean lacksSnapshot() {
+        return failure != null && records.endsBeforeSnapshot();
+    }
+
     /** Why the records after {@link #end} do not count, or null when there are none. */
     public OvsdbException failure() {
         return failure;

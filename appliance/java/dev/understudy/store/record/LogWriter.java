@@ -62,12 +62,12 @@ public final class LogWriter {
 
     /** Adds the record of a transaction, and returns the position after it. */
     public Position append(Changes changes, Provenance provenance, boolean columnDiffs) {
-        return advance(buffer.add(changes, provenance, columnDiffs));
+        return advance(buffer.add(changes, provenance, columnDiffs, recordCount == 1));
     }
 
     /** Adds the record that says that an epoch begins, and returns the position after it. */
     public Position append(Fork fork) {
-        return advance(buffer.add(fork));
+        return advance(buffer.add(fork, recordCount == 1));
     }
 
     /**

@@ -39,6 +39,8 @@ final class RecordReader {
     private long recordOffset;
     private long bodyOffset;
     private long end;
+    /** Where the first record ends. */
+    private long schemaEnd;
 
     /**
      * @param name the file's name in errors
@@ -126,6 +128,7 @@ final class RecordReader {
         window.seek(end);
         int available = fill(RecordHeader.LINE_LIMIT_BYTES);
         if (available == 0 && !first) {
+            checkEnd();
             return null;
         }
         byte[] bytes = window.bytes();
@@ -144,7 +147,27 @@ final class RecordReader {
             throw OvsdbException.io(name + ": error reading " + next.length() + " bytes starting at offset " + bodyOffset, "End of file");
         }
         header = next;
+        schemaEnd = first ? bodyOffset + next.length() : schemaEnd;
         return header;
+    }
+
+    private void checkEnd() {
+        try {
+            if (end == schemaEnd && SnapshotMarks.promisesSnapshot(channel, schemaEnd)) {
+                throw OvsdbException.io(name + ": error reading the snapshot starting at offset " + end, "End of file");
+            }
+        } catch (IOException e) {
+            throw readError(e);
+        }
+    }
+
+    /** Whether the good part of the file ends before a record that must be treated as its snapshot; an unreadable one must. */
+    boolean endsBeforeSnapshot() {
+        try {
+            return end == schemaEnd && SnapshotMarks.mayBeSnapshot(channel, schemaEnd, size);
+        } catch (IOException unreadable) {
+            return true;
+        }
     }
 
     private void checkFirst(RecordHeader first, int available) {

@@ -81,7 +81,7 @@ public final class SnapshotWriter {
     /** The same for rows that are not in memory. */
     public long write(DatabaseSchema schema, Rows rows, Position position, String comment, long dateMs, long guessBytes) throws IOException {
         AppendBuffer first = new AppendBuffer();
-        first.add(schema.text());
+        first.add(position == null ? schema.text() : SnapshotMarks.beforeSnapshot(schema.text()));
         writeFully(first.bytes(), 0, first.length());
         long start = at;
         int digits = digits(Math.max(guessBytes, 1));

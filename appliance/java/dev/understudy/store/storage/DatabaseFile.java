@@ -5,6 +5,7 @@ import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.store.disk.CutTail;
 import dev.understudy.store.disk.IoErrors;
@@ -32,8 +33,13 @@ import java.util.List;
  * are for the database's writer, except those that say otherwise. The threads that use this must not be interrupted: that closes the file.
  */
 public final class DatabaseFile implements AutoCloseable {
+    /** Ends the error about a file that ends within its snapshot. */
+    public static final String INCOMPLETE_HINT = "; copy the file again or restore a backup; to start with an empty database instead, "
+            + "move the file away and create a new one";
+
     private final OpenFile open;
     private final CutTail cutTail;
+    private final boolean endsInSnapshot;
     private final LogWriter log;
     private final AppliedDatabase memory;
     private final FileHealth health;
@@ -47,6 +53,7 @@ public final class DatabaseFile implements AutoCloseable {
         this.memory = new AppliedDatabase(replay);
         this.health = new FileHealth(open.name());
         this.cutTail = open.tailOf(replay);
+        this.endsInSnapshot = replay.lacksSnapshot() && !cutTail.isDamage();
         LogFile file = new LogFile(open.disk(), open.path(), open.channel(), replay.end(), cutTail);
         this.log = new LogWriter(file, replay.chain(), replay.index(), replay.recordCount());
         this.rewriting = new FileRewriting(open, log, memory, health, replay.baseBytes());
@@ -55,12 +62,23 @@ public final class DatabaseFile implements AutoCloseable {
     /**
      * Opens a file and reads it.
      *
-     * @throws OvsdbException with the peer's text when it is locked, missing, unreadable, not a standalone database, or its first record is damaged
+     * @throws OvsdbException with the peer's text when it is locked, missing, unreadable, not a standalone database, or its first record is damaged; and when it
+     *     {@linkplain #isIncomplete ends within its snapshot}
      */
     public static DatabaseFile open(Path given, FileOptions options) {
         DatabaseFile file = new DatabaseFile(OpenFile.open(given, options), options);
+        if (file.endsInSnapshot) {
+            file.close();
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, given + ": the file is incomplete: it ends within its first data record, which holds the whole "
+                    + "database after a compaction (" + file.cutTail.reason().getMessage() + ")" + INCOMPLETE_HINT);
+        }
         file.open.report(file.cutTail);
         return file;
+    }
+
+    /** Whether {@link #open} failed because the file ends within its snapshot. */
+    public static boolean isIncomplete(OvsdbException failure) {
+        return failure.details().endsWith(INCOMPLETE_HINT);
     }
 
     /**

@@ -11,6 +11,7 @@
  * <ul>
  *   <li>After any end of the process, the file holds a prefix of the records that were appended; after a power failure, one with at least
  *       all that were synced. Opening never changes it, and what is not good is copied aside before the first write removes it.
+ *   <li>A file that ends within its snapshot is not opened, so it is neither served as an empty database nor cut.
  *   <li>A write that failed leaves nothing behind. When there is space again, the next write works.
  *   <li>A compaction keeps the recent transactions in the file, behind a snapshot of the database as it was before them, so that clients
  *       may resume from a position after a restart. One of a file that is not served drops them: then the file is as small as the peer would make it,

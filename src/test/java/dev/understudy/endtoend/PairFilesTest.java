@@ -166,6 +166,25 @@ class PairFilesTest {
     }
 
     @Test
+    void aFileThatEndsWithinItsSnapshotIsRepairedOnlyFromAPartner() throws IOException {
+        startWithTenWrites();
+        b.stop();
+        Program.of(ServerKind.OURS.tool(), "compact", b.database().toString()).output();
+        String whole = Files.readString(b.database());
+        String partial = whole.substring(0, whole.length() - 20);
+        Member alone = stage.member(Product.OURS, "alone");
+        Files.writeString(alone.database(), partial);
+        String refusal = assertThrows(Trouble.class, () -> alone.start(List.of())).getMessage();
+        assertTrue(refusal.contains("the file is incomplete"), refusal);
+        assertEquals(partial, Files.readString(alone.database()));
+
+        Files.writeString(b.database(), partial);
+        b.start();
+        awaitSerials(b, numbers(1, 10));
+        assertEquals(List.of(partial), files(b, ".damaged-").stream().map(PairStage::textOf).toList());
+    }
+
+    @Test
     void anUnreadableMemoryIsNotTakenForDamage() throws IOException {
         startWithTenWrites();
         b.stop();

@@ -62,8 +62,8 @@ public final class DatabaseFile implements AutoCloseable {
     /**
      * Opens a file and reads it.
      *
-     * @throws OvsdbException with the peer's text when it is locked, missing, unreadable, not a standalone database, or its first record is damaged; and when it
-     *     {@linkplain #isIncomplete ends within its snapshot}
+     * @throws OvsdbException with the peer's text when it is locked, missing, unreadable, not a standalone database, or its first record is damaged;
+     *     and when it {@linkplain #isIncomplete ends within its snapshot}
      */
     public static DatabaseFile open(Path given, FileOptions options) {
         DatabaseFile file = new DatabaseFile(OpenFile.open(given, options), options);
@@ -169,7 +169,7 @@ public final class DatabaseFile implements AutoCloseable {
 
     /** As {@link KeptFiles#discarded(Path)}. Any thread that may wait for the disk. */
     public List<Path> discarded() {
-        return KeptFiles.discarded(open.path());
+        return KeptFiles.discarded(open.path().toAbsolutePath());
     }
 
     /** How many records the file has, the schema's included. */

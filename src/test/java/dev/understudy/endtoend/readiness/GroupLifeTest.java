@@ -183,6 +183,8 @@ class GroupLifeTest {
         backup.write(6);
         restored.put("db", saved);
         restored.start(GROUP);
+        Waiting.until(GroupHost.LIMIT, () -> restored.control("understudy/status").contains("1 backup in sync"), restored::toString);
+        LostWrites.remove(restored.home);
         awaitReady();
         assertOutcome(2, "has replaced the restored file", restored.understudy("promote", "--force"));
 

@@ -25,6 +25,11 @@ public final class LostWrites {
     /** Waits for such a file in a directory, and removes it as an operator would after the review. */
     public static void accept(Path directory) {
         Waiting.until("a file with lost writes is in " + directory, () -> !in(directory).isEmpty());
+        remove(directory);
+    }
+
+    /** Removes those in a directory, if there are any. */
+    public static void remove(Path directory) {
         try {
             for (Path file : in(directory)) {
                 Files.delete(file);

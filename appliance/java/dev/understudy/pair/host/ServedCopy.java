@@ -423,13 +423,13 @@ final class ServedCopy implements LocalCopy {
     }
 
     @Override
-    public void cut(Position end) {
-        rewriting.cut(end);
+    public void cut(Position end, boolean losesWrites) {
+        rewriting.cut(end, losesWrites);
     }
 
     @Override
-    public void install(Position at, Database contents) {
-        rewriting.install(at, contents);
+    public void install(Position at, Database contents, boolean losesWrites) {
+        rewriting.install(at, contents, losesWrites);
     }
 
     @Override

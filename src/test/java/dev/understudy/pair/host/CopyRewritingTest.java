@@ -82,25 +82,27 @@ class CopyRewritingTest {
         side.copy.serve(new ClientService.Backup("b is active"));
         try (JsonRpcClient watching = side.server.connect()) {
             watch(watching);
-            side.copy.cut(third);
+            side.copy.cut(third, false);
             side.expect("cut 3");
             assertEquals(third, side.last());
             assertEquals(List.of(), watching.takeNotifications());
             assertEquals(3, watching.transact("['T',{'op':'select','table':'a','where':[]}]").get(0).get("rows").size());
         }
         assertEquals(1, filesNamed("discarded").size());
+        assertEquals(List.of(), filesNamed("-lost"));
         assertTrue(Files.readString(filesNamed("discarded").getFirst()).contains("\"k\":4"));
         assertFalse(Files.readString(side.file).contains("\"k\":4"));
     }
 
     @Test
-    void whatWasShownAndIsPutAsideIsTakenBackAsADifference() {
+    void whatWasShownAndIsPutAsideIsTakenBackAsADifference() throws IOException {
         Position first = positionAfter(1);
         try (JsonRpcClient watching = side.server.connect()) {
             watch(watching);
             side.copy.serve(new ClientService.Backup("b is active"));
-            side.copy.cut(first);
+            side.copy.cut(first, true);
             side.expect("cut 1");
+            assertEquals(1, filesNamed("-lost.json").size());
             JsonNode update = watching.notification(TestServer.PATIENCE).get("params");
             assertEquals(first.id().toString(), update.get(1).asText());
             assertEquals(2, update.get(2).get("a").size());
@@ -121,7 +123,7 @@ class CopyRewritingTest {
         Position at = new Position(side.last().lineage(), 1000, UuidAtom.of(1, 2));
         try (JsonRpcClient watching = side.server.connect()) {
             watch(watching);
-            side.copy.install(at, contents(schema.join(), 3, 4));
+            side.copy.install(at, contents(schema.join(), 3, 4), false);
             side.expect("installed 1000");
             JsonNode update = watching.notification(TestServer.PATIENCE).get("params");
             assertEquals(at.id().toString(), update.get(1).asText());
@@ -131,6 +133,7 @@ class CopyRewritingTest {
         side.copy.advanceLog();
         assertEquals(at, side.copy.log().first());
         assertEquals(1, filesNamed("replaced").size());
+        assertEquals(List.of(), filesNamed("-lost"));
         side.copy.serve(new ClientService.Active(EPOCH));
         side.client.reply(side.insert(5)).expectResult();
         assertEquals(1001, side.last().index());
@@ -159,7 +162,7 @@ class CopyRewritingTest {
         DatabaseSchema other = SchemaReader.read(CONVERTED.getBytes(StandardCharsets.UTF_8));
         try (JsonRpcClient watching = side.server.connect()) {
             watch(watching);
-            side.copy.install(new Position(side.last().lineage(), 1000, UuidAtom.of(1, 2)), contents(other, 9));
+            side.copy.install(new Position(side.last().lineage(), 1000, UuidAtom.of(1, 2)), contents(other, 9), false);
             side.expect("installed 1000");
             assertEquals("monitor_canceled", watching.notification(TestServer.PATIENCE).get("method").asText());
             assertEquals("2.0.0", watching.call("get_schema", Json.of("['T']")).expectResult().get("version").asText());
@@ -226,7 +229,7 @@ class CopyRewritingTest {
         side.copy.advanceLog();
         assertTrue(side.copy.log().holds(third));
         side.copy.serve(new ClientService.Backup("b is active"));
-        side.copy.cut(third);
+        side.copy.cut(third, false);
         side.expect("cut 3");
         assertEquals("1 2 3", readerKeys());
     }

@@ -18,6 +18,7 @@ import dev.understudy.serve.transact.ServiceModel;
 import dev.understudy.store.record.StoredRecords;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -100,8 +101,9 @@ final class ClusteredModel implements ServiceModel {
     }
 
     @Override
-    public long index() {
-        return parts.availability().index();
+    public OptionalLong index() {
+        long index = parts.availability().index();
+        return index == 0 ? OptionalLong.empty() : OptionalLong.of(index);
     }
 
     @Override

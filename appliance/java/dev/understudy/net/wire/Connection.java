@@ -85,6 +85,11 @@ public final class Connection {
         return name;
     }
 
+    /** Whether it is a UNIX socket, and so the other side runs on this host. */
+    public boolean isUnix() {
+        return name.startsWith("unix");
+    }
+
     @Override
     public String toString() {
         return name;

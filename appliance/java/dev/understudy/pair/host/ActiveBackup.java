@@ -13,6 +13,7 @@ import dev.understudy.serve.transact.PendingTransaction;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.ServiceModel;
 import dev.understudy.store.record.StoredRecords;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -62,11 +63,33 @@ final class ActiveBackup implements ServiceModel {
         return !copy().isShownAsClustered() || leads(service);
     }
 
-    /** As a member of a cluster without a majority: clients that only read are to try another server too. */
+    /**
+     * As a member of a cluster without a majority: clients that only read are to try another server too. With manual failover a stale backup may be the
+     * only copy left, and tools refuse a server that is not connected, so it {@linkplain #sendsClientsAway sends clients away} instead.
+     */
     @Override
     public boolean isConnected() {
         ClientService now = service;
-        return !copy().isShownAsClustered() || !(now instanceof ClientService.Backup backup ? backup.isStale() : mayBeDeposed(now));
+        return !copy().isShownAsClustered() || !(mayBeDeposed(now) || isStale(now) && !host.failsOverManually());
+    }
+
+    @Override
+    public boolean sendsClientsAway() {
+        return copy().isShownAsClustered() && isStale(service) && host.failsOverManually();
+    }
+
+    private static boolean isStale(ClientService service) {
+        return service instanceof ClientService.Backup backup && backup.isStale();
+    }
+
+    @Override
+    public OptionalLong index() {
+        return host.index().value();
+    }
+
+    @Override
+    public void refreshIndex() {
+        host.index().refresh();
     }
 
     private static boolean leads(ClientService service) {
@@ -160,8 +183,9 @@ final class ActiveBackup implements ServiceModel {
     }
 
     private void change(ClientService next, Consumer<ClientService> admission) {
+        host.index().serve(next);
         if (!next.equals(service)) {
-            serviceSinceMs = means.nowMs();
+            serviceSinceMs = isStale(next) ? serviceSinceMs : means.nowMs();
             service = next;
         }
         admission.accept(next);

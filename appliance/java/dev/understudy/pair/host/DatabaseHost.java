@@ -9,6 +9,7 @@ import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.serve.configuration.Durability;
+import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.configuration.ServerOptions;
 import dev.understudy.serve.forward.ForwardMessage;
 import dev.understudy.serve.health.HealthFacts;
@@ -84,6 +85,7 @@ public final class DatabaseHost implements AutoCloseable {
     private final Syncer syncer;
     private final Compactor compactor;
     private final ServedCopy copy;
+    private final HostedIndex index;
     private final CompactionPolicy policy;
     private final ServerOptions options;
     private final UuidSource uuids;
@@ -130,6 +132,7 @@ public final class DatabaseHost implements AutoCloseable {
         this.means = threads.means("writer-" + name, clockMs);
         this.syncer = options.tape().isLive() ? Syncer.start(file) : Syncer.immediate(file);
         this.copy = new ServedCopy(this, file);
+        this.index = new HostedIndex(this, clockMs, threads.administration(), () -> owner.connectedChanged(served));
         serve(history());
         this.compactor = new Compactor(file, options.tape().isLive() ? task -> model.execute(task, null) : null, System::nanoTime);
         this.policy = new CompactionPolicy(clockMs.getAsLong(), DatabaseHost::below);
@@ -167,6 +170,8 @@ public final class DatabaseHost implements AutoCloseable {
         Journal journal = new FileJournal(file, syncer, uuids, options.tape()::dateMs, served.timings().write(), options.archive() != null);
         model = new ActiveBackup(file.database(), this, journal, served, options.durability() == Durability.ALWAYS, means);
         served.serve(model);
+        index.shown(file.applied().index());
+        served.observe(_ -> index.shown(shownRecord()));
         intake = new SourceIntake(file, journal, model.execution().transactor(), served);
     }
 
@@ -217,6 +222,15 @@ public final class DatabaseHost implements AutoCloseable {
         return copy;
     }
 
+    HostedIndex index() {
+        return index;
+    }
+
+    /** Whether an operator, or a program that acts like one, promotes a backup. */
+    boolean failsOverManually() {
+        return options.failover().mode() == FailoverMode.MANUAL;
+    }
+
     /** The position after the last record that is written. Any thread. */
     Position position() {
         return file.records().view().last();
@@ -263,8 +277,13 @@ public final class DatabaseHost implements AutoCloseable {
 
     /** As {@link dev.understudy.serve.transact.ServiceModel#stored}. */
     StoredRecords stored() {
+        return isRewriting() ? null : file.stored(shownRecord());
+    }
+
+    /** The index of the last record that clients see. Call on the writer. */
+    long shownRecord() {
         ReleaseGate gate = execution().transactor().gate();
-        return isRewriting() ? null : file.stored(gate.isOpen() ? file.applied().index() : gate.shown());
+        return gate.isOpen() ? file.applied().index() : gate.shown();
     }
 
     /** Keeps a copy of the file as it is now. Any thread that may wait. */
@@ -330,6 +349,11 @@ public final class DatabaseHost implements AutoCloseable {
         }
         return forwarding().map(present -> present.answer(from, word, reader))
                 .orElseGet(() -> CompletableFuture.completedFuture(ForwardMessage.verdict(false)));
+    }
+
+    /** As {@link dev.understudy.pair.peering.LocalServer#answerVerification}. */
+    CompletableFuture<byte[]> answerVerification(ServerId from, byte[] question) {
+        return IndexExchange.isQuestion(question) ? CompletableFuture.completedFuture(index.answer(from, question)) : served.answerVerification(question);
     }
 
     /** Whether the file has records that clients do not see yet. Thread-safe. */

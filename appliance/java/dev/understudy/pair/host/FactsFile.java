@@ -59,6 +59,7 @@ public final class FactsFile {
     private Stopped stopped;
     /** The schema of the database, from which {@link BackupRepair} makes a new file; or null. */
     private byte[] schema;
+    private volatile long indexOffset;
     private boolean closed;
 
     private FactsFile(SmallFile file) {
@@ -94,6 +95,7 @@ public final class FactsFile {
                         mirror = wasMirror;
                     }
                     case "schema" -> schema = JsonText.canonical(reader);
+                    case "index_offset" -> indexOffset = reader.readLong();
                     case "stopped" -> readStopped(reader);
                     case "history" -> readHistory(reader);
                     default -> reader.skipValue();
@@ -241,6 +243,16 @@ public final class FactsFile {
         schema = text;
     }
 
+    /** The offset of the {@link StateIndex}; 0 if there is none. */
+    long indexOffset() {
+        return indexOffset;
+    }
+
+    /** It is written with the next save. */
+    void setIndexOffset(long offset) {
+        indexOffset = offset;
+    }
+
     /** Whether this server was active when it last had a role. */
     public synchronized boolean wasActive() {
         return !history.isEmpty() && history.getLast().role().equals("active");
@@ -348,6 +360,9 @@ public final class FactsFile {
         }
         if (facts != null && schema != null) {
             writer.name("schema").raw(schema);
+        }
+        if (facts != null && indexOffset > 0) {
+            writer.name("index_offset").value(indexOffset);
         }
         if (isMirror) {
             writer.name("mirror").value(true);

@@ -291,6 +291,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     private void begin(Participation participation, DatabaseHost host) {
         host.facts().share(partnerKeys);
         host.copy().tell(participation);
+        host.index().shareThrough(participation, peers);
         host.copy().setServer(self());
         PersistentFacts known = remembered(host.facts());
         Epoch successor = successor(host);
@@ -450,9 +451,9 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     }
 
     @Override
-    public CompletableFuture<byte[]> answerVerification(String database, byte[] question) {
+    public CompletableFuture<byte[]> answerVerification(String database, ServerId from, byte[] question) {
         DatabaseHost host = hosts.get(database);
-        return host == null ? CompletableFuture.failedFuture(new IOException("no such database")) : host.served().answerVerification(question);
+        return host == null ? CompletableFuture.failedFuture(new IOException("no such database")) : host.answerVerification(from, question);
     }
 
     @Override

@@ -179,6 +179,9 @@ final class ServedCopy implements LocalCopy {
     /** Says what "_Server" is to tell of the database while other servers have it. Any thread. */
     void setModel(PairModel wanted) {
         model = wanted;
+        if (wanted == PairModel.CLUSTERED) {
+            host.index().start();
+        }
         host.tellOfService();
     }
 

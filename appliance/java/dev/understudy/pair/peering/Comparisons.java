@@ -60,7 +60,8 @@ final class Comparisons {
         if (message.method().equals(PeerMethod.COMPARED)) {
             Optional.ofNullable(open.get(number)).ifPresent(question -> question.answer().complete(text));
         } else if (peers.participation(link, database) != null) {
-            peers.home().answerVerification(database, text).thenAccept(answer -> send(PeerMethod.COMPARED, database, number, answer));
+            peers.home().answerVerification(database, link.isKnown() ? link.server() : null, text)
+                    .thenAccept(answer -> send(PeerMethod.COMPARED, database, number, answer));
         }
     }
 

@@ -97,8 +97,12 @@ public interface LocalServer {
 
     PartnerKeys partnerKeys();
 
-    /** Answers a server that compares its contents with those here. */
-    CompletableFuture<byte[]> answerVerification(String database, byte[] question);
+    /**
+     * Answers a server that compares its contents, or its index, with those here.
+     *
+     * @param from null unless it is authenticated as a server
+     */
+    CompletableFuture<byte[]> answerVerification(String database, ServerId from, byte[] question);
 
     /** Answers what an authenticated server has sent by {@link Peers#call}. */
     CompletableFuture<byte[]> answerCall(String database, ServerId from, byte[] message);

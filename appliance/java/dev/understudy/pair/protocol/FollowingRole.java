@@ -16,6 +16,9 @@ import java.util.Set;
  * have nothing in common, a copy takes the place of the database, whole. Whatever goes wrong, this server stays a backup (rule 8).
  */
 final class FollowingRole implements Role {
+    /** With manual failover, how long a server may follow nobody before its copy counts as stale. */
+    private static final long STALE_WITHOUT_LEASE_MS = 3_000;
+
     private final ParticipantState self;
     private final Set<ServerId> connected;
     /** Replicas that follow this server. */
@@ -235,12 +238,11 @@ final class FollowingRole implements Role {
         noteStaleness(nowMs);
     }
 
-    /** Where there is no lease a person promotes, and until then this copy may be the only one that can be read. */
     private void noteStaleness(long nowMs) {
         if (phase != FollowerPhase.ALONE && phase != FollowerPhase.BROKEN) {
             followedMs = nowMs;
         }
-        boolean isStaleNow = self.timing.leaseMs() > 0 && nowMs - followedMs >= self.timing.leaseMs();
+        boolean isStaleNow = nowMs - followedMs >= (self.timing.leaseMs() > 0 ? self.timing.leaseMs() : STALE_WITHOUT_LEASE_MS);
         if (isStaleNow != isStale) {
             isStale = isStaleNow;
             show(activity.condition(), activity.text());

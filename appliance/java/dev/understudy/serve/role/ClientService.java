@@ -18,7 +18,7 @@ public sealed interface ClientService {
     /**
      * Read what the active server has committed; writers are refused.
      *
-     * @param isStale whether it has followed nobody for longer than a lease, in which time others have found an active server if there can be one
+     * @param isStale whether it has followed nobody for so long that an active server may have continued without it
      */
     record Backup(String state, boolean isStale) implements ClientService {
         public Backup(String state) {

@@ -11,7 +11,7 @@ public interface DatabaseOwner {
     /** A database that was refused until now is known: clients who did not expect that find out anew what there is. */
     void becameAvailable(ServedDatabase served);
 
-    /** Whether it is connected has changed. */
+    /** Its index, or whether it is connected, has changed. */
     void connectedChanged(ServedDatabase served);
 
     /** What clients may do, or how they are told of it, has changed. */

@@ -11,6 +11,7 @@ import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.role.ClientService;
 import dev.understudy.store.record.StoredRecords;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -41,6 +42,11 @@ public interface ServiceModel {
         return true;
     }
 
+    /** Whether network clients that could use another server are disconnected, although the database {@linkplain #isConnected is connected}. */
+    default boolean sendsClientsAway() {
+        return false;
+    }
+
     /** False while this server, or another one of the database's cluster, is away or coming back. */
     default boolean isSteady() {
         return true;
@@ -66,12 +72,15 @@ public interface ServiceModel {
         return null;
     }
 
-    /** How far this server has come in the log of that cluster; 0 when it has not begun. */
-    default long index() {
-        return 0;
+    /** How far this server has come in the history of its cluster or pair. Clients refuse a server that is behind one that they have used. */
+    default OptionalLong index() {
+        return OptionalLong.empty();
     }
 
-    /** How many entries of that log are committed, as far as known here, and not shown yet; -1 when there is none. */
+    /** A client is about to read {@code _Server}: brings the index there up to date, if it is published late. */
+    default void refreshIndex() {}
+
+    /** How many entries of a cluster's log are committed, as far as known here, and not shown yet; -1 when there is none. */
     default long lagEntries() {
         return -1;
     }

@@ -382,6 +382,9 @@ public final class Server implements Administration, Sessions.Converter, Databas
     public void serviceChanged(ServedDatabase served) {
         lookAtLocks();
         serverDatabase.update(served.name());
+        if (served.model().sendsClientsAway()) {
+            sessions.sendAway();
+        }
     }
 
     @Override

@@ -22,6 +22,7 @@ import dev.understudy.serve.transact.WorkerThreads;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /** The database "_Server", which tells clients what else is served (ovsdb-server(5)). Any thread may call. */
@@ -94,9 +95,13 @@ final class ServerDatabase {
             case "schema" -> database.model().isAvailable() ? StringAtom.of(new String(database.schema().text(), StandardCharsets.UTF_8)) : AtomSet.EMPTY;
             case "cid" -> optional(database.model().clusterId());
             case "sid" -> optional(database.model().serverId());
-            case "index" -> database.model().index() == 0 ? AtomSet.EMPTY : IntegerAtom.of(database.model().index());
+            case "index" -> optional(database.model().index());
             default -> throw new IllegalStateException("unknown column " + column.name() + " in the _Server database");
         }).toArray(Datum[]::new);
+    }
+
+    private static Datum optional(OptionalLong number) {
+        return number.isEmpty() ? AtomSet.EMPTY : IntegerAtom.of(number.getAsLong());
     }
 
     private static Datum optional(UuidAtom id) {

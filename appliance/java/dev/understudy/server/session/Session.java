@@ -145,6 +145,11 @@ final class Session implements ConnectionHandler, Watcher {
         });
     }
 
+    /** Disconnects the client if it is to leave a database that may be out of date. Thread-safe. */
+    void leaveStaleCopy() {
+        connection.execute(monitors::leaveStaleCopy);
+    }
+
     boolean isMoved() {
         return isMoved;
     }
@@ -359,6 +364,9 @@ final class Session implements ConnectionHandler, Watcher {
         if (!database.model().isAvailable()) {
             throw new OvsdbException(ErrorTag.DATABASE_NOT_AVAILABLE, method + " request specifies database " + database.name()
                     + " which is not yet available because it has not completed joining its cluster");
+        }
+        if (database.isReserved()) {
+            all.means().databases().all().forEach(other -> other.model().refreshIndex());
         }
         return database;
     }

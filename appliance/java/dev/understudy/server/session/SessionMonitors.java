@@ -2,6 +2,8 @@ package dev.understudy.server.session;
 
 import dev.understudy.base.memory.Use;
 import dev.understudy.base.vlog.Coverage;
+import dev.understudy.base.vlog.Level;
+import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.monitor.Audience;
@@ -16,6 +18,7 @@ import dev.understudy.data.monitor.MonitorRequest;
 import dev.understudy.data.monitor.Update;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.JsonRpcWriter;
@@ -30,12 +33,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The monitors of one session. Lives on the session's I/O loop. While a monitor begins or changes its conditions the session takes no further requests,
  * so that what the client sees is in the order of its requests.
  */
 final class SessionMonitors {
+    private static final Logger LOG = LoggerFactory.getLogger("ovsdb_jsonrpc_server");
+    private static final RateLimit SENT_AWAY = new RateLimit(5, 5);
     private static final Coverage.Counter DUMPS = Coverage.counter("monitor_dump");
     private static final Coverage.Counter UPDATES = Coverage.counter("monitor_update_sent");
     /** Updates up to this size are copied into one message; larger ones are sent as shared pieces. */
@@ -199,7 +206,27 @@ final class SessionMonitors {
     private void opened(JsonRpcMessage request, Watch watch) {
         watches.put(new MessageId(watch.monitor.id()), watch);
         charge(watch);
-        beginWhenCaughtUp(request, watch, 0);
+        if (!leaveStaleCopy()) {
+            beginWhenCaughtUp(request, watch, 0);
+        }
+    }
+
+    /**
+     * Disconnects a network client that monitors a database which sends clients away, if it watches {@code _Server} and so knows how to try another server.
+     * Returns whether it did.
+     */
+    boolean leaveStaleCopy() {
+        ServedDatabase stale = watches.values().stream().map(watch -> watch.database).filter(database -> database.model().sendsClientsAway())
+                .findAny().orElse(null);
+        if (stale == null || !watchesServer() || connection.isUnix()) {
+            return false;
+        }
+        String reason = "this backup of " + stale.name() + " has no active server, so its data may be out of date";
+        if (SENT_AWAY.allows(LOG, Level.INFO)) {
+            LOG.info("{}: disconnecting ({})", session.name(), reason);
+        }
+        connection.close(CloseReason.local(reason));
+        return true;
     }
 
     /** A client that has seen more than this server would be sent everything, in an older state than its own. */

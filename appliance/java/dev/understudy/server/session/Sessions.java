@@ -161,6 +161,11 @@ public final class Sessions {
         return chosen.size();
     }
 
+    /** Disconnects the clients that a database {@linkplain dev.understudy.serve.transact.ServiceModel#sendsClientsAway sends away}. */
+    public void sendAway() {
+        sessions.forEach(Session::leaveStaleCopy);
+    }
+
     /** Closes all sessions. */
     public void closeAll(String reason) {
         close(reason, sessions);

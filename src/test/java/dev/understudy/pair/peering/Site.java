@@ -316,7 +316,7 @@ final class Site implements LocalServer, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<byte[]> answerVerification(String database, byte[] question) {
+    public CompletableFuture<byte[]> answerVerification(String database, ServerId from, byte[] question) {
         return isMute ? new CompletableFuture<>() : CompletableFuture.completedFuture(question);
     }
 

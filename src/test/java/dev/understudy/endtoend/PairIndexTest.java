@@ -182,6 +182,9 @@ class PairIndexTest {
         }
         assertTrue(Program.of(NBCTL, "--no-leader-only", "--db=unix:" + b.socket(), "ls-list").output().contains("kept"));
         assertTrue(Program.of(ServerKind.PEER.client(), "--no-leader-only", "backup", b.remote(), NAME).output().contains("kept"));
+        Member other = member("other");
+        other.start(List.of());
+        assertEquals("", Program.of(NBCTL, "--no-leader-only", "--no-shuffle-remotes", "--db=" + b.remote() + "," + other.remote(), "ls-list").output());
         b.control("understudy/promote", "--force");
         write("after");
     }

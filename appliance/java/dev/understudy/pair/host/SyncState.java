@@ -11,7 +11,7 @@ public sealed interface SyncState {
      * That of a database that is shared with others.
      *
      * @param configured the source as it was configured, or null
-     * @param isAmongFollowers whether there are others, none of which is active
+     * @param isAmongFollowers whether the source is connected, but no connected server is active
      */
     static SyncState of(RoleStatus roleStatus, SourceSettings configured, boolean isAmongFollowers) {
         String source = configured == null ? String.valueOf(roleStatus.source()) : configured.target();

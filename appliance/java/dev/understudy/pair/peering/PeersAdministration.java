@@ -11,7 +11,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -80,11 +79,13 @@ public final class PeersAdministration implements PairAdministration {
         return peers.connectedAt(remote) != null;
     }
 
-    /** Whether others are connected that have a database, and each of them says that it follows: there is nobody from whom something could come. */
+    /** Whether the source of a database is connected, and it and all other connected servers say that they follow. */
     public boolean isAmongFollowers(String database) {
-        List<String> roles = peers.routes().links().stream().filter(link -> !PeerTrust.isGuest(link.server()))
-                .map(link -> link.hello().databases().get(database)).filter(Objects::nonNull).map(Hello.Described::role).toList();
-        return !roles.isEmpty() && Set.of(RoleStatus.Role.BACKUP.toString(), RoleStatus.Role.REPLICA.toString(), Hello.Described.REPLACING).containsAll(roles);
+        Set<String> following = Set.of(RoleStatus.Role.BACKUP.toString(), RoleStatus.Role.REPLICA.toString(), Hello.Described.REPLACING);
+        List<PeerLink> links = peers.routes().links().stream()
+                .filter(link -> !PeerTrust.isGuest(link.server()) && link.hello().databases().containsKey(database)).toList();
+        return links.stream().anyMatch(PeerLink::isDialled)
+                && links.stream().allMatch(link -> following.contains(link.hello().databases().get(database).role()));
     }
 
     private DatabaseStatus status(Participation participation) {

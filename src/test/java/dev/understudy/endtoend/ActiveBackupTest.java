@@ -164,6 +164,15 @@ class ActiveBackupTest {
     }
 
     @ParameterizedTest
+    @EnumSource(ServerKind.class)
+    void aBackupWithoutItsSourceIsConnectingAlthoughAnotherFollowsIt(ServerKind kind) {
+        String nobody = "unix:" + directory.resolve("nobody.sock");
+        ServerProcess first = server(kind, "first", SCHEMA, "--sync-from=" + nobody);
+        awaitStatus(server(kind, "second", SCHEMA, from(first)), replicating(first));
+        assertEquals("state: backup\nconnecting: " + nobody, status(first));
+    }
+
+    @ParameterizedTest
     @CsvSource({"PEER,OURS", "OURS,PEER", "OURS,OURS"})
     void aBackupThatWasActiveForAWhileFollowsAgain(ServerKind activeKind, ServerKind backupKind) {
         ServerProcess active = server(activeKind, "a", SCHEMA);

@@ -12,6 +12,7 @@ import dev.understudy.net.tls.ServerProof;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -61,8 +62,11 @@ public final class Connection {
     /** Null unless there is a recording. */
     private RecordedInput turnTaker;
     private boolean batchDelivered;
+    /** The result of the {@link #ping} that is under way, or null. */
+    private CompletableFuture<Boolean> pong;
     private volatile boolean closed;
     private volatile String peerCommonName;
+    private volatile int peerIssuer;
     private volatile ServerProof serverProof = ServerProof.NONE;
 
     Connection(IoLoops loops, Channel channel, String name, Reconnect reconnect, Owner owner) {
@@ -209,7 +213,28 @@ public final class Connection {
     /** Notes that a message came in; returns whether anything is to be done with it. */
     boolean isOfInterest(JsonRpcMessage message) {
         MessageLog.received(name, message);
+        if (message.isProbeReply() && pong != null) {
+            CompletableFuture<Boolean> answered = pong;
+            pong = null;
+            answered.complete(true);
+        }
         return !message.isProbeReply();
+    }
+
+    /** Probes the other side now. Completes on the loop: with true when it answers, with false when the connection closes first. */
+    public CompletableFuture<Boolean> ping() {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        onLoop(() -> {
+            if (closed) {
+                result.complete(false);
+            } else if (pong != null) {
+                pong.thenAccept(result::complete);
+            } else {
+                pong = result;
+                probes.send();
+            }
+        });
+        return result;
     }
 
     void setReading(boolean reading) {
@@ -298,6 +323,10 @@ public final class Connection {
         peerCommonName = commonName;
     }
 
+    void setPeerIssuer(int hash) {
+        peerIssuer = hash;
+    }
+
     void setServerProof(ServerProof proof) {
         serverProof = proof;
     }
@@ -339,6 +368,9 @@ public final class Connection {
                 LOG.error("{}: internal error after close; please report this bug", name, bug);
             }
         }
+        if (pong != null) {
+            pong.complete(false);
+        }
     }
 
     private void onLoop(Runnable task) {
@@ -378,6 +410,11 @@ public final class Connection {
     /** The subject common name of the certificate that the other side proved to hold; null without TLS or certificate. */
     public String peerCommonName() {
         return peerCommonName;
+    }
+
+    /** The hash code of the issuer's name in the other side's certificate; 0 without one. */
+    public int peerIssuer() {
+        return peerIssuer;
     }
 
     /** What the other side's certificate says about its being a server of the databases. */

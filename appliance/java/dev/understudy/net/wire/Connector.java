@@ -51,7 +51,7 @@ public final class Connector implements AutoCloseable {
      * @param state where its connection stands
      * @param lastConnectedMs when it was last connected, on the clock of {@link #clockMs}; {@link Reconnect#NEVER} if it was not
      * @param lastDisconnectedMs when it last lost a connection, likewise
-     * @param lastError why the last attempt failed or the last connection ended; null when neither happened
+     * @param lastError why the last attempt failed or the last connection ended; null when neither happened, or this side ended it
      */
     public record Status(Reconnect.State state, long lastConnectedMs, long lastDisconnectedMs, String lastError) {
         /** Whether there is a connection. */
@@ -375,9 +375,7 @@ public final class Connector implements AutoCloseable {
                 return;
             }
             connection = null;
-            if (reason.kind() != CloseReason.Kind.LOCAL) {
-                lastError = reason.text();
-            }
+            lastError = reason.kind() == CloseReason.Kind.LOCAL ? null : reason.text();
             reconnect.disconnected(IoLoop.nowMs(), reason);
             step();
         }

@@ -50,15 +50,19 @@ final class ProbeTimer {
         }
         if (connection.isDeaf()) {
             // The probe still shows the other side that this one is alive.
-            connection.sendCopy(PROBE, 0, PROBE.length);
+            send();
             activity();
         }
         switch (reconnect.run(IoLoop.nowMs())) {
             case NONE, CONNECT -> { }
-            case PROBE -> connection.sendCopy(PROBE, 0, PROBE.length);
+            case PROBE -> send();
             case DISCONNECT -> connection.close(CloseReason.PROBE);
         }
         arm();
+    }
+
+    void send() {
+        connection.sendCopy(PROBE, 0, PROBE.length);
     }
 
     void stop() {

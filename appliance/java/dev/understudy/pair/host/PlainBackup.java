@@ -133,9 +133,10 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
         return link.isConnected();
     }
 
-    /** As {@link SourceLink#obstacle}. */
+    /** As {@link SourceLink#obstacle}, or else why a source that can be reached cannot be followed. */
     String obstacle() {
-        return link.obstacle();
+        String unreachable = link.obstacle();
+        return unreachable == null && !link.isConnected() && state instanceof SyncState.Failed failed ? failed.reason() : unreachable;
     }
 
     /** As {@link SourceLink#isDeserted}. */

@@ -15,7 +15,9 @@ import dev.understudy.serve.role.ServerId;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +59,8 @@ public final class PeerLink implements ConnectionHandler {
     private long receivedBytes;
     private long sentBytes;
     private long movedMs;
+    /** When the last message came, or else when this link was made. */
+    private volatile long heardMs;
 
     PeerLink(Peers peers, Connection connection, LinkPurpose purpose) {
         this.peers = peers;
@@ -65,6 +69,7 @@ public final class PeerLink implements ConnectionHandler {
         this.copies = new SnapshotTransfers(peers, this);
         this.comparisons = new Comparisons(peers, this);
         this.calls = new PeerCalls(peers, this);
+        this.heardMs = peers.nowMs();
     }
 
     /** Any thread may call. */
@@ -85,6 +90,11 @@ public final class PeerLink implements ConnectionHandler {
     /** The fingerprint of the other side's key. Any thread may call. */
     String fingerprint() {
         return fingerprint;
+    }
+
+    /** Any thread may call. */
+    long heardMs() {
+        return heardMs;
     }
 
     /** Whether the other side has proved that it is one of the servers, by its certificate or by the group's secret. Any thread may call. */
@@ -271,12 +281,34 @@ public final class PeerLink implements ConnectionHandler {
             refuse(request, objection);
             return;
         }
+        Hello named = theirs.from(peers.trust().nameOf(this, theirs.server()));
+        unlessTwin(named, why -> refuse(request, why), () -> welcome(request, named));
+    }
+
+    /** Continues a handshake once {@link Twins} has decided. Later messages wait meanwhile. */
+    private void unlessTwin(Hello theirs, Consumer<String> refusal, Runnable admission) {
+        CompletableFuture<String> verdict = peers.twins().admit(this, theirs);
+        Consumer<String> conclusion = why -> Optional.ofNullable(why).ifPresentOrElse(refusal, admission);
+        if (verdict.isDone()) {
+            conclusion.accept(verdict.join());
+            return;
+        }
+        connection.pause();
+        verdict.thenAccept(why -> connection.execute(() -> {
+            if (!connection.isClosed()) {
+                conclusion.accept(why);
+                connection.resume();
+            }
+        }));
+    }
+
+    private void welcome(JsonRpcMessage request, Hello theirs) {
         JsonWriter out = new JsonWriter();
         JsonRpcWriter.beginReply(out, request);
         describe(theirs.databases().keySet(), false).write(out);
         JsonRpcWriter.endReply(out);
         connection.sendCopy(out);
-        hello = theirs.from(peers.trust().nameOf(this, theirs.server()));
+        hello = theirs;
         peers.up(this);
     }
 
@@ -314,8 +346,10 @@ public final class PeerLink implements ConnectionHandler {
                     followPlain();
                 } else {
                     fingerprint = theirs.fingerprint();
-                    hello = theirs;
-                    peers.up(this);
+                    unlessTwin(theirs, this::fail, () -> {
+                        hello = theirs;
+                        peers.up(this);
+                    });
                 }
             }
             case ERROR -> refused(message);
@@ -346,6 +380,7 @@ public final class PeerLink implements ConnectionHandler {
 
     /** Takes a notification of the other side. */
     public void heard(JsonRpcMessage message) {
+        heardMs = peers.nowMs();
         if (purpose != null && message.method().equals(PeerMethod.CHALLENGE)) {
             prove(message);
             return;
@@ -439,6 +474,7 @@ public final class PeerLink implements ConnectionHandler {
         }
         copies.close();
         calls.close();
+        peers.twins().forget(this);
         if (hello != null) {
             peers.down(this);
         }

@@ -58,6 +58,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
     private final AtomicLong announcements = new AtomicLong();
     private final Routes routes = new Routes();
     private final PeerTrust trust;
+    private final Twins twins;
     private long lookedMs;
     private long awakeMs = 1;
     /** Why sources could not be followed last, by database, so that each reason is logged once. */
@@ -77,6 +78,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         this.copies = new SnapshotProgress(clockMs);
         this.home = home;
         this.trust = new PeerTrust(home);
+        this.twins = new Twins(clockMs);
     }
 
     ServerId self() {
@@ -89,6 +91,14 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     PeerTrust trust() {
         return trust;
+    }
+
+    Twins twins() {
+        return twins;
+    }
+
+    long nowMs() {
+        return clockMs.getAsLong();
     }
 
     SnapshotProgress copies() {
@@ -437,7 +447,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
     }
 
     /** The server that this one has connected to at a remote; null when it is not connected, or is no Understudy server. */
-    ServerId connectedAt(String remote) {
+    public ServerId connectedAt(String remote) {
         return routes.links().stream().filter(link -> link.isDialled() && link.connection().name().equals(remote)).findFirst()
                 .map(link -> link.hello().server()).orElse(null);
     }

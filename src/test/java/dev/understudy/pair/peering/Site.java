@@ -112,7 +112,8 @@ final class Site implements LocalServer, AutoCloseable {
         this.tls = new Tls(loops.background());
         this.schema = SchemaReader.read(schemaText.replace('\'', '"').getBytes());
         this.copy = new MemoryCopy(start, contents(rows), disk);
-        this.peers = new Peers(() -> new ServerId(name), "instance of " + name + start, workers, () -> System.nanoTime() / 1_000_000, this);
+        this.peers = new Peers(() -> new ServerId(name), "instance of " + directory.resolve(name) + start, workers,
+                () -> System.nanoTime() / 1_000_000, this);
         timer.scheduleWithFixedDelay(peers::look, 1, 1, TimeUnit.SECONDS);
         open.add(Listener.open(loops, remote("punix:" + name), options(), tls, Accepted::new));
     }

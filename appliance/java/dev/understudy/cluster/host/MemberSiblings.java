@@ -16,6 +16,11 @@ import java.util.stream.Collectors;
 /** The other members of a cluster, by their addresses. */
 record MemberSiblings(Clusters clusters, ClusterHost host) implements Siblings {
     @Override
+    public String database() {
+        return host.self().database();
+    }
+
+    @Override
     public Map<String, Copies.Channel> channels() {
         Member member = host.supervisor().member();
         return host.state().member().members().stream().filter(peer -> member != null && !peer.id().equals(host.self().id()))

@@ -1,5 +1,6 @@
 package dev.understudy.net.tls;
 
+import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
@@ -9,22 +10,32 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The lists of {@code --crl}. A list stays in force after its next update is due. OpenSSL refuses every certificate from then on, which would disconnect all
  * servers of a site at the same moment. That rule prevents the replay of an old download, and our lists are the operator's own files.
  *
  * @param signers the certificate that signed each list, where it is known
+ * @param fingerprint equal for lists that name the same certificates, whenever they were issued; 0 if they name none
  */
-public record Revocations(List<X509CRL> lists, Map<X509CRL, X509Certificate> signers) {
+public record Revocations(List<X509CRL> lists, Map<X509CRL, X509Certificate> signers, long fingerprint) {
     static Revocations of(List<X509CRL> lists, List<X509Certificate> known) {
         Map<X509CRL, X509Certificate> signers = new HashMap<>();
         for (X509CRL list : lists) {
             known.stream().filter(signer -> TlsKeys.isIssuer(signer, list)).findFirst().ifPresent(signer -> signers.put(list, signer));
         }
-        return new Revocations(lists, Map.copyOf(signers));
+        return new Revocations(lists, Map.copyOf(signers), lists.stream().flatMap(Revocations::entries).distinct()
+                .mapToLong(entry -> UUID.nameUUIDFromBytes(entry.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits()).sum());
+    }
+
+    private static Stream<String> entries(X509CRL list) {
+        String issuer = issuer(list);
+        return Stream.ofNullable(list.getRevokedCertificates()).flatMap(Set::stream).map(entry -> issuer + " " + entry.getSerialNumber());
     }
 
     /**

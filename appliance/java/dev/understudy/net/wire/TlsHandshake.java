@@ -121,6 +121,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
             });
         } else if (!connection.isClosed()) {
             connection.setPeerCommonName(TlsContext.commonName(certificate));
+            connection.setPeerIssuer(certificate == null ? 0 : certificate.getIssuerX500Principal().hashCode());
             connection.setServerProof(tls.serverProof(certificate));
             connection.open();
             context.pipeline().remove(this);

@@ -23,16 +23,20 @@ import dev.understudy.serve.role.CommitPolicy;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.Remedy;
 import dev.understudy.serve.role.RoleStatus;
+import dev.understudy.serve.role.ServerId;
+import dev.understudy.serve.transact.Copies;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Lists what a server with paired databases needs for a failover. Thread-safe; only the probes block. */
@@ -41,15 +45,19 @@ public final class PairProbes {
     private final Map<String, DatabaseHost> hosts;
     private final FailoverSettings failover;
     private final Tls tls;
+    private final Function<Copies.Channel, Profile> inquiry;
 
     /** Whether each member reported no fault when it was last probed. */
     private final Map<String, Boolean> isSound = new ConcurrentHashMap<>();
 
-    public PairProbes(Participations participations, Map<String, DatabaseHost> hosts, FailoverSettings failover, Tls tls) {
+    /** @param inquiry requests a profile over an open connection; returns null if there is no answer */
+    public PairProbes(Participations participations, Map<String, DatabaseHost> hosts, FailoverSettings failover, Tls tls,
+            Function<Copies.Channel, Profile> inquiry) {
         this.participations = participations;
         this.hosts = hosts;
         this.failover = failover;
         this.tls = tls;
+        this.inquiry = inquiry;
     }
 
     /** Empty without a group. */
@@ -60,6 +68,10 @@ public final class PairProbes {
     /** The databases for which this server is active or could become so. */
     private List<Participation> promotable() {
         return participations.all().stream().filter(one -> !participations.pair(one.database()).replica()).toList();
+    }
+
+    public boolean isPromotable() {
+        return !promotable().isEmpty();
     }
 
     public List<Probe> probes() {
@@ -73,6 +85,9 @@ public final class PairProbes {
             // Only where a partner has been found: OVN's resource agent names an address at which there is never one.
             Participations.remotes(participations.pair(database)).stream().filter(participations.pairing()::isConnectedTo)
                     .forEach(remote -> probes.add(Probe.ofPeer(database, remote, () -> RemoteProbe.inquire("the partner", remote, tls))));
+            if (group == null) {
+                unprobed(participation).forEach(server -> probes.add(Probe.ofPeer(database, server.name(), () -> inquire(database, server))));
+            }
         }
         if (group != null) {
             probes.addAll(GroupProbes.local(group));
@@ -90,6 +105,21 @@ public final class PairProbes {
         return probes;
     }
 
+    /** The other servers in sync that this one has not reached at a TCP address. */
+    private Stream<ServerId> unprobed(Participation participation) {
+        List<ServerId> probed = Participations.remotes(participations.pair(participation.database())).stream().filter(remote -> !remote.startsWith("unix:"))
+                .map(participations.peers()::connectedAt).filter(Objects::nonNull).toList();
+        return Stream.ofNullable(participation.roleStatus()).flatMap(status -> status.register().inSync().stream())
+                .filter(server -> !probed.contains(server) && participations.peers().isConnected(participation.database(), server));
+    }
+
+    /** OVN's resource agent can run its backups without a port, and restarts one with other options before it promotes it. */
+    private Profile inquire(String database, ServerId server) {
+        Profile profile = inquiry.apply(message -> participations.peers().call(database, server, message));
+        boolean isNamed = Participations.remotes(participations.pair(database)).stream().map(participations.peers()::connectedAt).anyMatch(server::equals);
+        return profile != null && profile.offer() != null && (isNamed || profile.offer().hasNetworkRemote()) ? profile : null;
+    }
+
     private static boolean isCandidate(Member member) {
         return member.publication().databases().stream().anyMatch(report -> report.role() != DatabaseReport.Role.REPLICA);
     }
@@ -101,7 +131,7 @@ public final class PairProbes {
         boolean isSpare = !profile.fault().isEmpty() && group.members().stream()
                 .anyMatch(other -> other.presence() == Presence.PRESENT && isCandidate(other) && isSound.getOrDefault(other.name(), false));
         if (!failover.voters().contains(member.name()) && (isSpare || !isCandidate(member))) {
-            return profile.withoutFault();
+            return profile.onlySettings();
         } else if (!profile.fault().isEmpty()) {
             return profile;
         } else if (member.presence() != Presence.PRESENT || member.publishedMs() == 0) {

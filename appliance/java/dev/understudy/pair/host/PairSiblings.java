@@ -21,6 +21,11 @@ import java.util.stream.Stream;
 /** The servers that share a database's records with this one. A backup is connected only to the active server. */
 record PairSiblings(Participations participations, Participation participation, FailoverSettings failover) implements Siblings {
     @Override
+    public String database() {
+        return participation.database();
+    }
+
+    @Override
     public Map<String, Copies.Channel> channels() {
         Peers peers = participations.peers();
         return peers.comparable(participation.database()).keySet().stream()

@@ -60,8 +60,8 @@ public final class CheckReport {
             Finding.write(out, part.findings());
             out.endObject();
         });
-        out.endArray().name("settings").raw(own.encode().getBytes(StandardCharsets.UTF_8)).name("members").beginObject();
-        peers.forEach((peer, profile) -> out.name(peer).raw(profile.encode().getBytes(StandardCharsets.UTF_8)));
+        out.endArray().name("settings").raw(own.withoutOffer().encode().getBytes(StandardCharsets.UTF_8)).name("members").beginObject();
+        peers.forEach((peer, profile) -> out.name(peer).raw(profile.withoutOffer().encode().getBytes(StandardCharsets.UTF_8)));
         Finding.write(out.endObject(), differences);
         return new String(out.endObject().toByteArray(), StandardCharsets.UTF_8);
     }

@@ -18,12 +18,16 @@ import java.util.TreeMap;
  *
  * @param settings those that should be equal on all servers that have them
  * @param fault why it could not do its part in a failover; empty if it could
+ * @param offer null unless it could take another server's clients
  */
-public record Profile(SortedMap<String, String> settings, String fault) {
+public record Profile(SortedMap<String, String> settings, String fault, Offer offer) {
     public static final String VERSION = "version";
     public static final String FAILOVER = "--failover";
 
     private static final String FAULT = "fault";
+    private static final String OFFER = "offer";
+    /** A longer offer, with hundreds of remotes, is left out, because a probe reads at most 64 kB. */
+    private static final int OFFER_LIMIT_CHARACTERS = 16_000;
 
     /** Anything but a JSON object is the answer of a server without a profile, such as Open vSwitch's or one that is starting. */
     public static Profile decode(String text) {
@@ -34,24 +38,27 @@ public record Profile(SortedMap<String, String> settings, String fault) {
                 settings.put(in.name(), in.readString());
             }
         }
-        return new Profile(settings, Objects.requireNonNullElse(settings.remove(FAULT), ""));
+        String offer = settings.remove(OFFER);
+        return new Profile(settings, Objects.requireNonNullElse(settings.remove(FAULT), ""), offer == null ? null : Offer.decode(offer));
     }
 
     /** For a client that has not proved a secret, and could use its fingerprint to guess it. */
     public Profile withoutSecrets() {
         SortedMap<String, String> rest = new TreeMap<>(settings);
         rest.keySet().removeIf(setting -> setting.endsWith("-secret"));
-        return new Profile(rest, fault);
+        return new Profile(rest, fault, offer);
     }
 
     /** @param trouble of this process's voter, or null */
     public Profile orFault(VoterTrouble trouble) {
-        return trouble == null || !fault.isEmpty() ? this : new Profile(settings, trouble.reason());
+        return trouble == null || !fault.isEmpty() ? this : new Profile(settings, trouble.reason(), offer);
     }
 
     public String encode() {
         JsonWriter out = new JsonWriter().beginObject().name(FAULT).value(fault);
         settings.forEach((name, value) -> out.name(name).value(value));
+        // A string, because version 1.0.0 reads no other values.
+        Optional.ofNullable(offer).map(Offer::encode).filter(text -> text.length() <= OFFER_LIMIT_CHARACTERS).ifPresent(text -> out.name(OFFER).value(text));
         return new String(out.endObject().toByteArray(), StandardCharsets.UTF_8);
     }
 
@@ -61,9 +68,13 @@ public record Profile(SortedMap<String, String> settings, String fault) {
                 .flatMap(setting -> difference(setting, peer, other).stream()).findFirst();
     }
 
-    /** For a server whose faults do not matter here. */
-    public Profile withoutFault() {
-        return new Profile(settings, "");
+    /** For a server that need not take over. */
+    public Profile onlySettings() {
+        return new Profile(settings, "", null);
+    }
+
+    Profile withoutOffer() {
+        return new Profile(settings, fault, null);
     }
 
     /** Empty if the other server has the same value, or either lacks the setting. */

@@ -6,6 +6,7 @@ import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.role.Remedy;
 import dev.understudy.serve.transact.Writer;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,16 @@ public final class ReadinessWatch implements AutoCloseable {
 
         /** The findings that need no probe. */
         List<Finding> warnings();
+
+        /** As in {@link Profile}. */
+        default Offer offer() {
+            return null;
+        }
+
+        /** Of the clients that could only move to the other servers of a database, which may be {@link Probe#ALL}. */
+        default Collection<Demand> demands(String database) {
+            return List.of();
+        }
     }
 
     public ReadinessWatch(Plan plan) {
@@ -128,7 +139,12 @@ public final class ReadinessWatch implements AutoCloseable {
         SortedMap<String, String> settings = new TreeMap<>(plan.settings());
         settings.put(Profile.VERSION, Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "development"));
         return new Profile(settings, about(database).filter(schedule -> schedule.probe.peer() == null && schedule.failures > 0)
-                .map(schedule -> schedule.finding).filter(Objects::nonNull).map(Finding::reason).findFirst().orElse(""));
+                .map(schedule -> schedule.finding).filter(Objects::nonNull).map(Finding::reason).findFirst().orElse(""), plan.offer());
+    }
+
+    /** Why another server of a database would not serve this one's clients or take their writes; empty if it would. */
+    public Optional<Finding> obstacle(String database, String peer, Profile other) {
+        return Succession.obstacle(profile(database), plan.demands(database), peer, other);
     }
 
     /** The profiles of the servers that answered their last probe. */
@@ -197,7 +213,7 @@ public final class ReadinessWatch implements AutoCloseable {
         /** A single failure between two passes is not reported, because a pause of either process can cause it. */
         private void conclude(Profile profile, Throwable failure, boolean isRequested, long tookMs) {
             Finding found = switch (failure) {
-                case null -> profile == null ? null : judge(profile);
+                case null -> profile == null ? null : obstacle(probe.database(), probe.peer(), profile).orElse(null);
                 case Probe.Failure known -> degraded(known.getMessage(), known.remedy());
                 case TimeoutException _ -> degraded("the periodic \"" + probe.subject() + "\" check got no answer in " + PROBE_LIMIT_MS + " ms",
                         probe.remedy());
@@ -213,11 +229,6 @@ public final class ReadinessWatch implements AutoCloseable {
             if (found == null) {
                 passedNs = endedNs;
             }
-        }
-
-        private Finding judge(Profile other) {
-            return other.fault().isEmpty() ? profile(probe.database()).conflict(probe.peer(), other).orElse(null)
-                    : degraded(probe.peer() + " reports: " + other.fault(), Remedy.of("for advice, run on that server", "understudy", "check"));
         }
 
         private Finding degraded(String reason, Remedy remedy) {

@@ -11,6 +11,8 @@ public interface Siblings {
     String NO_SUCCESSOR = "no other server accepts writes; check that one is running and not drained, "
             + "and that all servers of a pair have --forward-writes, or first run: understudy switchover";
 
+    String database();
+
     /** For that message, by the servers' names. */
     Map<String, Copies.Channel> channels();
 

@@ -72,7 +72,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** An OVSDB server: databases, remotes, and the sessions that the remotes bring, in one process. */
 public final class Server implements Administration, Sessions.Converter, DatabaseOwner, AutoCloseable {
@@ -145,9 +144,10 @@ public final class Server implements Administration, Sessions.Converter, Databas
         this.clusters = new Clusters(new ClusterResources(fileLocks, options.runDirectory(), means, tls::forMembers, secret,
                 options.repairsItself(), options.archive() != null, threads.administration(), memoryTrim::compacted, this::removeDatabase,
                 memberNetwork, memberDisk, this::profile), this, sharedLocks);
-        this.readiness = new ReadinessWatch(new ServerReadiness(options, new PairProbes(participations, hosts, options.failover(), tls.tls()), clusters,
-                tls.tls(), remotes));
-        this.mover = new ClientMover(sessions, databases, () -> Stream.concat(clusters.siblings(), participations.siblings()).toList(),
+        ServerReadiness plan = new ServerReadiness(options, participations,
+                new PairProbes(participations, hosts, options.failover(), tls.tls(), ClientMover::profile), clusters, tls.tls(), remotes, sessions, databases);
+        this.readiness = new ReadinessWatch(plan);
+        this.mover = new ClientMover(sessions, databases, plan::siblings, readiness,
                 () -> remotes.takeClients() && health().values().stream().allMatch(HealthJudgement::isServing));
         this.drain = new Drain(mover);
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,

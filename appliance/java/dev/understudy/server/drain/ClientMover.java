@@ -1,6 +1,10 @@
 package dev.understudy.server.drain;
 
 import dev.understudy.data.json.JsonReader;
+import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.readiness.Probe;
+import dev.understudy.serve.readiness.Profile;
+import dev.understudy.serve.readiness.ReadinessWatch;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.Siblings;
@@ -8,6 +12,7 @@ import dev.understudy.server.session.Sessions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +42,7 @@ public final class ClientMover {
     private final Sessions sessions;
     private final Databases databases;
     private final Supplier<List<Siblings>> siblings;
+    private final ReadinessWatch readiness;
     private final BooleanSupplier isReady;
     private final DrainClock clock;
     private volatile long batchClients = BATCH_CLIENTS;
@@ -45,14 +51,16 @@ public final class ClientMover {
      * @param siblings one for each paired or clustered database
      * @param isReady whether this server serves all its databases on all its remotes
      */
-    public ClientMover(Sessions sessions, Databases databases, Supplier<List<Siblings>> siblings, BooleanSupplier isReady) {
-        this(sessions, databases, siblings, isReady, DrainClock.SYSTEM);
+    public ClientMover(Sessions sessions, Databases databases, Supplier<List<Siblings>> siblings, ReadinessWatch readiness, BooleanSupplier isReady) {
+        this(sessions, databases, siblings, readiness, isReady, DrainClock.SYSTEM);
     }
 
-    ClientMover(Sessions sessions, Databases databases, Supplier<List<Siblings>> siblings, BooleanSupplier isReady, DrainClock clock) {
+    ClientMover(Sessions sessions, Databases databases, Supplier<List<Siblings>> siblings, ReadinessWatch readiness, BooleanSupplier isReady,
+            DrainClock clock) {
         this.sessions = sessions;
         this.databases = databases;
         this.siblings = siblings;
+        this.readiness = readiness;
         this.isReady = isReady;
         this.clock = clock;
     }
@@ -64,7 +72,18 @@ public final class ClientMover {
 
     private Load own(Load.Request request) {
         int moved = sessions.move(request.count(), request.ageMs(), request.withLockHolders());
-        return new Load(countMovable(0), moved, isReady.getAsBoolean(), databases.all().stream().allMatch(database -> database.model().takesWrites()));
+        return new Load(countMovable(0), moved, isReady.getAsBoolean(), databases.all().stream().allMatch(database -> database.model().takesWrites()),
+                readiness.profile(Probe.ALL).withoutSecrets());
+    }
+
+    /** Requests another server's profile; returns null if it gives none. Blocks. */
+    public static Profile profile(Copies.Channel channel) {
+        return ask(channel, Load.Request.QUERY).join().profile();
+    }
+
+    /** As {@link ReadinessWatch#obstacle}. */
+    Optional<Finding> obstacle(Siblings others, String server, Load load) {
+        return Optional.ofNullable(load.profile()).flatMap(profile -> readiness.obstacle(others.database(), server, profile));
     }
 
     long countMovable(long ageMs) {

@@ -2,9 +2,10 @@ package dev.understudy.server.drain;
 
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.transact.Siblings;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -53,7 +54,7 @@ public final class Drain {
     /**
      * Returns a line for the operator when the clients have left. The server stays drained until it is restarted or the drain is canceled.
      *
-     * @param isForced whether to drain although writes would stop without this server
+     * @param isForced whether to drain although writes would stop without this server, or the others would not serve its clients
      * @throws AdministrationException if the drain is refused or canceled
      */
     public String run(boolean isForced) {
@@ -97,10 +98,18 @@ public final class Drain {
 
     private Optional<String> refusal(boolean isForced) {
         return mover.siblings().stream().map(others -> {
-            Set<String> ready = names(others, Load::isReady);
-            return ready.isEmpty() ? Optional.of(ALONE) : others.shortage(ready).filter(_ -> !isForced)
-                    .map(reason -> "writes would stop without this server, because " + reason + "; see understudy status, or add --force");
+            SortedMap<String, Load> ready = loads(others, Load::isReady);
+            return ready.isEmpty() ? Optional.of(ALONE) : others.shortage(ready.keySet())
+                    .map(reason -> "writes would stop without this server, because " + reason + "; see understudy status, or add --force")
+                    .or(() -> obstacle(others, ready).map(finding -> finding + "; to drain anyway, add --force")).filter(_ -> !isForced);
         }).flatMap(Optional::stream).findFirst();
+    }
+
+    /** Why none of the servers that take clients would serve this one's; empty if one would. */
+    private Optional<Finding> obstacle(Siblings others, SortedMap<String, Load> loads) {
+        List<Optional<Finding>> obstacles = loads.keySet().stream().filter(server -> loads.get(server).takesClients())
+                .map(server -> mover.obstacle(others, server, loads.get(server))).toList();
+        return obstacles.contains(Optional.<Finding>empty()) ? Optional.empty() : obstacles.stream().flatMap(Optional::stream).findFirst();
     }
 
     /** The servers may need a moment to follow a new leader, and this one may have been elected again. */
@@ -176,23 +185,25 @@ public final class Drain {
     }
 
     private boolean hasTakers() {
-        return mover.siblings().stream().noneMatch(others -> names(others, Load::takesClients).isEmpty());
+        return mover.siblings().stream().noneMatch(others -> loads(others, Load::takesClients).isEmpty());
     }
 
-    private static Set<String> names(Siblings others, Predicate<Load> condition) {
+    private static SortedMap<String, Load> loads(Siblings others, Predicate<Load> condition) {
         SortedMap<String, Load> loads = ClientMover.loads(others);
         loads.values().removeIf(condition.negate());
-        return loads.keySet();
+        return loads;
     }
 
     private void handOverRoles() {
         mover.siblings().stream().filter(Siblings::leads).forEach(this::handOver);
     }
 
-    /** Tries each server, because a listener or a lagging backup cannot lead. */
+    /** Tries each server, because a listener or a lagging backup cannot lead. Only a forced drain gets here if none would serve the clients. */
     private void handOver(Siblings others) {
         AdministrationException failure = new AdministrationException(Siblings.NO_SUCCESSOR);
-        for (String other : names(others, Load::takesClients)) {
+        SortedMap<String, Load> takers = loads(others, Load::takesClients);
+        List<String> fit = takers.keySet().stream().filter(server -> mover.obstacle(others, server, takers.get(server)).isEmpty()).toList();
+        for (String other : fit.isEmpty() ? takers.keySet() : fit) {
             try {
                 if (isOn()) {
                     others.handOver(other);

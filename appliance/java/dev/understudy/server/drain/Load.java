@@ -2,6 +2,7 @@ package dev.understudy.server.drain;
 
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.serve.readiness.Profile;
 import dev.understudy.serve.transact.Siblings;
 
 /**
@@ -10,10 +11,11 @@ import dev.understudy.serve.transact.Siblings;
  * @param clients how many of its clients can be moved. A client counts once it has resumed
  * @param moved how many it has disconnected for this request
  * @param isReady whether it serves all its databases, and does not drain
+ * @param profile null from version 1.0.0, which also ignores it
  */
-record Load(long clients, long moved, boolean isReady, boolean takesWrites) {
+record Load(long clients, long moved, boolean isReady, boolean takesWrites, Profile profile) {
     /** Of a server that does not answer. */
-    static final Load UNKNOWN = new Load(0, 0, false, false);
+    static final Load UNKNOWN = new Load(0, 0, false, false, null);
 
     /** Requests the load, after moving up to so many clients that connected at least so long ago. */
     record Request(long count, long ageMs, boolean withLockHolders) {
@@ -35,13 +37,14 @@ record Load(long clients, long moved, boolean isReady, boolean takesWrites) {
     }
 
     byte[] encode() {
-        return new JsonWriter().beginArray().value(clients).value(moved).value(isReady).value(takesWrites).endArray().toByteArray();
+        return new JsonWriter().beginArray().value(clients).value(moved).value(isReady).value(takesWrites).value(profile.encode()).endArray().toByteArray();
     }
 
     static Load decode(byte[] answer) {
         JsonReader array = new JsonReader(answer);
         array.beginArray();
-        return new Load(next(array).readLong(), next(array).readLong(), next(array).readBoolean(), next(array).readBoolean());
+        return new Load(next(array).readLong(), next(array).readLong(), next(array).readBoolean(), next(array).readBoolean(),
+                array.nextElement() ? Profile.decode(array.readString()) : null);
     }
 
     private static JsonReader next(JsonReader array) {

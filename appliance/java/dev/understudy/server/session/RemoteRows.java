@@ -73,6 +73,7 @@ final class RemoteRows {
                 continue;
             }
             wanted.add(target.text(), settings);
+            wanted.setOrigin(target.text(), source.text());
             Row row = target.row();
             if (row == null) {
                 wanted.add(target.text(), options -> options, SessionOptions.DEFAULT, misplaced);

@@ -14,6 +14,7 @@ import dev.understudy.net.wire.Listener;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.RemoteSettings;
 import dev.understudy.serve.health.HealthFacts.DeafRemote;
+import dev.understudy.serve.readiness.Offer.OpenRemote;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.Writer;
 import java.nio.file.Files;
@@ -60,6 +61,7 @@ public final class Remotes implements AutoCloseable {
     private volatile Map<String, String> refused = Map.of();
     /** Those of which {@link #lookForSockets} has not found the socket. */
     private volatile Set<String> removed = Set.of();
+    private volatile List<OpenRemote> offered = List.of();
     private boolean closed;
 
     /** A remote that is open. */
@@ -162,6 +164,7 @@ public final class Remotes implements AutoCloseable {
         }
         boolean known = live.keySet().containsAll(wanted.keySet());
         wanted.forEach(this::open);
+        offered = wanted.keySet().stream().sorted().map(text -> all.describe(text, wanted.get(text).sessions())).toList();
         tellRefused(all.refused());
         if (!known && tellsStatus) {
             writeStatus(); // Whoever asks finds how they fare, and not that nobody knows.
@@ -243,7 +246,7 @@ public final class Remotes implements AutoCloseable {
 
     private Live open(Remote remote, RemoteConfiguration configuration) {
         Live opened = new Live(configuration);
-        ConnectionAcceptor acceptor = connection -> begin(connection, opened);
+        ConnectionAcceptor acceptor = connection -> begin(connection, remote, opened);
         opened.remote = switch (remote.direction()) {
             case PASSIVE -> Listener.open(loops, remote, configuration.connection(), tls, acceptor);
             case ACTIVE -> Connector.open(loops, remote, configuration.connection(), tls, acceptor);
@@ -251,8 +254,8 @@ public final class Remotes implements AutoCloseable {
         return opened;
     }
 
-    private Session begin(Connection connection, Live live) {
-        Session session = sessions.begin(connection, live.configuration.sessions());
+    private Session begin(Connection connection, Remote remote, Live live) {
+        Session session = sessions.begin(connection, remote.text(), live.configuration.sessions());
         live.session = session;
         return session;
     }
@@ -280,6 +283,11 @@ public final class Remotes implements AutoCloseable {
     /** Whether clients can connect to every remote. No client uses a malformed one. Thread-safe. */
     public boolean takeClients() {
         return count() > 0 && refused.isEmpty() && !tls.refusesPeers() && deaf().stream().allMatch(remote -> remote.cause() == DeafRemote.Cause.NAME);
+    }
+
+    /** The remotes that are to be open, whether or not they listen yet. Thread-safe. */
+    public List<OpenRemote> offered() {
+        return offered;
     }
 
     /** How many {@code db:} remotes are in use. Thread-safe. */

@@ -17,6 +17,7 @@ import dev.understudy.pair.peering.PeerMethod;
 import dev.understudy.relay.replication.Follower;
 import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.access.Right;
+import dev.understudy.serve.readiness.Demand;
 import dev.understudy.serve.readiness.RemoteProbe;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.transact.ServedDatabase;
@@ -24,6 +25,7 @@ import dev.understudy.serve.transact.Watcher;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,8 @@ final class Session implements ConnectionHandler, Watcher {
 
     private final Sessions all;
     private final Connection connection;
+    /** The target of the remote on which the client came. */
+    private final String remote;
     private final Principal principal;
     private final SessionLocks locks;
     private final SessionMonitors monitors;
@@ -62,9 +66,10 @@ final class Session implements ConnectionHandler, Watcher {
     private long sampledWorkNs;
     private volatile double cpuShare;
 
-    Session(Sessions all, Connection connection, Principal principal) {
+    Session(Sessions all, Connection connection, String remote, Principal principal) {
         this.all = all;
         this.connection = connection;
+        this.remote = remote;
         this.principal = principal;
         this.locks = new SessionLocks(connection, principal, all.means().locks(), all.lockQuotas());
         this.output = new SessionOutput(this, connection, all.means().encoders());
@@ -133,7 +138,20 @@ final class Session implements ConnectionHandler, Watcher {
 
     /** Whether the client can be expected to reconnect and resume, and was connected so long ago. Thread-safe. */
     boolean isMovable(long ageMs) {
-        return !isMoved && monitors.isClusterAware() && connection.ageMs() >= ageMs;
+        return !isMoved && !monitors.resumable().isEmpty() && connection.ageMs() >= ageMs;
+    }
+
+    /** What the client needs from its next server; nothing unless it is movable. Thread-safe. */
+    Stream<Demand> demands() {
+        Set<String> administrator = principal.kind() == Principal.Kind.ADMINISTRATOR || principal.kind() == Principal.Kind.SERVER ? certificateNames()
+                : Set.of();
+        return monitors.resumable().stream().filter(_ -> !isMoved).map(database -> new Demand(database, remote, connection.peerIssuer(), administrator));
+    }
+
+    /** Only a server with {@code --ssl-server-certificates} reads a certificate's alternative names. */
+    private Set<String> certificateNames() {
+        return connection.serverProof().isChecked() || connection.peerCommonName() == null ? connection.serverProof().names()
+                : Set.of(connection.peerCommonName());
     }
 
     /** Takes no more requests, and disconnects the client once it has its replies, so that it tries its next address. Thread-safe. */

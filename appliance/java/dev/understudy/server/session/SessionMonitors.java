@@ -70,7 +70,7 @@ final class SessionMonitors {
     /** Whether the client wants to know the id of each transaction. */
     private boolean eachTransaction;
     private boolean closed;
-    private volatile boolean isClusterAware;
+    private volatile List<String> resumable = List.of();
     private final AtomicLong conditionChanges = new AtomicLong();
 
     /** A monitor with the database that it watches. */
@@ -113,9 +113,9 @@ final class SessionMonitors {
         return watches.values().stream().anyMatch(watch -> watch.database.isReserved());
     }
 
-    /** Whether the client watches {@code _Server} and has a database's contents, like the libraries that reconnect and resume. Thread-safe. */
-    boolean isClusterAware() {
-        return isClusterAware;
+    /** The databases whose contents the client has, if it also watches {@code _Server}, like the libraries that reconnect and resume. Thread-safe. */
+    List<String> resumable() {
+        return resumable;
     }
 
     /** From now on transactions are told one by one, as long as the client keeps up: a relay wants to know the id of each. */
@@ -261,7 +261,8 @@ final class SessionMonitors {
         send(watch, rows, opening.toByteArray(), tellsSince ? SINCE_END : END);
         output.afterwards(() -> {
             watch.hasContents = true;
-            isClusterAware = watchesServer() && watches.values().stream().anyMatch(one -> one.hasContents && !one.database.isReserved());
+            resumable = !watchesServer() ? List.of() : watches.values().stream().filter(one -> one.hasContents && !one.database.isReserved())
+                    .map(one -> one.database.name()).distinct().toList();
             endTurn();
         });
         send(watch, next);

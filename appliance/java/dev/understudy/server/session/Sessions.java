@@ -8,6 +8,7 @@ import dev.understudy.net.wire.Connection;
 import dev.understudy.pair.peering.Peers;
 import dev.understudy.serve.access.Authentication;
 import dev.understudy.serve.access.Principal;
+import dev.understudy.serve.readiness.Demand;
 import dev.understudy.serve.readiness.Profile;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.FairExecutor;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,11 +91,11 @@ public final class Sessions {
     }
 
     /** Call on the loop of the connection, after its TLS handshake. */
-    Session begin(Connection connection, SessionOptions options) {
+    Session begin(Connection connection, String remote, SessionOptions options) {
         ServerProof certificate = connection.serverProof();
         Principal principal = authentication().named(certificate.names())
                 .orElseGet(() -> authentication().ofRemote(certificate.isChecked(), options.readOnly(), options.role(), connection.peerCommonName()));
-        Session session = new Session(this, connection, principal);
+        Session session = new Session(this, connection, remote, principal);
         sessions.add(session);
         return session;
     }
@@ -146,6 +148,11 @@ public final class Sessions {
     /** How many clients can be moved, among those that connected at least so long ago. */
     public long countMovable(long ageMs) {
         return sessions.stream().filter(session -> session.isMovable(ageMs)).count();
+    }
+
+    /** What the clients that can be moved need from their next server. */
+    public Set<Demand> demands() {
+        return sessions.stream().flatMap(Session::demands).collect(Collectors.toSet());
     }
 
     /** How many clients are being moved, and are still connected. */

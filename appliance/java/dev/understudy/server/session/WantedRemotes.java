@@ -4,6 +4,7 @@ import dev.understudy.net.socket.MalformedRemoteException;
 import dev.understudy.net.socket.Remote;
 import dev.understudy.net.wire.RemoteOptions;
 import dev.understudy.serve.configuration.RemoteSettings;
+import dev.understudy.serve.readiness.Offer.OpenRemote;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,6 +20,9 @@ final class WantedRemotes {
     private final Path runDirectory;
     private final Map<String, RemoteOptions> connections = new HashMap<>();
     private final SortedMap<String, MalformedRemoteException> malformed = new TreeMap<>();
+
+    /** The {@code db:} remote that names a target. */
+    private final Map<String, String> origins = new HashMap<>();
 
     // Both by socket(), so that another spelling of a target does not escape them.
     private final Map<Object, SessionOptions> restrictions = new HashMap<>();
@@ -52,6 +56,15 @@ final class WantedRemotes {
         } else if (!sessions.role().isEmpty() && !sessions.role().equals(role)) {
             faults.putIfAbsent(socket, "it is configured with two roles, \"" + role + "\" and \"" + sessions.role() + "\"");
         }
+    }
+
+    void setOrigin(String target, String column) {
+        origins.put(target, column);
+    }
+
+    /** Describes a target that is open. */
+    OpenRemote describe(String target, SessionOptions sessions) {
+        return OpenRemote.of(Remote.parse(target, runDirectory), origins.getOrDefault(target, ""), sessions.readOnly(), sessions.role());
     }
 
     void addMalformed(String target, MalformedRemoteException why) {

@@ -140,4 +140,15 @@ class RevocationListsTest {
         pki.shell("cat ca.crl >> lists");
         assertEquals(List.of(), findingsIn(0));
     }
+
+    @Test
+    void onlyARevocationChangesTheFingerprintOfTheLists() {
+        List<Long> fingerprints = Stream.of(List.<String>of(), List.of("hv1"), List.<String>of()).map(revoked -> {
+            pki.revoke("ca", revoked.toArray(String[]::new));
+            pki.shell("cp ca.crl next; mv next lists");
+            return tls.current().revocations().fingerprint();
+        }).toList();
+        assertEquals(List.of(0L, fingerprints.get(1), fingerprints.get(1)), fingerprints);
+        assertTrue(fingerprints.get(1) != 0);
+    }
 }

@@ -6,17 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.readiness.Probe;
+import dev.understudy.serve.readiness.Profile;
+import dev.understudy.serve.readiness.ReadinessWatch;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.Siblings;
 import dev.understudy.server.session.Sessions;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -32,7 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Events that overlap a drain or a rebalance. Most happen while the server hands over its role. */
 class DrainInterruptionTest implements Siblings, DrainClock {
-    private final Drain drain = new Drain(new ClientMover(new Sessions(null), new Databases(), () -> List.of(this), () -> true, this));
+    private final ReadinessWatch readiness = new ReadinessWatch(new Plan(List.of(), new TreeMap<>(), List.of()));
+    private final Drain drain = new Drain(new ClientMover(new Sessions(null), new Databases(), () -> List.of(this), readiness, () -> true, this));
     private final AtomicLong nowMs = new AtomicLong();
     private final Map<String, Long> clients = new ConcurrentHashMap<>(Map.of("b", 0L, "c", 0L));
     private final AtomicInteger requests = new AtomicInteger();
@@ -41,6 +49,35 @@ class DrainInterruptionTest implements Siblings, DrainClock {
     private volatile boolean leads = true;
     private Runnable event;
     private volatile Runnable duringCheck = () -> { };
+    private volatile Set<String> faulty = Set.of();
+    private volatile String successor;
+
+    private record Plan(List<Probe> probes, SortedMap<String, String> settings, List<Finding> warnings) implements ReadinessWatch.Plan {}
+
+    @Test
+    void theRoleGoesToAServerThatWouldServeTheClients() {
+        event = () -> { };
+        faulty = Set.of("b");
+        drain.run(false);
+        assertEquals("c", successor);
+        drain.cancel();
+    }
+
+    @Test
+    void onlyForceDrainsToServersThatWouldNotServeTheClients() {
+        event = () -> { };
+        faulty = alive;
+        assertRefused("b reports: its disk is full");
+        assertTrue(leads);
+        drain.run(true);
+        assertFalse(leads);
+        drain.cancel();
+    }
+
+    @Test
+    void aLoadOfVersion1HasNoProfile() {
+        assertEquals(new Load(3, 0, true, true, null), Load.decode("[3,0,true,true]".getBytes(StandardCharsets.UTF_8)));
+    }
 
     @Test
     void aDrainFailsIfAnotherMemberDiesMeanwhile() {
@@ -220,7 +257,13 @@ class DrainInterruptionTest implements Siblings, DrainClock {
         long moved = Arrays.equals(request, Load.Request.QUERY.encode()) ? 0 : 1;
         clients.merge(server, -moved, Long::sum);
         clients.merge("c", moved, Long::sum);
-        return CompletableFuture.completedFuture(new Load(clients.get(server), moved, true, true).encode());
+        Profile profile = new Profile(new TreeMap<>(), faulty.contains(server) ? "its disk is full" : "", null);
+        return CompletableFuture.completedFuture(new Load(clients.get(server), moved, true, true, profile).encode());
+    }
+
+    @Override
+    public String database() {
+        return "D";
     }
 
     @Override
@@ -236,6 +279,7 @@ class DrainInterruptionTest implements Siblings, DrainClock {
 
     @Override
     public void handOver(String server) {
+        successor = server;
         leads = false;
         event.run();
     }

@@ -67,8 +67,8 @@ public final class ReadinessWatch implements AutoCloseable {
             return null;
         }
 
-        /** Of the clients that could only move to the other servers of a database, which may be {@link Probe#ALL}. */
-        default Collection<Demand> demands(String database) {
+        /** Of the clients that would move to a server with this offer. */
+        default Collection<Demand> demands(Offer other) {
             return List.of();
         }
     }
@@ -142,9 +142,9 @@ public final class ReadinessWatch implements AutoCloseable {
                 .map(schedule -> schedule.finding).filter(Objects::nonNull).map(Finding::reason).findFirst().orElse(""), plan.offer());
     }
 
-    /** Why another server of a database would not serve this one's clients or take their writes; empty if it would. */
-    public Optional<Finding> obstacle(String database, String peer, Profile other) {
-        return Succession.obstacle(profile(database), plan.demands(database), peer, other);
+    /** Why another server would not serve this one's clients or take their writes; empty if it would. */
+    public Optional<Finding> obstacle(String peer, Profile other) {
+        return Succession.obstacle(profile(Probe.ALL), other.offer() == null ? List.of() : plan.demands(other.offer()), peer, other);
     }
 
     /** The profiles of the servers that answered their last probe. */
@@ -213,7 +213,7 @@ public final class ReadinessWatch implements AutoCloseable {
         /** A single failure between two passes is not reported, because a pause of either process can cause it. */
         private void conclude(Profile profile, Throwable failure, boolean isRequested, long tookMs) {
             Finding found = switch (failure) {
-                case null -> profile == null ? null : obstacle(probe.database(), probe.peer(), profile).orElse(null);
+                case null -> profile == null ? null : obstacle(probe.peer(), profile).orElse(null);
                 case Probe.Failure known -> degraded(known.getMessage(), known.remedy());
                 case TimeoutException _ -> degraded("the periodic \"" + probe.subject() + "\" check got no answer in " + PROBE_LIMIT_MS + " ms",
                         probe.remedy());

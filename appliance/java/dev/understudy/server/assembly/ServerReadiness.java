@@ -85,13 +85,11 @@ record ServerReadiness(ServerOptions options, Participations participations, Pai
                 names.adminCertificates() == null ? List.of() : List.of((names.adminCertificates() + "," + names.serverCertificates()).split(",")));
     }
 
-    /** A database that has no other servers of its own depends on those of the rest. */
+    /** The clients of a paired or clustered database move only among its servers, and its own health says whether there are enough of those. */
     @Override
-    public Collection<Demand> demands(String database) {
-        List<String> others = siblings().stream().map(Siblings::database).filter(name -> !name.equals(database)).toList();
-        // A group keeps only pairs.
-        return sessions.demands().stream()
-                .filter(demand -> database.equals(Probe.ALL) ? !clusters.has(demand.database()) : !others.contains(demand.database())).toList();
+    public Collection<Demand> demands(Offer other) {
+        List<String> elsewhere = siblings().stream().map(Siblings::database).filter(name -> !other.databases().contains(name)).toList();
+        return sessions.demands().stream().filter(demand -> !elsewhere.contains(demand.database())).toList();
     }
 
     @Override

@@ -82,8 +82,8 @@ public final class ClientMover {
     }
 
     /** As {@link ReadinessWatch#obstacle}. */
-    Optional<Finding> obstacle(Siblings others, String server, Load load) {
-        return Optional.ofNullable(load.profile()).flatMap(profile -> readiness.obstacle(others.database(), server, profile));
+    Optional<Finding> obstacle(String server, Load load) {
+        return Optional.ofNullable(load.profile()).flatMap(profile -> readiness.obstacle(server, profile));
     }
 
     long countMovable(long ageMs) {

@@ -4,7 +4,10 @@ import dev.understudy.base.vlog.LongWork;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.transact.Siblings;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +21,7 @@ public final class Drain {
     private static final int WATCH_PERIOD_MS = 1_000;
     private static final String ALONE = "no other healthy server can take the clients and their writes; check the others with: understudy status";
     private static final String CANCELED = "an operator canceled it";
+    private static final String FORCE_HINT = "; to drain anyway, add --force";
     private static final String LEADS = "this server is the leader or active server again";
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
 
@@ -101,14 +105,14 @@ public final class Drain {
             SortedMap<String, Load> ready = loads(others, Load::isReady);
             return ready.isEmpty() ? Optional.of(ALONE) : others.shortage(ready.keySet())
                     .map(reason -> "writes would stop without this server, because " + reason + "; see understudy status, or add --force")
-                    .or(() -> obstacle(others, ready).map(finding -> finding + "; to drain anyway, add --force")).filter(_ -> !isForced);
+                    .or(() -> obstacle(ready).map(finding -> finding + FORCE_HINT)).filter(_ -> !isForced);
         }).flatMap(Optional::stream).findFirst();
     }
 
     /** Why none of the servers that take clients would serve this one's; empty if one would. */
-    private Optional<Finding> obstacle(Siblings others, SortedMap<String, Load> loads) {
+    private Optional<Finding> obstacle(SortedMap<String, Load> loads) {
         List<Optional<Finding>> obstacles = loads.keySet().stream().filter(server -> loads.get(server).takesClients())
-                .map(server -> mover.obstacle(others, server, loads.get(server))).toList();
+                .map(server -> mover.obstacle(server, loads.get(server))).toList();
         return obstacles.contains(Optional.<Finding>empty()) ? Optional.empty() : obstacles.stream().flatMap(Optional::stream).findFirst();
     }
 
@@ -118,7 +122,7 @@ public final class Drain {
             try {
                 if (leads()) {
                     requireOthers(isForced);
-                    handOverRoles();
+                    handOverRoles(isForced);
                 }
                 if (leads()) {
                     throw new AdministrationException("this server is still the leader or active server, or has been elected again; "
@@ -140,7 +144,7 @@ public final class Drain {
         }
         CompletableFuture<String> current = begin();
         try {
-            handOverRoles();
+            handOverRoles(isForced);
             String result = moveAll(current);
             // The caller stops this server next, and another may have failed or begun to drain meanwhile.
             awaitOthers(isForced);
@@ -194,16 +198,20 @@ public final class Drain {
         return loads;
     }
 
-    private void handOverRoles() {
-        mover.siblings().stream().filter(Siblings::leads).forEach(this::handOver);
+    private void handOverRoles(boolean isForced) {
+        mover.siblings().stream().filter(Siblings::leads).forEach(others -> handOver(others, isForced));
     }
 
-    /** Tries each server, because a listener or a lagging backup cannot lead. Only a forced drain gets here if none would serve the clients. */
-    private void handOver(Siblings others) {
+    /** Tries each server, because a listener or a lagging backup cannot lead. Those that would serve the clients come first. */
+    private void handOver(Siblings others, boolean isForced) {
         AdministrationException failure = new AdministrationException(Siblings.NO_SUCCESSOR);
         SortedMap<String, Load> takers = loads(others, Load::takesClients);
-        List<String> fit = takers.keySet().stream().filter(server -> mover.obstacle(others, server, takers.get(server)).isEmpty()).toList();
-        for (String other : fit.isEmpty() ? takers.keySet() : fit) {
+        Map<String, Finding> obstacles = new HashMap<>();
+        takers.forEach((server, load) -> mover.obstacle(server, load).ifPresent(finding -> obstacles.put(server, finding)));
+        for (String other : takers.keySet().stream().sorted(Comparator.comparing(obstacles::containsKey)).toList()) {
+            if (!isForced && obstacles.containsKey(other)) {
+                throw new AdministrationException(obstacles.get(other) + FORCE_HINT);
+            }
             try {
                 if (isOn()) {
                     others.handOver(other);

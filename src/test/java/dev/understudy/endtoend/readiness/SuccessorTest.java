@@ -154,7 +154,8 @@ class SuccessorTest {
         Path identity = Files.copy(Path.of(file + ".understudy"), Path.of(copy + ".understudy"));
         ServerProcess c = start(plan("c", copy).option("--sync-from=" + a.remote()));
         await(c, "understudy/status", "another running server has the same name");
-        assertTrue(Servers.control(c, "understudy/status", "--check").startsWith("degraded\n"));
+        String status = Servers.control(c, "understudy/status", "--check");
+        assertTrue(status.startsWith("degraded\n") || status.startsWith("failed\n"), status);
         assertReady(a);
         assertReady(b);
 

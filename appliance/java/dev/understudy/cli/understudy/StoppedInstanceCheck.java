@@ -200,7 +200,7 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
             try {
                 Profile profile = action.run();
                 // Its own probes fail as long as this instance is missing.
-                return profile == null ? null : profile.withoutFault();
+                return profile == null ? null : profile.onlySettings();
             } catch (IOException e) {
                 if (!e.getMessage().endsWith("Connection refused")) {
                     throw e;

@@ -2,9 +2,13 @@ package dev.understudy.server.drain;
 
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.transact.Siblings;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,6 +21,7 @@ public final class Drain {
     private static final int WATCH_PERIOD_MS = 1_000;
     private static final String ALONE = "no other healthy server can take the clients and their writes; check the others with: understudy status";
     private static final String CANCELED = "an operator canceled it";
+    private static final String FORCE_HINT = "; to drain anyway, add --force";
     private static final String LEADS = "this server is the leader or active server again";
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
 
@@ -53,7 +58,7 @@ public final class Drain {
     /**
      * Returns a line for the operator when the clients have left. The server stays drained until it is restarted or the drain is canceled.
      *
-     * @param isForced whether to drain although writes would stop without this server
+     * @param isForced whether to drain although writes would stop without this server, or the others would not serve its clients
      * @throws AdministrationException if the drain is refused or canceled
      */
     public String run(boolean isForced) {
@@ -97,10 +102,18 @@ public final class Drain {
 
     private Optional<String> refusal(boolean isForced) {
         return mover.siblings().stream().map(others -> {
-            Set<String> ready = names(others, Load::isReady);
-            return ready.isEmpty() ? Optional.of(ALONE) : others.shortage(ready).filter(_ -> !isForced)
-                    .map(reason -> "writes would stop without this server, because " + reason + "; see understudy status, or add --force");
+            SortedMap<String, Load> ready = loads(others, Load::isReady);
+            return ready.isEmpty() ? Optional.of(ALONE) : others.shortage(ready.keySet())
+                    .map(reason -> "writes would stop without this server, because " + reason + "; see understudy status, or add --force")
+                    .or(() -> obstacle(ready).map(finding -> finding + FORCE_HINT)).filter(_ -> !isForced);
         }).flatMap(Optional::stream).findFirst();
+    }
+
+    /** Why none of the servers that take clients would serve this one's; empty if one would. */
+    private Optional<Finding> obstacle(SortedMap<String, Load> loads) {
+        List<Optional<Finding>> obstacles = loads.keySet().stream().filter(server -> loads.get(server).takesClients())
+                .map(server -> mover.obstacle(server, loads.get(server))).toList();
+        return obstacles.contains(Optional.<Finding>empty()) ? Optional.empty() : obstacles.stream().flatMap(Optional::stream).findFirst();
     }
 
     /** The servers may need a moment to follow a new leader, and this one may have been elected again. */
@@ -109,7 +122,7 @@ public final class Drain {
             try {
                 if (leads()) {
                     requireOthers(isForced);
-                    handOverRoles();
+                    handOverRoles(isForced);
                 }
                 if (leads()) {
                     throw new AdministrationException("this server is still the leader or active server, or has been elected again; "
@@ -131,7 +144,7 @@ public final class Drain {
         }
         CompletableFuture<String> current = begin();
         try {
-            handOverRoles();
+            handOverRoles(isForced);
             String result = moveAll(current);
             // The caller stops this server next, and another may have failed or begun to drain meanwhile.
             awaitOthers(isForced);
@@ -176,23 +189,29 @@ public final class Drain {
     }
 
     private boolean hasTakers() {
-        return mover.siblings().stream().noneMatch(others -> names(others, Load::takesClients).isEmpty());
+        return mover.siblings().stream().noneMatch(others -> loads(others, Load::takesClients).isEmpty());
     }
 
-    private static Set<String> names(Siblings others, Predicate<Load> condition) {
+    private static SortedMap<String, Load> loads(Siblings others, Predicate<Load> condition) {
         SortedMap<String, Load> loads = ClientMover.loads(others);
         loads.values().removeIf(condition.negate());
-        return loads.keySet();
+        return loads;
     }
 
-    private void handOverRoles() {
-        mover.siblings().stream().filter(Siblings::leads).forEach(this::handOver);
+    private void handOverRoles(boolean isForced) {
+        mover.siblings().stream().filter(Siblings::leads).forEach(others -> handOver(others, isForced));
     }
 
-    /** Tries each server, because a listener or a lagging backup cannot lead. */
-    private void handOver(Siblings others) {
+    /** Tries each server, because a listener or a lagging backup cannot lead. Those that would serve the clients come first. */
+    private void handOver(Siblings others, boolean isForced) {
         AdministrationException failure = new AdministrationException(Siblings.NO_SUCCESSOR);
-        for (String other : names(others, Load::takesClients)) {
+        SortedMap<String, Load> takers = loads(others, Load::takesClients);
+        Map<String, Finding> obstacles = new HashMap<>();
+        takers.forEach((server, load) -> mover.obstacle(server, load).ifPresent(finding -> obstacles.put(server, finding)));
+        for (String other : takers.keySet().stream().sorted(Comparator.comparing(obstacles::containsKey)).toList()) {
+            if (!isForced && obstacles.containsKey(other)) {
+                throw new AdministrationException(obstacles.get(other) + FORCE_HINT);
+            }
             try {
                 if (isOn()) {
                     others.handOver(other);

@@ -72,6 +72,7 @@ final class ServerCommands {
                 asking("clients", "[--sort=KEY] [--limit=N] [--json]", 0, "sort", "limit", "json"),
                 asking("promote", "[--force] [DB]", 1, "force"),
                 asking("demote", "[DB]", 1),
+                new Subcommand(new Command("forget", "SERVER [DB]", 1, 2, arguments -> ask("forget", arguments)), ASKING),
                 asking("switchover", "[DB] [TARGET]", 2),
                 moving("drain", "[--cancel|--force]", List.of("target", "timeout", "cancel", "force")),
                 moving("rebalance", "", ASKING),

@@ -15,6 +15,7 @@ import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -52,7 +53,7 @@ final class ClusterOverview {
         UuidAtom cluster = state.clusterId() == null ? UuidAtom.ZERO : state.clusterId();
         if (member == null) {
             RoleStatus outside = new RoleStatus(RoleStatus.Role.BACKUP, RoleStatus.Condition.WAITING, state.condition().toString(), Epoch.NONE, Register.NONE,
-                    new CommitPolicy.Sync(1), null, new Position(cluster, 0, UuidAtom.ZERO), 0, 0, false, List.of());
+                    new CommitPolicy.Sync(1), null, new Position(cluster, 0, UuidAtom.ZERO), 0, 0, false, Set.of(), List.of());
             return new DatabaseStatus(state.name(), outside, List.of(), 0, "", self);
         }
         List<PeerStatus> peers = member.members().stream().filter(peer -> !peer.id().equals(state.serverId().toString())).map(this::peer).toList();
@@ -71,7 +72,7 @@ final class ClusterOverview {
                 : leader == null ? RoleStatus.Condition.WAITING : RoleStatus.Condition.WORKING;
         RoleStatus roleStatus = new RoleStatus(role, condition, does(), epoch, leader == null ? Register.NONE
                 : new Register(Math.max(1, member.term()), epoch, inSync, null), new CommitPolicy.Sync(Math.max(1, peers.size())), leads ? null : leader,
-                new Position(cluster, member.last(), UuidAtom.ZERO), member.last(), member.committed(), false, followers);
+                new Position(cluster, member.last(), UuidAtom.ZERO), member.last(), member.committed(), false, Set.of(), followers);
         return new DatabaseStatus(state.name(), roleStatus, peers, 0, "", self);
     }
 

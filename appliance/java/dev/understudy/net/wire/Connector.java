@@ -347,6 +347,7 @@ public final class Connector implements AutoCloseable {
 
     private void connected(Channel channel) {
         Connection made = new Connection(loops, channel, remote.text(), reconnect, owner);
+        made.setPortProbe(new PortProbe(remote, channel.remoteAddress(), loop.eventLoop(), this::bootstrap));
         if (remote.transport() == Transport.TLS) {
             attempt = channel;
             TlsHandshake.connect(loops, made, tls, ((PortPlace) remote.place()).host());

@@ -253,9 +253,11 @@ public final class FactsFile {
         indexOffset = offset;
     }
 
-    /** Whether this server was active when it last had a role. */
+    /** Whether this server was active when it last had a role, or has only waited to be so again since. */
     public synchronized boolean wasActive() {
-        return !history.isEmpty() && history.getLast().role().equals("active");
+        boolean isResuming = facts != null && facts.seen().active().name().equals(server) && facts.begun().equals(facts.seen()) && !facts.demoted()
+                && !facts.hasLost();
+        return isResuming || !history.isEmpty() && history.getLast().role().equals("active");
     }
 
     /** The changes of role, oldest first. */

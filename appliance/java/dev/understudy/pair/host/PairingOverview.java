@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -101,7 +102,7 @@ final class PairingOverview {
 
     private RoleStatus apart(DatabaseHost host, Position last, RoleStatus.Role role, RoleStatus.Condition condition, String text) {
         return new RoleStatus(role, condition, text, Epoch.NONE, Register.NONE,
-                settings.apply(host.served().name()).policy(), null, last, last.index(), last.index(), false, List.of());
+                settings.apply(host.served().name()).policy(), null, last, last.index(), last.index(), false, Set.of(), List.of());
     }
 
     private Collection<PeerStatus> others(DatabaseHost host, DatabaseStatus status, boolean mayWait) {

@@ -511,7 +511,8 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         Participation participation = participation(database, true);
         if (!isNew) {
             participation.tell(new Event.Policy(wanted.policy()));
-            if (registers == null || !wanted.backup()) {
+            boolean isOtherSetting = before != null && before.backup() == wanted.backup() && !before.equals(wanted);
+            if ((registers == null || !wanted.backup()) && !(isOtherSetting && participation.isResuming())) {
                 change(participation, wanted);
             }
         }
@@ -586,11 +587,11 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
 
     private void change(Participation participation, PairSettings wanted) {
         RoleStatus roleStatus = participation.roleStatus();
-        if (roleStatus != null && roleStatus.isActive() == !wanted.backup()) {
+        if (roleStatus != null && roleStatus.isActive() == !wanted.backup() && !participation.isResuming()) {
             return;
         }
         String successor = roleStatus == null || wanted.source() == null ? null : wanted.source().target(); // Nobody's before it has begun.
-        RequestOutcome outcome = (wanted.backup() ? pairing.giveWay(participation, successor)
+        RequestOutcome outcome = (wanted.backup() ? pairing.giveWay(participation, participation.isResuming() ? null : successor)
                 : pairing.takeOver(participation, "told by a command")).join();
         if (!outcome.done()) {
             RoleStatus now = participation.roleStatus();
@@ -628,6 +629,9 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     public SyncState state(String database) {
         Participation participation = all.get(database);
         RoleStatus roleStatus = participation == null ? null : participation.roleStatus();
+        if (roleStatus != null && participation.isResuming() && !pair(database).backup()) {
+            return new SyncState.Active(); // It needs no command to take writes again, so a cluster manager must be able to demote it.
+        }
         return roleStatus == null ? null : SyncState.of(roleStatus, pair(database).source(), pairing.isAmongFollowers(database));
     }
 

@@ -5,6 +5,7 @@ import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.wire.BadMessageException;
 import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.pair.protocol.Ancestry;
 import dev.understudy.pair.protocol.Message;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
@@ -81,7 +82,21 @@ final class MessageReader {
     private Message.Common common(Epoch epoch) {
         long question = number();
         boolean behind = bool();
-        return new Message.Common(epoch, question, positionOrNull(), behind);
+        Position position = positionOrNull();
+        return new Message.Common(epoch, question, position, behind, reader.nextElement() ? branches() : List.of());
+    }
+
+    /** Version 1.0.0 sends none. */
+    private List<Ancestry.Branch> branches() {
+        List<Ancestry.Branch> branches = new ArrayList<>();
+        reader.beginArray();
+        while (reader.nextElement()) {
+            require(branches.size() < Ancestry.LIMIT, "more than " + Ancestry.LIMIT + " branches");
+            reader.beginArray();
+            branches.add(new Ancestry.Branch(epoch(), number(), number(), Ancestry.Basis.of(string())));
+            require(!reader.nextElement(), "branch expected");
+        }
+        return branches;
     }
 
     private List<Position> probes() {

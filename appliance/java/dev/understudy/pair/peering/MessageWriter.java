@@ -63,7 +63,12 @@ final class MessageWriter {
                 follow.probes().forEach(probe -> position(out, probe));
                 positionOrNull(out.endArray(), follow.told());
             }
-            case Message.Common common -> positionOrNull(out.value(common.question()).value(common.behind()), common.position());
+            case Message.Common common -> {
+                positionOrNull(out.value(common.question()).value(common.behind()), common.position()).beginArray();
+                common.branches().forEach(branch ->
+                        epoch(out.beginArray(), branch.epoch()).value(branch.parent()).value(branch.beganMs()).value(branch.basis().word()).endArray());
+                out.endArray();
+            }
             case Message.Start start -> position(out.value(start.replica()), start.from());
             case Message.Copy copy -> out.value(copy.replica());
             case Message.Contents contents -> throw new IllegalArgumentException("contents go in parts");

@@ -1,5 +1,6 @@
 package dev.understudy.pair.peering;
 
+import dev.understudy.pair.protocol.Participant;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
 
@@ -29,6 +30,18 @@ sealed interface OperatorRequest {
         @Override
         public RequestOutcome outcome(RoleStatus roleStatus, String said) {
             return roleStatus.isActive() || roleStatus.role() == RoleStatus.Role.PROMOTING ? null : new RequestOutcome(true, "not active");
+        }
+    }
+
+    /** That it forget a partner. */
+    record Parting(ServerId server) implements OperatorRequest {
+        @Override
+        public RequestOutcome outcome(RoleStatus roleStatus, String said) {
+            boolean isRefused = said.startsWith(server + Participant.NOT_FORGOTTEN);
+            if (isRefused || !roleStatus.partners().contains(server) && roleStatus.role() != RoleStatus.Role.PROMOTING) {
+                return new RequestOutcome(!isRefused, isRefused ? said : "forgot " + server + "; this server is " + roleStatus.role());
+            }
+            return null;
         }
     }
 

@@ -23,6 +23,9 @@ public interface PairAdministration {
     /** The name of this server. */
     ServerId server();
 
+    /** The names of the databases that take part, in order. One that is just starting is among them, and has no {@link #status} yet. */
+    List<String> databases();
+
     /** The databases that take part now, in the order of their names; one that nobody follows and that follows nobody is not among them. */
     List<DatabaseStatus> status();
 
@@ -39,6 +42,9 @@ public interface PairAdministration {
      * @param reason goes into the log and the history
      */
     CompletableFuture<RequestOutcome> promote(String database, boolean force, String reason);
+
+    /** Has this server wait for a partner no more, which is gone for good. */
+    CompletableFuture<RequestOutcome> forget(String database, String server);
 
     /** Makes this server a backup, without having handed over. */
     CompletableFuture<RequestOutcome> demote(String database);

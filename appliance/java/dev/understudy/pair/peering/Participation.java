@@ -101,6 +101,7 @@ public final class Participation implements CopyEvents {
     private volatile LocalCopy copy;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean closed;
+    private volatile boolean isResuming;
     /** What follows is used by what the mailbox does, one thing at a time. */
     private Participant participant;
     private RegisterStore register;
@@ -136,7 +137,7 @@ public final class Participation implements CopyEvents {
         clock = means.timer().scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
         mailbox.start(guarded(() -> {
             copy.advanceLog();
-            participant = new Participant(settings, copy.log(), facts, nowMs());
+            participant = new Participant(settings, copy.log(), facts, nowMs(), means.dateMs().getAsLong());
             tickedMs = nowMs();
             register = stores.apply(participant);
             register.listen(trouble -> tell(new Event.Unanswered(trouble)));
@@ -152,6 +153,11 @@ public final class Participation implements CopyEvents {
         return settings.id();
     }
 
+    /** Whether this server keeps a register of its own. */
+    boolean isAlone() {
+        return settings.beginning().isAlone();
+    }
+
     LocalCopy copy() {
         return copy;
     }
@@ -159,6 +165,11 @@ public final class Participation implements CopyEvents {
     /** How things stand; not older than a few tick times. */
     public RoleStatus roleStatus() {
         return watch.roleStatus();
+    }
+
+    /** As {@link Participant#isResuming}. */
+    public boolean isResuming() {
+        return isResuming;
     }
 
     RoleWatch watch() {
@@ -272,6 +283,15 @@ public final class Participation implements CopyEvents {
                 : ask(new Event.Promote(true, reason), new OperatorRequest.Promotion(), reason);
     }
 
+    /** As {@link Event.Appoint}. */
+    public CompletableFuture<RequestOutcome> appoint(String reason) {
+        return askIfQualified(new Event.Appoint(reason), reason);
+    }
+
+    CompletableFuture<RequestOutcome> forget(ServerId server) {
+        return ask(new Event.Forget(server), new OperatorRequest.Parting(server), "");
+    }
+
     /** Takes the place of the active server, as {@link Event.Succeed}. */
     public CompletableFuture<RequestOutcome> succeed(String reason) {
         return askIfQualified(new Event.Succeed(reason), reason);
@@ -332,6 +352,7 @@ public final class Participation implements CopyEvents {
         copy.advanceLog();
         watch.steps();
         List<Effect> effects = decide(event);
+        isResuming = participant.isResuming();
         LOG.debug("{}: {}: {}", database, event, effects);
         carryOut(effects, 0);
     }

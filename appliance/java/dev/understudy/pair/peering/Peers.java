@@ -55,9 +55,12 @@ public final class Peers implements Participation.Post, AutoCloseable {
     private final SnapshotProgress copies;
     /** The databases that may take a full copy of an unrelated history. */
     private final Set<String> replacing = ConcurrentHashMap.newKeySet();
+    /** Those whose replacement has outlasted its command. The copy that is under way may finish, but no other may begin. */
+    private final Set<String> overdue = ConcurrentHashMap.newKeySet();
     private final AtomicLong announcements = new AtomicLong();
     private final Routes routes = new Routes();
     private final PeerTrust trust;
+    private final Departures departures;
     private final Twins twins;
     private long lookedMs;
     private long awakeMs = 1;
@@ -78,6 +81,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         this.copies = new SnapshotProgress(clockMs);
         this.home = home;
         this.trust = new PeerTrust(home);
+        this.departures = new Departures(home);
         this.twins = new Twins(clockMs);
     }
 
@@ -363,6 +367,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         LOG.info("{}: lost the connection to server {}; if that is unexpected and lasts, check that server",
                 link.connection().name(), link.hello().server());
         routes.remove(link).forEach(Runnable::run);
+        departures.down(link, routes.links());
     }
 
     long announcements() {
@@ -383,6 +388,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         if (obstacle != null) {
             return CompletableFuture.completedFuture(new RequestOutcome(false, obstacle));
         }
+        overdue.remove(database);
         if (!hasOnlyRelatedSources(database, kept)) {
             replacing.add(database);
         }
@@ -392,7 +398,26 @@ public final class Peers implements Participation.Post, AutoCloseable {
         announce();
         Participation participation = home.participation(database, true);
         return participation == null ? CompletableFuture.completedFuture(new RequestOutcome(false, "no such database"))
-                : participation.rejoin(true);
+                : participation.rejoin(true).thenApply(outcome -> outcome.done() ? outcome : lapse(participation, outcome));
+    }
+
+    /** An operator's request ends with its command, because a later source may have other data than the one that was meant. */
+    private RequestOutcome lapse(Participation participation, RequestOutcome outcome) {
+        RoleStatus status = participation.roleStatus();
+        if (copies.from(participation.database()) != null) {
+            overdue.add(participation.database());
+            return outcome;
+        }
+        withdraw(participation);
+        return status == null || status.isActive() || status.isBroken() ? outcome
+                : new RequestOutcome(false, "no copy is arriving (" + status.state() + "), so the request is withdrawn; run: understudy status");
+    }
+
+    private void withdraw(Participation participation) {
+        participation.tell(new Event.Rejoin(false));
+        if (replacing.remove(participation.database())) {
+            announce();
+        }
     }
 
     /** Whether a full copy would come from this server's own history now. If it is interrupted, it must not continue from an unrelated one. */
@@ -441,6 +466,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
     @Override
     public void installed(Participation at) {
         home.joined(at.database());
+        overdue.remove(at.database());
         if (replacing.remove(at.database())) {
             announce();
         }
@@ -513,7 +539,9 @@ public final class Peers implements Participation.Post, AutoCloseable {
     @Override
     public void send(Participation from, ServerId to, Message message) {
         PeerLink link = routes.link(from.database(), to);
-        if (link != null && !(message instanceof Message.Records records && records.entries().isEmpty())) {
+        if (message instanceof Message.Copy && overdue.remove(from.database())) {
+            withdraw(from);
+        } else if (link != null && !(message instanceof Message.Records records && records.entries().isEmpty())) {
             if (message instanceof Message.Copy) {
                 link.copies().expect(from.database());
             }

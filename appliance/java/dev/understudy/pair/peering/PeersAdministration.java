@@ -58,6 +58,11 @@ public final class PeersAdministration implements PairAdministration {
     }
 
     @Override
+    public List<String> databases() {
+        return databases.get().stream().filter(database -> participation(database) != null).sorted().toList();
+    }
+
+    @Override
     public List<DatabaseStatus> status() {
         List<DatabaseStatus> all = new ArrayList<>();
         for (String database : new TreeSet<>(databases.get())) {
@@ -144,12 +149,18 @@ public final class PeersAdministration implements PairAdministration {
         return participation == null ? absent(database) : participation.demote();
     }
 
-    /** Makes a backup the active server, if nothing acknowledged is lost by it. One that has just begun to follow is given a moment to come into sync. */
+    @Override
+    public CompletableFuture<RequestOutcome> forget(String database, String server) {
+        Participation participation = participation(database);
+        return participation == null ? absent(database) : participation.forget(new ServerId(server));
+    }
+
+    /** Makes a backup the active server, unless it is known to lack writes. One that has just begun to follow is given a moment to come into sync. */
     public CompletableFuture<RequestOutcome> takeOver(Participation participation, String reason) {
         ServerId source = participation.roleStatus() == null ? null : participation.roleStatus().source();
         boolean isFollowing = source != null && peers.isConnected(participation.database(), source);
         return inSync(participation, server(), isFollowing ? SYNC_LIMIT_MS / SYNC_LOOK_MS : 0)
-                .thenCompose(ready -> promotion.promote(participation, false, reason));
+                .thenCompose(ready -> participation.isAlone() ? participation.appoint(reason) : promotion.promote(participation, false, reason));
     }
 
     /** Says whether a server is in sync, as soon as it is, or after so many looks. */

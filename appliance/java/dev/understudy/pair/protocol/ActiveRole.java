@@ -46,6 +46,8 @@ final class ActiveRole implements Role {
     private long drainingSinceMs;
     /** Whether no write is under way any more that the successor might miss. */
     private boolean isDrained;
+    /** A server that is to be forgotten as soon as the register does not name it; or null. */
+    private ServerId forgotten;
     /** Whether fewer backups are in sync than wanted, and that was said. */
     private boolean isShort;
 
@@ -121,6 +123,7 @@ final class ActiveRole implements Role {
             }
             case Event.Answered(Register current, long asked) -> answered(current, asked, nowMs);
             case Event.SwitchOver(ServerId target) -> switchOver(target, nowMs);
+            case Event.Promote(boolean force, String reason) when force && mayBeOvertaken(nowMs) -> PromotingRole.renew(self, connected, reason, nowMs);
             case Event.Demote demote -> {
                 if (!isResigning) {
                     isResigning = true;
@@ -151,10 +154,19 @@ final class ActiveRole implements Role {
         return next;
     }
 
+    /** Whether a partner that is away may have begun a later epoch. With sync-strict, a new one would release the writes that wait for a backup. */
+    private boolean mayBeOvertaken(long nowMs) {
+        return self.isAlone() && !isLeaving() && !self.hearsAll(nowMs) && !(self.policy() instanceof CommitPolicy.SyncStrict);
+    }
+
     /** Releases what rule 1 allows, and tells those who follow. */
     private void advance(long nowMs) {
         long before = self.released();
-        self.release(committable(nowMs));
+        long committable = committable(nowMs);
+        self.release(committable);
+        if (committable >= Math.max(begin, self.released())) {
+            self.confirm();
+        }
         followers.setSure(self.released() >= begin);
         if (self.released() > before) {
             followers.advance();
@@ -314,8 +326,15 @@ final class ActiveRole implements Role {
             self.learn(register);
             if (!register.epoch().active().equals(self.id)) {
                 ServerId target = register.epoch().active();
+                self.branch(new Ancestry.Branch(register.epoch(), self.log.last().index(), 0, Ancestry.Basis.PROVEN));
                 self.say("handed over to " + target);
                 return new FollowingRole(self, target, connected, new Message.HandOver(self.seen(), register, self.log.last()), nowMs);
+            }
+            if (self.isAlone()) { // A backup that was dropped must hear of it before anything is acknowledged without it.
+                connected.forEach(followers::tell);
+            }
+            if (forgotten != null) {
+                forget(forgotten);
             }
         } else if (RegisterStore.isNote(current, register)) {
             register = current;
@@ -327,6 +346,25 @@ final class ActiveRole implements Role {
             return PromotingRole.refill(self, connected, current, nowMs);
         }
         return this;
+    }
+
+    /** Proposes to go on without a server that is gone for good, whatever the policy. Returns why it cannot, or null. */
+    String drop(ServerId server, long nowMs) {
+        if (proposed != null || isLeaving()) {
+            return "the roles are changing; try again";
+        }
+        propose(holding(register.without(List.of(server))), nowMs);
+        return null;
+    }
+
+    /** Forgets a server now, or when the register has dropped it. */
+    void forget(ServerId server) {
+        boolean isNamed = register.inSync().contains(server) || proposed != null && proposed.inSync().contains(server);
+        forgotten = isNamed ? server : null;
+        if (!isNamed) {
+            followers.forget(server);
+            self.forget(server);
+        }
     }
 
     private Role switchOver(ServerId target, long nowMs) {

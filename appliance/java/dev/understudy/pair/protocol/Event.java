@@ -27,6 +27,9 @@ public sealed interface Event {
     /** There is none any more. */
     record Disconnected(ServerId peer) implements Event {}
 
+    /** The last connection to a peer has just ended, and its host says that nobody listens on its port. */
+    record Ended(ServerId peer) implements Event {}
+
     /** The peer that has just disconnected had proved nothing, so it is not to be remembered as a follower. */
     record Left(ServerId peer) implements Event {}
 
@@ -83,12 +86,22 @@ public sealed interface Event {
     record Lead(ServerId active) implements Event {}
 
     /**
-     * This server shall become active.
+     * This server shall become active. Without force it needs evidence that it has every acknowledged write.
      *
      * @param force whether a person accepts that acknowledged writes may be lost
      * @param reason goes into the log
      */
     record Promote(boolean force, String reason) implements Event {}
+
+    /**
+     * A cluster manager, which has fenced the other servers, says that this one shall become active. It does unless it is known to lack writes.
+     *
+     * @param reason goes into the log
+     */
+    record Appoint(String reason) implements Event {}
+
+    /** An operator says that a server is gone for good. */
+    record Forget(ServerId server) implements Event {}
 
     /**
      * This backup shall take the place of the server that is active as far as it knows. If the register says anything else by now, it does not.

@@ -99,6 +99,10 @@ final class Followers {
         }
     }
 
+    void forget(ServerId server) {
+        followers.remove(server);
+    }
+
     /** Says whether what is committed here is so in the latest epoch that this server knows of, and all that was committed before. */
     void setSure(boolean sure) {
         isSure = sure;
@@ -114,7 +118,8 @@ final class Followers {
                 }
                 Position common = lastHeld(probes);
                 long reached = common == null ? probes.getFirst().index() - 1 : common.index();
-                self.send(from, new Message.Common(self.seen(), question, common, !isActive && (!isSure || reached >= self.released())));
+                boolean isBehind = !isActive && (!isSure || reached >= self.released());
+                self.send(from, new Message.Common(self.seen(), question, common, isBehind, self.ancestry().branches()));
             }
             case Message.Copy(Epoch epoch, boolean replica) when isServed(replica) -> {
                 if (followers.get(from) != null) {

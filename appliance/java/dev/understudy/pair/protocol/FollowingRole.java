@@ -30,6 +30,8 @@ final class FollowingRole implements Role {
     private boolean isLed;
     private FollowerPhase phase = FollowerPhase.ALONE;
     private final DivergenceSearch search;
+    /** The ancestry of the source, as of its last answer. */
+    private List<Ancestry.Branch> branches = List.of();
     private final RetryTimer retryTimer;
     private final FollowerReports reports;
     private String trouble;
@@ -116,11 +118,13 @@ final class FollowingRole implements Role {
             }
             case Event.Cut(Position end) -> {
                 self.logEnds(end.index());
+                self.setLosesWrites(false);
                 goOn(FollowerPhase.BUSY, nowMs);
             }
             case Event.Installed(Position at) -> {
                 replacing = false;
                 self.logBegins(at.index());
+                self.setLosesWrites(false);
                 goOn(FollowerPhase.BUSY, nowMs);
             }
             case Event.Failed(String reason) -> breakDown(reason);
@@ -134,15 +138,18 @@ final class FollowingRole implements Role {
             case Event.Received(ServerId from, Message message) -> {
                 return receive(from, message, nowMs);
             }
-            case Event.Promote(boolean force, String reason) -> {
-                return isFit(force) ? PromotingRole.begin(self, connected, force, reason, nowMs) : this;
+            case Event.Promote promote -> {
+                return isFit(promote.force()) ? PromotingRole.begin(self, connected, Warrant.of(promote), promote.reason(), nowMs) : this;
+            }
+            case Event.Appoint(String reason) -> {
+                return isFit(false) ? PromotingRole.begin(self, connected, Warrant.APPOINTMENT, reason, nowMs) : this;
             }
             case Event.Succeed(String reason) -> {
                 return isFit(false) ? PromotingRole.succeed(self, connected, reason, nowMs) : this;
             }
             case Event.SwitchOver switchOver -> self.warn("no switchover: this server is not active; run it on the active server");
             case Event.Reached _, Event.Recovered _, Event.Arriving _, Event.Connected _, Event.Written _, Event.Drained _, Event.Policy _,
-                    Event.Unanswered _, Event.Demote _, Event.Replaced _ -> { }
+                    Event.Unanswered _, Event.Demote _, Event.Replaced _, Event.Ended _, Event.Forget _ -> { }
         }
         return this;
     }
@@ -167,7 +174,7 @@ final class FollowingRole implements Role {
         }
         if (active.equals(self.id)) {
             return self.settings.beginning() == InitialRole.REGISTERED && !isSetBack() && isFit(false)
-                    ? PromotingRole.begin(self, connected, false, "the failover register names this server as active", nowMs) : this;
+                    ? PromotingRole.begin(self, connected, Warrant.EVIDENCE, "the failover register names this server as active", nowMs) : this;
         }
         if (!active.equals(source) && !isLed) {
             follow(active, nowMs);
@@ -271,6 +278,9 @@ final class FollowingRole implements Role {
                 follow(from, nowMs);
             }
         }
+        if (message instanceof Message.Follow && from.equals(self.seen().active()) && !from.equals(source) && !isLed) {
+            follow(from, nowMs); // It has restarted, and waits for this server's word.
+        }
         if (self.isOwnEpoch() && !self.hasLost() && !self.settings.isReplica()) {
             inform(from, message);
         }
@@ -307,9 +317,10 @@ final class FollowingRole implements Role {
     private void hear(Message message, long nowMs) {
         heardMs = nowMs;
         switch (message) {
-            case Message.Common(Epoch epoch, long asked, Position position, boolean behind) -> {
+            case Message.Common(Epoch epoch, long asked, Position position, boolean behind, List<Ancestry.Branch> ofSource) -> {
                 if (phase == FollowerPhase.COMPARING && search.isAsked(asked)) {
                     handOver = null;
+                    branches = ofSource;
                     retryTimer.answered();
                     compared(position, behind, nowMs);
                 }
@@ -357,6 +368,9 @@ final class FollowingRole implements Role {
                 if (found.index() < self.log.last().index()) {
                     cut(found, nowMs);
                 } else {
+                    if (self.descend(branches)) {
+                        followers.askAgain(nowMs); // Replicas learn it in the same way.
+                    }
                     stream(found, nowMs);
                 }
             }
@@ -364,7 +378,8 @@ final class FollowingRole implements Role {
     }
 
     private void cut(Position end, long nowMs) {
-        if (self.isSetBack(end.index())) {
+        Divergence.Verdict verdict = new Divergence(self, branches).onCut(end.index());
+        if (verdict == Divergence.Verdict.KEEP) {
             keep();
             return;
         }
@@ -374,12 +389,12 @@ final class FollowingRole implements Role {
         self.warn("discarding " + (self.log.last().index() - end.index()) + " records that " + source + " does not have, and saving them to a file"
                 + "; understudy status names the file and the command to review it");
         followers.askAgain(nowMs);
+        self.setLosesWrites(verdict == Divergence.Verdict.DISCARD_WRITES);
         self.giveUp(end.index());
-        self.add(new Effect.Cut(end, true));
+        self.add(new Effect.Cut(end, self.ancestry().losesWrites()));
     }
 
     private void stream(Position from, long nowMs) {
-        self.follow();
         reports.begin();
         if (handOver == null) {
             show(RoleStatus.Condition.WORKING, "following " + source);
@@ -399,14 +414,16 @@ final class FollowingRole implements Role {
                     + "discard that with: understudy rejoin --replace");
             return;
         }
-        if (!replacing && self.isSetBack(at.index())) {
+        Divergence.Verdict verdict = replacing ? Divergence.Verdict.DISCARD : new Divergence(self, branches).onCopy(at.index());
+        if (verdict == Divergence.Verdict.KEEP) {
             keep();
             return;
         }
         phase = FollowerPhase.BUSY;
         followers.askAgain(nowMs);
+        self.setLosesWrites(verdict == Divergence.Verdict.DISCARD_WRITES);
         self.makeRoom(at);
-        self.add(new Effect.Install(at, contents, true));
+        self.add(new Effect.Install(at, contents, self.ancestry().losesWrites()));
     }
 
     private void append(Position before, List<? extends LogEntry> entries, long nowMs) {
@@ -434,8 +451,9 @@ final class FollowingRole implements Role {
     private void keep() {
         phase = FollowerPhase.ALONE;
         retryTimer.end();
-        String reason = source + " has lost writes that it committed in epoch " + self.seen() + ", as if an older copy was restored there; "
-                + "promote this server to keep them, or discard them with: understudy rejoin --replace";
+        String reason = source + " lacks committed writes that this server has, as if an older copy was restored there or both were active; "
+                + (self.settings.isReplica() ? "" : "to keep them and discard what only " + source + " has, run here: understudy promote --force; ")
+                + "to discard them, run: understudy rejoin --replace";
         self.warn(reason);
         show(RoleStatus.Condition.BROKEN, "broken: " + reason);
     }

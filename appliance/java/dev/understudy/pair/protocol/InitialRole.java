@@ -12,7 +12,7 @@ public enum InitialRole {
      * about to decide.
      */
     FOLLOWER,
-    /** To follow a server that it has met before. If it was active last, it goes on when nobody objects. */
+    /** To follow a server that it has met before. If it was active last, it goes on when its partners agree. */
     PARTNER,
     /** A backup, whatever it was before; the register that all ask says whether it may become active, and somebody else decides when. */
     EXTERNAL,
@@ -21,16 +21,16 @@ public enum InitialRole {
     /** As {@link #PARTNER}, but to begin the first epoch if there has never been one. */
     ACTIVE,
     /**
-     * As {@link #ACTIVE}, on a server that is told of no other. When nobody else is in sync, an older copy that was put in the place of its file was meant to
+     * As {@link #ACTIVE}, on a server that is told of no other. When it has no partner, an older copy that was put in the place of its file was meant to
      * be served, as with any server that stands alone.
      */
     STANDALONE;
 
-    /** For how long after its start a server that is about to be active waits for the word of others. */
+    /** For how long a server that is about to be active waits for the word of others. */
     public static final long ASKING_LIMIT_MS = 2_000;
 
     /** Whether each server keeps a register of its own. */
-    boolean isAlone() {
+    public boolean isAlone() {
         return this != EXTERNAL && this != REGISTERED;
     }
 
@@ -44,7 +44,7 @@ public enum InitialRole {
         return this == PARTNER || this == ACTIVE;
     }
 
-    /** Whether a server that was active last goes on by itself when those that it asks do not answer. */
+    /** Whether a server that was active last asks its partners at once, and goes on when they agree. */
     public boolean isSureOfItself() {
         return begins() || this == PARTNER;
     }

@@ -27,8 +27,9 @@ public sealed interface Message {
      *
      * @param position the last of the probes that the source's log has too, or null when it has none
      * @param behind whether the source is not active and knows nothing after that position to be committed: what the follower has beyond may be right
+     * @param branches the source's {@link Ancestry}
      */
-    record Common(Epoch epoch, long question, Position position, boolean behind) implements Message {}
+    record Common(Epoch epoch, long question, Position position, boolean behind, List<Ancestry.Branch> branches) implements Message {}
 
     /**
      * A follower whose log ends at a position of the source's asks for what comes after.

@@ -29,6 +29,8 @@ public final class Participant {
     public static final int WINDOW_RECORDS = 32_768;
     /** How many bytes may be under way to one follower; the message that exceeds this is the last. */
     public static final int WINDOW_BYTES = 8 << 20;
+    /** What follows the name of the server when {@link Event.Forget} is refused. */
+    public static final String NOT_FORGOTTEN = " is not forgotten: ";
     /** For how long it is shown that another server was active at the same time. */
     private static final long RIVAL_SHOWN_MS = 60_000;
 
@@ -42,17 +44,18 @@ public final class Participant {
     private boolean isStopped;
     /** Whether it was active last, and becomes active again as soon as it is known that nobody else was. */
     private boolean isReturning;
-    /** When it met the server that it is told to follow; never, as long as it has not. */
-    private long metMs = Long.MAX_VALUE;
+    /** Whether it has ever met the server that it is told to follow, or is to be active anyway. */
+    private boolean hasMet;
 
     /**
      * A server that has just started; what that leads to comes with its first step. What it has on disk it is told as {@link Event.Durable}.
      *
      * @param facts what it remembers
      * @param nowMs a time that never goes back
+     * @param dateMs the same moment, in milliseconds since 1970
      */
-    public Participant(Settings settings, RecordLog log, PersistentFacts facts, long nowMs) {
-        this.self = new ParticipantState(settings, log, facts, nowMs);
+    public Participant(Settings settings, RecordLog log, PersistentFacts facts, long nowMs, long dateMs) {
+        this.self = new ParticipantState(settings, log, facts, nowMs, dateMs);
         this.role = begin(nowMs);
         if (role instanceof FollowingRole) {
             self.add(new Effect.ReadRegister());
@@ -67,7 +70,7 @@ public final class Participant {
         }
         boolean isFirst = self.seen().equals(Epoch.NONE);
         boolean isLast = self.isOwnEpoch();
-        if (self.hasLost() && told == InitialRole.STANDALONE && (isFirst || isLast) && self.register().backups() <= 0) {
+        if (self.hasLost() && told == InitialRole.STANDALONE && (isFirst || isLast) && self.partners().isEmpty()) {
             return PromotingRole.start(self, connected, "started as active", nowMs);
         }
         String obstacle = self.hasLost() ? ParticipantState.LOSS
@@ -83,7 +86,9 @@ public final class Participant {
         } else if (isFirst && told.begins()) {
             return PromotingRole.start(self, connected, "started as active", nowMs);
         } else if (isLast && told.isSureOfItself()) {
-            return PromotingRole.goOn(self, connected, self.members(), "resumed after a restart", nowMs);
+            isReturning = true;
+            hasMet = true;
+            return PromotingRole.goOn(self, connected, Warrant.EVIDENCE, "resumed after a restart", nowMs);
         } else {
             isReturning = isLast && told == InitialRole.FOLLOWER;
         }
@@ -101,12 +106,14 @@ public final class Participant {
             return self.take();
         }
         Epoch seen = self.seen();
+        self.activeWatch.take(event, nowMs);
         switch (event) {
             case Event.Connected(ServerId peer) -> connected.add(peer);
             case Event.Disconnected(ServerId peer) -> {
                 connected.remove(peer);
                 self.disagree(peer);
             }
+            case Event.Received(ServerId from, Message message) -> self.hear(from, nowMs);
             case Event.Durable(Position upTo) -> self.setDurable(upTo);
             case Event.Failed failed -> {
                 self.logEnds(self.log.last().index()); // What was to be appended may never be.
@@ -120,18 +127,27 @@ public final class Participant {
                 }
             }
             case Event.Reached(SortedSet<String> remotes) -> {
-                metMs = Math.min(metMs, nowMs);
+                hasMet = true;
                 self.reach(remotes);
             }
+            case Event.Forget(ServerId server) -> forget(server, nowMs);
             case Event.Policy(CommitPolicy policy) -> self.setPolicy(policy);
             case Event.Unanswered(String reason) -> self.setRegisterTrouble(reason);
             default -> { }
         }
         if (!isOutdated(event, nowMs)) {
-            if (event instanceof Event.Received(ServerId from, Message.Follow question) && !question.replica()) {
+            if (event instanceof Event.Received(ServerId from, Message.Copy request)) {
                 self.agree(from);
+            } else if (event instanceof Event.Received(ServerId from, Message.Follow question)) {
+                if (question.probes().getLast().index() > 0) { // A server with an empty disk cannot know that it was never promoted.
+                    self.agree(from);
+                }
                 if (self.isReturning() && self.members().contains(from)) {
                     self.compare(question.told());
+                    if (self.hasLost()) {
+                        self.warn("stays a backup although it was active: it lacks writes committed in epoch " + self.seen()
+                                + ", as if an older copy was restored; promote the server that has them");
+                    }
                 }
             }
             role = role.step(event, nowMs);
@@ -162,12 +178,43 @@ public final class Participant {
                 && (!isActive || self.isOwnEpoch() && self.hasBegun() && !self.hasLost());
     }
 
-    /** Has a backup that was active last be so again once it has met the server that it is told to follow, unless somebody objects. */
+    /** Has a backup that was active last be so again once its partners have said that none of them was promoted (rule 8). */
     private void goOn(long nowMs) {
-        if (isReturning && role instanceof FollowingRole && self.isReturning() && nowMs >= metMs
-                && (self.isAgreed(self.members()) || nowMs - metMs >= PromotingRole.ASKING_LIMIT_MS)) {
+        if (isWaiting() && self.unheard().isEmpty()) {
             isReturning = false;
-            role = PromotingRole.goOn(self, connected, self.members(), "resumed after a restart: no other server was active since", nowMs);
+            role = PromotingRole.goOn(self, connected, Warrant.EVIDENCE, "resumed after a restart: no other server was active since", nowMs);
+        }
+    }
+
+    /** Whether this server was active before its restart, and will be again when its partners have answered. */
+    public boolean isResuming() {
+        return isReturning && hasMet && self.isReturning();
+    }
+
+    private boolean isWaiting() {
+        return isResuming() && role instanceof FollowingRole;
+    }
+
+    /** Stops waiting for a partner. If it was the last obstacle, a new epoch begins, because it may have begun one itself. */
+    private void forget(ServerId server, long nowMs) {
+        boolean isInSync = self.register().inSync().contains(server);
+        String obstacle = server.equals(self.id) ? "it is this server; run the command on the servers that remain"
+                : !self.partners().contains(server) ? "this server has no such partner" + (self.partners().isEmpty() ? "" : ", only " + self.partners())
+                : connected.contains(server) ? "it is still connected; stop it first"
+                : role instanceof PromotingRole ? "this server is starting or being promoted; try again"
+                : !isInSync || isWaiting() ? null
+                : role instanceof ActiveRole active ? active.drop(server, nowMs)
+                : "it is in sync; run the command on the active server first, or promote this one";
+        if (obstacle != null) {
+            self.warn(server + NOT_FORGOTTEN + obstacle);
+        } else if (role instanceof ActiveRole active) {
+            active.forget(server);
+        } else {
+            self.learn(isInSync ? self.register().without(List.of(server)) : self.register());
+            self.forget(server);
+            if (isWaiting() && self.unheard().isEmpty()) {
+                role = PromotingRole.begin(self, connected, Warrant.FORCE, server + " was forgotten", nowMs);
+            }
         }
     }
 
@@ -236,7 +283,7 @@ public final class Participant {
     public RoleStatus roleStatus(long nowMs) {
         boolean hasRival = rival != null && role instanceof ActiveRole && nowMs - rivalMs < RIVAL_SHOWN_MS;
         Activity activity = switch (role) {
-            case FollowingRole following -> following.activity();
+            case FollowingRole following -> isWaiting() ? new Activity(RoleStatus.Condition.WAITING, PromotingRole.awaiting(self)) : following.activity();
             case PromotingRole promoting -> new Activity(RoleStatus.Condition.WAITING, promoting.state());
             case ActiveRole active -> active.activity(nowMs);
         };
@@ -248,7 +295,7 @@ public final class Participant {
         };
         return new RoleStatus(role(), activity.condition(), text, self.seen(), self.register(), self.policy(),
                 role instanceof FollowingRole following ? following.source() : null,
-                self.log.last(), self.durable(), self.released(), self.hasLost(), followers);
+                self.log.last(), self.durable(), self.released(), self.hasLost(), self.partners(), followers);
     }
 
     /** Whether an invariant was violated. */

@@ -7,7 +7,10 @@ import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -24,8 +27,9 @@ final class ParticipantState {
     final Settings settings;
     final Timeouts timing;
     final RecordLog log;
-    /** When this server was started. */
-    final long bornMs;
+    final ActiveWatch activeWatch;
+    /** What is added to the time to get the date. */
+    private final long dateOffsetMs;
     private final List<Effect> effects = new ArrayList<>();
     private PersistentFacts facts;
     /** Everything up to here may be shown. */
@@ -40,17 +44,18 @@ final class ParticipantState {
     private CommitPolicy policy;
     /** Whether this server has had, in this life, everything that an active server had committed when it was first heard of. */
     private boolean hasCaughtUp;
-    /** Whether an active server has let this one follow in this life. */
-    private boolean hasFollowed;
     private String registerTrouble;
-    /** Who is connected and has asked to follow as a backup, in the epoch that this server knows: it was not promoted after that. */
+    /** Who is connected and has asked to follow, in the epoch that this server knows: it was not promoted after that. */
     private final Set<ServerId> agreeing = new TreeSet<>();
+    /** When each partner spoke last on its present connection. */
+    private final Map<ServerId, Long> heardMs = new HashMap<>();
 
-    ParticipantState(Settings settings, RecordLog log, PersistentFacts facts, long nowMs) {
-        this.bornMs = nowMs;
+    ParticipantState(Settings settings, RecordLog log, PersistentFacts facts, long nowMs, long dateMs) {
+        this.dateOffsetMs = dateMs - nowMs;
         this.id = settings.id();
         this.settings = settings;
         this.timing = settings.timing();
+        this.activeWatch = new ActiveWatch(this);
         this.log = log;
         this.facts = facts;
         this.policy = settings.policy();
@@ -63,7 +68,7 @@ final class ParticipantState {
                     + ", so it is an older copy or a different database; a backup in this state is promoted only by force until it has caught up"
                     + "; for advice, run: understudy status");
             this.facts = facts.withCommitted(null);
-            lose(true);
+            lose();
         }
         // A promotion may come before the disk was asked.
         setDurable(facts.committed());
@@ -88,6 +93,12 @@ final class ParticipantState {
 
     private boolean lacks(Position had) {
         return had != null && !log.hasHad(had);
+    }
+
+    /** The log lacks something that it once had. What is left may have been acknowledged, although nothing shows that any more. */
+    private void lose() {
+        setLosesWrites(true);
+        lose(true);
     }
 
     private void lose(boolean hasLost) {
@@ -117,6 +128,9 @@ final class ParticipantState {
     }
 
     void add(Effect effect) {
+        if (effect instanceof Effect.SaveFacts && !effects.isEmpty() && effects.getLast() instanceof Effect.SaveFacts) {
+            effects.removeLast();
+        }
         effects.add(effect);
     }
 
@@ -166,12 +180,8 @@ final class ParticipantState {
         lose(false);
     }
 
-    /**
-     * An active server lets this one follow: what that one has acknowledged is known once this one has caught up, not by what it remembers, which may be
-     * older.
-     */
-    void follow() {
-        hasFollowed = true;
+    boolean hasCaughtUp() {
+        return hasCaughtUp;
     }
 
     /** Whether what this server knows of the register is as new as can be. */
@@ -225,7 +235,7 @@ final class ParticipantState {
         return facts.begun().equals(facts.register().epoch());
     }
 
-    /** Another server has asked to follow as a backup, and knows of no later epoch. */
+    /** Another server has asked to follow, and knows of no later epoch. */
     void agree(ServerId other) {
         agreeing.add(other);
     }
@@ -233,6 +243,7 @@ final class ParticipantState {
     /** What another server said may not be so any more: it is not connected. */
     void disagree(ServerId other) {
         agreeing.remove(other);
+        heardMs.remove(other);
     }
 
     /** Whether this server was the last to be active, as far as it knows, has not been since it started, and has lost nothing. */
@@ -240,15 +251,91 @@ final class ParticipantState {
         return isAlone() && !hasCaughtUp && !hasLost() && isOwnEpoch();
     }
 
-    /** Whether the last epoch that this server knows of was another's, from which it has not heard since it started. */
+    /** Whether the last epoch that this server knows of was another's, with which it has not caught up since it started. */
     boolean isWithoutNews() {
-        return isAlone() && !hasFollowed && !mayKnowRegister() && !hasLost()
+        return isAlone() && !mayKnowRegister() && !hasLost()
                 && facts.register().epoch().equals(facts.seen()) && !facts.seen().active().equals(id);
     }
 
-    /** Whether none of some servers was promoted, as each of them says. */
-    boolean isAgreed(Set<ServerId> candidates) {
-        return candidates.stream().allMatch(server -> server.equals(id) || agreeing.contains(server));
+    void hear(ServerId other, long nowMs) {
+        if (facts.members().contains(other)) {
+            heardMs.put(other, nowMs);
+        }
+    }
+
+    /** Whether each partner has spoken a moment ago. A connection shows less, because it outlasts a host that has lost power. */
+    boolean hearsAll(long nowMs) {
+        return partners().stream().allMatch(partner -> heardMs.containsKey(partner) && nowMs - heardMs.get(partner) < timing.graceMs());
+    }
+
+    /** Whose word this server still needs before it goes on with its epoch. */
+    SortedSet<ServerId> unheard() {
+        return missing(agreeing);
+    }
+
+    /**
+     * Who may have been promoted without force or is to confirm that nobody was, and is not among some servers: everybody in sync, or if no other is, any one
+     * of the partners.
+     */
+    SortedSet<ServerId> missing(Set<ServerId> present) {
+        SortedSet<ServerId> missing = new TreeSet<>(facts.register().inSync());
+        missing.remove(id);
+        if (missing.isEmpty()) {
+            return Collections.disjoint(partners(), present) ? partners() : missing;
+        }
+        missing.removeAll(present);
+        return missing;
+    }
+
+    /** The other servers that were ever active or in sync. */
+    SortedSet<ServerId> partners() {
+        SortedSet<ServerId> partners = new TreeSet<>(facts.members());
+        partners.addAll(facts.register().inSync());
+        partners.remove(id);
+        return partners;
+    }
+
+    /** Takes a server that is not in sync for a partner no more. */
+    void forget(ServerId server) {
+        SortedSet<ServerId> members = new TreeSet<>(facts.members());
+        members.remove(server);
+        facts = facts.withMembers(members);
+        add(new Effect.SaveFacts(facts));
+        say("forgot " + server + " on request");
+    }
+
+    /** Milliseconds since 1970. */
+    long dateMs(long nowMs) {
+        return nowMs + dateOffsetMs;
+    }
+
+    Ancestry ancestry() {
+        return facts.ancestry();
+    }
+
+    /** Remembers who writes the next records, before any of them is in the log. */
+    void branch(Ancestry.Branch next) {
+        setAncestry(facts.ancestry().with(next));
+    }
+
+    /** The log is the beginning of its source's, so it has the same ancestry. Returns whether that is news. */
+    boolean descend(List<Ancestry.Branch> branches) {
+        boolean isNews = !branches.equals(facts.ancestry().branches());
+        setAncestry(isNews ? new Ancestry(branches) : facts.ancestry().losingWrites(false));
+        return isNews;
+    }
+
+    /** Remembers whether what is about to be discarded holds acknowledged writes. */
+    void setLosesWrites(boolean loses) {
+        setAncestry(facts.ancestry().losingWrites(loses));
+    }
+
+    private void setAncestry(Ancestry next) {
+        Ancestry held = next.heldBy(facts.register());
+        if (!held.equals(facts.ancestry())) {
+            facts = facts.withAncestry(held);
+            add(new Effect.SaveFacts(facts));
+        }
     }
 
     /** Remembers that the fork of its epoch is on disk. */
@@ -270,7 +357,7 @@ final class ParticipantState {
     /** Others know of an epoch: if it is one of this server's own, which keeps the register of that for itself, it has lost its memory of it. */
     void hearOf(Epoch epoch) {
         if (epoch.active().equals(id) && isAlone()) {
-            lose(true);
+            lose();
         }
     }
 
@@ -284,7 +371,7 @@ final class ParticipantState {
         Epoch latest = register.epoch().isAfter(facts.seen()) ? register.epoch() : facts.seen();
         boolean isNews = register.isAfter(facts.register()) || RegisterStore.isNote(register, facts.register());
         if (isNews && lacks(held(register))) {
-            lose(true);
+            lose();
         } else if (isNews && !hasLost()) { // Otherwise it had that on disk before a copy took the place of its log, and is being sent it again.
             setDurable(held(register));
         }
@@ -332,7 +419,7 @@ final class ParticipantState {
     /** Another server has something that was committed in the epoch of this one: if it is not here, it was lost. */
     void compare(Position committed) {
         if (committed != null && lacks(committed)) {
-            lose(true);
+            lose();
         }
     }
 
@@ -347,19 +434,43 @@ final class ParticipantState {
             members.addAll(register.inSync());
         }
         boolean isForgotten = !hasCaughtUp && facts.register().version() == 0 && register.version() > 1 && register.inSync().contains(id);
-        facts = new PersistentFacts(seen, register, begun, members, committed(), releasedIn, lives, facts.demoted() && seen.equals(facts.seen()),
-                facts.hasLost() || isForgotten, facts.reached());
+        facts = new PersistentFacts(seen, register, begun, members, committed(), committedIn(), lives, facts.demoted() && seen.equals(facts.seen()),
+                facts.hasLost() || isForgotten, facts.reached(), facts.ancestry().heldBy(register));
         add(new Effect.SaveFacts(facts));
     }
 
     /** The newest position that is committed and on this server's disk, as far as is known. */
     private Position committed() {
         long index = Math.min(released, durable);
-        return index > facts.committedIndex() && index >= log.first().index() ? log.at(index) : facts.committed();
+        return index > facts.committedIndex() && index >= log.first().index() && !isUnconfirmed() ? log.at(index) : facts.committed();
+    }
+
+    /** The latest epoch whose active server has said that of it; {@link Epoch#NONE} if none has. */
+    Epoch committedIn() {
+        return isUnconfirmed() ? facts.committedIn() : releasedIn;
+    }
+
+    /** Whether the log begins after what is known to be committed, as after a conversion while this server was down, and nothing was released since. */
+    boolean isUnconfirmed() {
+        return releasedIn.equals(Epoch.NONE) && !hasLost() && released <= log.first().index() && facts.committedIndex() < log.first().index();
+    }
+
+    /**
+     * The index of the last record that other servers may have too. A file that was converted while this server was down has a position of its own after
+     * that, and of a restored one nothing is known.
+     */
+    long lastShared() {
+        long last = log.last().index();
+        return log.first().index() < last ? last : hasLost() ? 0 : isUnconfirmed() ? last - 1 : last;
+    }
+
+    /** Up to where everything is known to be committed, whether on disk or not. */
+    long committedIndex() {
+        return isUnconfirmed() ? facts.committedIndex() : released;
     }
 
     PersistentFacts remembered() {
-        return facts.withCommitted(committed(), releasedIn);
+        return facts.withCommitted(committed(), committedIn());
     }
 
     SortedSet<ServerId> members() {
@@ -368,7 +479,7 @@ final class ParticipantState {
 
     /** Remembers now and then how far things are committed, so that a restart can show that much at once. */
     void saveCommitted(long nowMs) {
-        boolean isNews = Math.min(released, durable) > facts.committedIndex() || !releasedIn.equals(facts.committedIn());
+        boolean isNews = !isUnconfirmed() && (Math.min(released, durable) > facts.committedIndex() || !releasedIn.equals(facts.committedIn()));
         if (isNews && nowMs - committedSavedMs >= COMMITTED_SAVED_EVERY_MS) {
             committedSavedMs = nowMs;
             save(facts.seen(), facts.register());
@@ -405,6 +516,7 @@ final class ParticipantState {
      */
     void makeRoom(Position end) {
         lose(hasLost() || log.last().lineage().equals(end.lineage()) && log.last().index() > end.index());
+        releasedIn = Epoch.NONE;
         giveUp(0);
     }
 

@@ -21,9 +21,10 @@ import java.util.TreeSet;
  * @param demoted whether somebody ended the epoch of this server's own that it has seen last: then it does not go on with it by itself
  * @param hasLost whether the log lacks something that it once had, and has not caught up with an active server since
  * @param reached the remotes at which this server has found the one that it was told to follow last
+ * @param ancestry who wrote which part of the log
  */
 public record PersistentFacts(Epoch seen, Register register, Epoch begun, SortedSet<ServerId> members, Position committed, Epoch committedIn, int lives,
-        boolean demoted, boolean hasLost, SortedSet<String> reached) {
+        boolean demoted, boolean hasLost, SortedSet<String> reached, Ancestry ancestry) {
     /** What a new server knows. */
     public static final PersistentFacts NONE = new PersistentFacts(Epoch.NONE, Register.NONE, Epoch.NONE, Collections.emptySortedSet(), null, Epoch.NONE, 0,
             false, false);
@@ -31,7 +32,7 @@ public record PersistentFacts(Epoch seen, Register register, Epoch begun, Sorted
     /** The same of a server that has not found the one that it is to follow. */
     public PersistentFacts(Epoch seen, Register register, Epoch begun, SortedSet<ServerId> members, Position committed, Epoch committedIn, int lives,
             boolean demoted, boolean hasLost) {
-        this(seen, register, begun, members, committed, committedIn, lives, demoted, hasLost, Collections.emptySortedSet());
+        this(seen, register, begun, members, committed, committedIn, lives, demoted, hasLost, Collections.emptySortedSet(), Ancestry.NONE);
     }
 
     public PersistentFacts {
@@ -46,17 +47,17 @@ public record PersistentFacts(Epoch seen, Register register, Epoch begun, Sorted
 
     /** The same of a server that knows of an epoch. */
     public PersistentFacts withSeen(Epoch epoch) {
-        return new PersistentFacts(epoch, register, begun, members, committed, committedIn, lives, demoted, hasLost, reached);
+        return new PersistentFacts(epoch, register, begun, members, committed, committedIn, lives, demoted, hasLost, reached, ancestry);
     }
 
     /** The same with another position up to which everything is committed. */
     public PersistentFacts withCommitted(Position position) {
-        return new PersistentFacts(seen, register, begun, members, position, committedIn, lives, demoted, hasLost, reached);
+        return new PersistentFacts(seen, register, begun, members, position, committedIn, lives, demoted, hasLost, reached, ancestry);
     }
 
     /** The same with another position up to which everything is committed, as the active server of an epoch has said. */
     PersistentFacts withCommitted(Position position, Epoch in) {
-        return new PersistentFacts(seen, register, begun, members, position, in, lives, demoted, hasLost, reached);
+        return new PersistentFacts(seen, register, begun, members, position, in, lives, demoted, hasLost, reached, ancestry);
     }
 
     /** Whether this is the same as what was known before, or only that more is committed. */
@@ -67,12 +68,20 @@ public record PersistentFacts(Epoch seen, Register register, Epoch begun, Sorted
 
     /** The same of a server that has found the one that it is to follow. */
     PersistentFacts withReached(SortedSet<String> remotes) {
-        return new PersistentFacts(seen, register, begun, members, committed, committedIn, lives, demoted, hasLost, remotes);
+        return new PersistentFacts(seen, register, begun, members, committed, committedIn, lives, demoted, hasLost, remotes, ancestry);
+    }
+
+    PersistentFacts withAncestry(Ancestry next) {
+        return new PersistentFacts(seen, register, begun, members, committed, committedIn, lives, demoted, hasLost, reached, next);
+    }
+
+    PersistentFacts withMembers(SortedSet<ServerId> servers) {
+        return new PersistentFacts(seen, register, begun, servers, committed, committedIn, lives, demoted, hasLost, reached, ancestry);
     }
 
     /** The same of a server that was demoted, or was not. */
     public PersistentFacts withDemotion(boolean isDemoted) {
-        return new PersistentFacts(seen, register, begun, members, committed, committedIn, lives, isDemoted, hasLost, reached);
+        return new PersistentFacts(seen, register, begun, members, committed, committedIn, lives, isDemoted, hasLost, reached, ancestry);
     }
 
     /** The index up to which everything is committed, as far as is known. */
@@ -82,6 +91,6 @@ public record PersistentFacts(Epoch seen, Register register, Epoch begun, Sorted
 
     /** The same of a log that lacks something that it once had, or does not any more. */
     public PersistentFacts withLoss(boolean isLost) {
-        return new PersistentFacts(seen, register, begun, members, committed, committedIn, lives, demoted, isLost, reached);
+        return new PersistentFacts(seen, register, begun, members, committed, committedIn, lives, demoted, isLost, reached, ancestry);
     }
 }

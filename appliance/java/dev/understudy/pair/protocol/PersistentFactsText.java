@@ -8,6 +8,8 @@ import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
 import dev.understudy.store.record.PositionText;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -42,6 +44,14 @@ public final class PersistentFactsText {
         writer.name("reached").beginArray();
         facts.reached().forEach(writer::value);
         writer.endArray();
+        writer.name("branches").beginArray();
+        for (Ancestry.Branch branch : facts.ancestry().branches()) {
+            write(writer.beginObject().name("epoch"), branch.epoch());
+            writer.name("parent").value(branch.parent()).name("began").value(branch.beganMs()).name("basis").value(branch.basis().word()).endObject();
+        }
+        writer.endArray();
+        write(writer.name("holders"), facts.ancestry().holders());
+        writer.name("loses_writes").value(facts.ancestry().losesWrites());
         writer.endObject();
     }
 
@@ -75,6 +85,9 @@ public final class PersistentFactsText {
         boolean demoted = false;
         boolean hasLost = false;
         SortedSet<String> reached = new TreeSet<>();
+        List<Ancestry.Branch> branches = new ArrayList<>();
+        SortedSet<ServerId> holders = new TreeSet<>();
+        boolean losesWrites = false;
         reader.beginObject();
         while (reader.nextMember()) {
             switch (reader.name()) {
@@ -88,10 +101,35 @@ public final class PersistentFactsText {
                 case "demoted" -> demoted = reader.readBoolean();
                 case "has_lost" -> hasLost = reader.readBoolean();
                 case "reached" -> readRemotes(reader, reached);
+                case "branches" -> readBranches(reader, branches);
+                case "holders" -> holders = readServers(reader);
+                case "loses_writes" -> losesWrites = reader.readBoolean();
                 default -> reader.skipValue();
             }
         }
-        return new PersistentFacts(seen, register, begun, members, committed, committedIn, (int) lives, demoted, hasLost, reached);
+        return new PersistentFacts(seen, register, begun, members, committed, committedIn, (int) lives, demoted, hasLost, reached,
+                new Ancestry(branches, holders, losesWrites));
+    }
+
+    private static void readBranches(JsonReader reader, List<Ancestry.Branch> branches) {
+        reader.beginArray();
+        while (reader.nextElement()) {
+            Epoch epoch = Epoch.NONE;
+            long parent = 0;
+            long beganMs = 0;
+            Ancestry.Basis basis = Ancestry.Basis.PROVEN;
+            reader.beginObject();
+            while (reader.nextMember()) {
+                switch (reader.name()) {
+                    case "epoch" -> epoch = readEpoch(reader);
+                    case "parent" -> parent = reader.readLong();
+                    case "began" -> beganMs = reader.readLong();
+                    case "basis" -> basis = Ancestry.Basis.of(reader.readString());
+                    default -> reader.skipValue();
+                }
+            }
+            branches.add(new Ancestry.Branch(epoch, parent, beganMs, basis));
+        }
     }
 
     private static void readRemotes(JsonReader reader, SortedSet<String> remotes) {

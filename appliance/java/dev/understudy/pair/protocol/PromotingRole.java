@@ -1,16 +1,19 @@
 package dev.understudy.pair.protocol;
 
 import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.role.CommitPolicy;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.LogEntry;
 import dev.understudy.store.record.Position;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * On the way from backup to active (rule 5). From its first moment this server follows nobody and reports nothing, so that nothing can be
@@ -18,15 +21,11 @@ import java.util.TreeSet;
  */
 final class PromotingRole implements Role {
     private sealed interface Phase {
-        /**
-         * Was active before a restart, and asks whether another server was promoted since.
-         *
-         * @param candidates who may have been
-         */
-        record Asking(Set<ServerId> candidates) implements Phase {}
+        /** Was active before a restart, and asks whether another server was promoted since. */
+        record Asking() implements Phase {}
 
         /**
-         * Was in sync before all servers were down, and asks the one that was active last whether it went on alone, and for what it lacks.
+         * Was in sync when it last heard, and asks the one that was active last whether it went on alone, and for what it lacks.
          *
          * @param active that one
          * @param end up to where it has records, as it says; null as long as it has not
@@ -52,8 +51,11 @@ final class PromotingRole implements Role {
         record Forking(Register register, Position parent) implements Phase {}
     }
 
-    /** For how long a server waits for the word of others before it goes on with its epoch, or gives up. */
+    /** For how long a server waits for the word of others. */
     static final long ASKING_LIMIT_MS = InitialRole.ASKING_LIMIT_MS;
+    /** The beginning of 2026, from which the numbers of epochs that must win are counted in seconds. */
+    private static final long EPOCH_ZERO_MS = 1_767_225_600_000L;
+    private static final long DATED_EPOCH_LIMIT = 1L << 32;
 
     private static final ClientService BACKUP = new ClientService.Backup("being promoted");
     private static final ClientService STALE_BACKUP = new ClientService.Backup("being promoted", true);
@@ -64,8 +66,15 @@ final class PromotingRole implements Role {
     private final long beganMs;
     private Phase phase;
     private long askedMs;
-    /** Whether this server becomes active although it may lack something: a person says so, perhaps while it waits for the register. */
-    private boolean isForced;
+    /** May become stronger while this server waits for the register. */
+    private Warrant warrant = Warrant.EVIDENCE;
+    private Ancestry.Basis basis = Ancestry.Basis.PROVEN;
+    /** The date that marks the branch; 0 after a switchover, where the other server must arrive at the same branch by itself. */
+    private long branchMs;
+    /** Whether the options, and not a command, have this server begin an epoch. */
+    private boolean isConfigured;
+    /** Whether the server that was active last has answered this one's question, so that what it says next is current. */
+    private boolean isAnswered;
     /** Whether the server that was active last has told this one what the register says. */
     private boolean isTold;
     /** Whether no write is under way. */
@@ -81,12 +90,20 @@ final class PromotingRole implements Role {
         this.reason = reason;
         this.isDrained = isDrained;
         this.beganMs = nowMs;
+        this.branchMs = self.dateMs(nowMs);
     }
 
     /** Begins an epoch without asking anybody, on a server that may be written already. */
     static Role start(ParticipantState self, Set<ServerId> connected, String reason, long nowMs) {
+        PromotingRole promoting = renew(self, connected, reason, nowMs);
+        promoting.isConfigured = true;
+        return promoting;
+    }
+
+    /** Forces a new epoch on a server that may be written already. */
+    static PromotingRole renew(ParticipantState self, Set<ServerId> connected, String reason, long nowMs) {
         PromotingRole promoting = new PromotingRole(self, connected, reason, false, nowMs);
-        promoting.isForced = true;
+        promoting.warrant = Warrant.FORCE;
         self.serve(new ClientService.Draining(self.seen().next(self.id)));
         promoting.enter(new Phase.Reading(), nowMs);
         return promoting;
@@ -95,42 +112,44 @@ final class PromotingRole implements Role {
     /** Begins an epoch in a register that was empty a moment ago. Only the first value is proposed: it is refused if another server was promoted since. */
     static Role refill(ParticipantState self, Set<ServerId> connected, Register empty, long nowMs) {
         PromotingRole promoting = new PromotingRole(self, connected, "the failover register had lost its record of the active server", false, nowMs);
-        promoting.enter(promoting.proposal(empty, false), nowMs);
+        promoting.enter(promoting.proposal(empty, false, nowMs), nowMs);
         return promoting;
     }
 
-    /**
-     * Goes on with the epoch of before a restart, unless one of those who could have been promoted since says that it was, or has more of that epoch.
-     *
-     * @param candidates who they are; their word is waited for, for a while
-     */
-    static Role goOn(ParticipantState self, Set<ServerId> connected, Set<ServerId> candidates, String reason, long nowMs) {
+    /** Goes on with the epoch of before a restart, once those who could have been promoted since say that they were not, and have no more of that epoch. */
+    static Role goOn(ParticipantState self, Set<ServerId> connected, Warrant warrant, String reason, long nowMs) {
         PromotingRole promoting = new PromotingRole(self, connected, reason, false, nowMs);
+        promoting.warrant = warrant;
         self.serve(new ClientService.Draining(self.seen()));
-        promoting.enter(new Phase.Asking(candidates), nowMs);
-        return promoting.goOn(candidates, nowMs);
+        promoting.enter(new Phase.Asking(), nowMs);
+        return promoting.goOn(nowMs);
     }
 
     /**
      * Goes on with the epoch of before a restart if this server's was the last. Else begins by asking what the register says, or, where all share it, at once
      * with a new value if the one that is known allows it: an old one is refused.
      */
-    static Role begin(ParticipantState self, Set<ServerId> connected, boolean force, String reason, long nowMs) {
+    static Role begin(ParticipantState self, Set<ServerId> connected, Warrant given, String reason, long nowMs) {
+        // Where other software decides, any promotion comes from it.
+        Warrant warrant = given == Warrant.EVIDENCE && self.settings.beginning() == InitialRole.BACKUP ? Warrant.APPOINTMENT : given;
+        boolean force = warrant == Warrant.FORCE;
         if (!force && self.isReturning()) {
-            return goOn(self, connected, self.register().inSync(), "resumed after a restart: " + reason, nowMs);
+            return goOn(self, connected, warrant, "resumed after a restart: " + reason, nowMs);
         }
         PromotingRole promoting = new PromotingRole(self, connected, reason, true, nowMs);
-        promoting.isForced = force;
+        promoting.warrant = warrant;
         Register known = self.register();
         ServerId last = known.epoch().active();
-        if (!force && self.isWithoutNews() && (connected.contains(last) || !self.reached().isEmpty())) {
+        boolean mayAsk = self.isWithoutNews() ? connected.contains(last) || !self.reached().isEmpty()
+                : warrant == Warrant.EVIDENCE && !last.equals(self.id) && promoting.isInSync(known) && !promoting.knowsLastActive();
+        if (!force && mayAsk) {
             self.serve(BACKUP);
             promoting.enter(new Phase.Hearing(last, null, -1, nowMs), nowMs);
             return promoting;
         }
-        boolean mayGuess = !force && !self.isAlone() && !self.mayHaveMissedNote() && promoting.mayHaveEverything(known);
+        boolean mayGuess = !force && !self.isAlone() && !self.mayHaveMissedNote() && promoting.isInSync(known);
         self.serve(BACKUP);
-        promoting.enter(mayGuess ? promoting.proposal(known, true) : new Phase.Reading(), nowMs);
+        promoting.enter(mayGuess ? promoting.proposal(known, true, nowMs) : new Phase.Reading(), nowMs);
         return promoting;
     }
 
@@ -145,6 +164,7 @@ final class PromotingRole implements Role {
     /** Begins with a value of the register that the last active server has had accepted. */
     static Role takeOver(ParticipantState self, Set<ServerId> connected, Register register, long nowMs) {
         PromotingRole promoting = new PromotingRole(self, connected, "switchover", true, nowMs);
+        promoting.branchMs = 0;
         self.serve(new ClientService.Draining(register.epoch())); // Writers who come before the fork is on disk need not look elsewhere again.
         promoting.accepted(register, nowMs);
         return promoting;
@@ -154,15 +174,14 @@ final class PromotingRole implements Role {
         phase = next;
         askedMs = nowMs;
         switch (next) {
-            case Phase.Asking(Set<ServerId> candidates) -> {
-                boolean isAnyAway = candidates.stream().anyMatch(server -> !server.equals(self.id) && !connected.contains(server));
-                if (isAnyAway && !self.settings.beginning().isToldOfPartner()) {
+            case Phase.Asking asking -> {
+                if (!connected.containsAll(self.partners()) && !self.settings.beginning().isToldOfPartner()) {
                     self.add(new Effect.Seek(self.reached()));
                 }
                 connected.forEach(this::ask);
             }
             case Phase.Hearing(ServerId active, Position end, long asked, long sinceMs) -> {
-                if (!connected.contains(active)) {
+                if (!connected.contains(active) && self.isWithoutNews()) {
                     self.add(new Effect.Seek(self.reached()));
                 }
                 connected.forEach(this::ask); // Anybody may know of a later epoch.
@@ -180,8 +199,17 @@ final class PromotingRole implements Role {
                 self.serve(isCutOff(nowMs) ? STALE_BACKUP : isLate ? BACKUP : new ClientService.Draining(value.epoch()));
             }
             case Phase.Draining draining -> { }
-            case Phase.Forking(Register register, Position parent) -> self.add(new Effect.AppendFork(register.epoch(), parent, reason));
+            case Phase.Forking(Register register, Position parent) -> {
+                branch(register.epoch());
+                self.add(new Effect.AppendFork(register.epoch(), parent, reason));
+            }
         }
+    }
+
+    /** With async, the operator has accepted that the newest writes are lost whenever the active server is. */
+    private void branch(Epoch epoch) {
+        boolean isLossy = self.policy() instanceof CommitPolicy.Async && branchMs != 0;
+        self.branch(new Ancestry.Branch(epoch, self.lastShared(), branchMs, isLossy ? Ancestry.Basis.LOSSY : basis));
     }
 
     /** When the register has not answered for a lease, others have found an active server if there can be one. */
@@ -203,15 +231,15 @@ final class PromotingRole implements Role {
     @Override
     public Role step(Event event, long nowMs) {
         return switch (phase) {
-            case Phase.Asking(Set<ServerId> candidates) -> ask(event, candidates, nowMs);
+            case Phase.Asking asking -> ask(event, nowMs);
             case Phase.Hearing hearing -> hear(event, hearing, nowMs);
             default -> promote(event, nowMs);
         };
     }
 
-    private Role ask(Event event, Set<ServerId> candidates, long nowMs) {
+    private Role ask(Event event, long nowMs) {
         return switch (event) {
-            case Event.Promote(boolean force, String why) when force -> begin(self, connected, true, why, nowMs);
+            case Event.Promote(boolean force, String why) when force -> begin(self, connected, Warrant.FORCE, why, nowMs);
             case Event.Demote demote -> {
                 self.setDemoted(true);
                 yield new FollowingRole(self, null, connected, nowMs);
@@ -223,7 +251,7 @@ final class PromotingRole implements Role {
             }
             default -> {
                 Role next = promote(event, nowMs);
-                yield next == this ? goOn(candidates, nowMs) : next;
+                yield next == this ? goOn(nowMs) : next;
             }
         };
     }
@@ -232,20 +260,25 @@ final class PromotingRole implements Role {
         ServerId active = hearing.active();
         switch (event) {
             case Event.Promote(boolean force, String why) when force -> {
-                return begin(self, connected, true, why, nowMs);
+                return begin(self, connected, Warrant.FORCE, why, nowMs);
             }
             case Event.Connected(ServerId peer) -> ask(peer);
+            case Event.Ended ended when knowsLastActive() -> enter(new Phase.Reading(), nowMs);
+            case Event.Received(ServerId from, Message.Common common) when from.equals(active) -> isAnswered = true;
             case Event.Received(ServerId from, Message.Records(Epoch epoch, Position before, List<? extends LogEntry> entries, long upTo))
                     when from.equals(active) && before.equals(self.log.last()) -> self.add(new Effect.Append(entries));
-            case Event.Received(ServerId from, Message.Held(Epoch epoch, Position end)) when from.equals(active) ->
-                    phase = new Phase.Hearing(active, end, hearing.asked(), hearing.sinceMs());
-            case Event.Received(ServerId from, Message.Committed committed) when from.equals(active) -> {
+            case Event.Received(ServerId from, Message.Held(Epoch epoch, Position end)) when from.equals(active) -> {
+                isAnswered = true;
+                phase = new Phase.Hearing(active, end, hearing.asked(), hearing.sinceMs());
+            }
+            case Event.Received(ServerId from, Message.Committed committed) when from.equals(active) && isAnswered -> {
                 return told(committed, hearing, nowMs);
             }
             case Event.Tick tick when nowMs - hearing.sinceMs() >= ASKING_LIMIT_MS -> {
-                return stay(hearing.asked() < 0
-                        ? active + ", which was active last, does not answer, and may have acknowledged writes without this server; start and promote it"
-                        : "it lacks writes that " + active + " may have acknowledged; promote " + active + " instead", nowMs);
+                if (isAnswered) {
+                    return stay("it lacks writes that " + active + " may have acknowledged; promote " + active + " instead", nowMs);
+                }
+                enter(new Phase.Reading(), nowMs);
             }
             default -> {
                 return promote(event, nowMs);
@@ -264,7 +297,8 @@ final class PromotingRole implements Role {
         } else if (self.register().isAfter(committed.register())) {
             return stay(active + " has older failover state than it once sent to this server, as if its disk was replaced"
                     + "; compare both servers with ovsdb-client dump, then run on the one with the right data: understudy promote --force", nowMs);
-        } else if (committed.isSure() ? committed.index() <= last.index() : hearing.end() != null && self.log.hasHad(hearing.end())) {
+        } else if (committed.isSure() ? committed.index() <= last.index()
+                : self.hasCaughtUp() || hearing.end() != null && self.log.hasHad(hearing.end())) {
             isTold = true;
             self.learn(committed.register());
             enter(new Phase.Reading(), nowMs);
@@ -286,18 +320,37 @@ final class PromotingRole implements Role {
     }
 
     /** Is active again as soon as nobody can object, or a promotion that was interrupted goes on. */
-    private Role goOn(Set<ServerId> candidates, long nowMs) {
+    private Role goOn(long nowMs) {
         if (self.hasLost()) {
-            self.warn("stays a backup although it was active: it lacks writes committed in epoch " + self.seen() + ", as if an "
-                    + "older copy was restored; promote the server that has them");
             return new FollowingRole(self, null, connected, nowMs);
-        } else if (!self.isAgreed(candidates) && nowMs - self.bornMs < ASKING_LIMIT_MS) {
-            return this;
+        } else if (!self.unheard().isEmpty()) {
+            return nowMs - beganMs < ASKING_LIMIT_MS ? this : unanswered(nowMs);
         } else if (self.hasBegun()) {
+            branch(self.seen());
             return lead(self.register(), nowMs, nowMs);
         }
         accepted(self.register(), nowMs);
         return this;
+    }
+
+    /** Silence is not consent. */
+    private Role unanswered(long nowMs) {
+        if (warrant == Warrant.EVIDENCE) {
+            return stay(awaiting(self), nowMs);
+        }
+        enter(new Phase.Reading(), nowMs);
+        return this;
+    }
+
+    /** What a server that was active last waits for, in words. */
+    static String awaiting(ParticipantState self) {
+        String partners = names(self.unheard());
+        return "this server was active before its restart, and takes no writes until " + partners + " answers with its data, as it may have been promoted"
+                + "; start " + partners + ", or accept the loss of any writes made there with: understudy promote --force";
+    }
+
+    private static String names(Set<ServerId> servers) {
+        return servers.stream().map(ServerId::name).collect(Collectors.joining(", "));
     }
 
     /** Is active, and answers those who have asked to follow meanwhile. */
@@ -338,7 +391,11 @@ final class PromotingRole implements Role {
                 yield this;
             }
             case Event.Promote(boolean force, String why) -> {
-                isForced |= force;
+                warrant = force ? Warrant.FORCE : warrant;
+                yield this;
+            }
+            case Event.Appoint appoint -> {
+                warrant = warrant == Warrant.EVIDENCE ? Warrant.APPOINTMENT : warrant;
                 yield this;
             }
             case Event.Demote demote -> callOff(nowMs);
@@ -361,15 +418,15 @@ final class PromotingRole implements Role {
             case Phase.Reading reading -> {
                 self.learn(current);
                 Register latest = self.isAlone() ? self.register() : current; // An answer may be older than what others have said since.
-                if (!isForced && !mayHaveEverything(latest)) {
+                if (!mayPropose(latest)) {
                     return stay(obstacle(latest), nowMs);
                 }
-                enter(proposal(latest, false), nowMs);
+                enter(proposal(latest, false, nowMs), nowMs);
             }
             case Phase.Proposed(Register next, boolean isGuess) -> {
                 if (current.equals(next)) {
                     accepted(next, nowMs);
-                } else if ((isGuess || isForced && current.version() == 0) && current.version() != next.version() - 1) {
+                } else if ((isGuess || warrant == Warrant.FORCE && current.version() == 0) && current.version() != next.version() - 1) {
                     // A proposal that follows a lost value would never be accepted.
                     enter(new Phase.Reading(), nowMs);
                 } else if (current.version() >= next.version()) {
@@ -383,14 +440,50 @@ final class PromotingRole implements Role {
         return this;
     }
 
-    private Phase proposal(Register present, boolean isGuess) {
-        return new Phase.Proposed(present.promoting(self.id, new TreeSet<>(Set.of(self.id)), self.seen(), self.held()), isGuess);
+    private Phase proposal(Register present, boolean isGuess, long nowMs) {
+        boolean isFirst = isConfigured && !self.hasLost();
+        boolean isProven = hasEverything(present);
+        basis = isFirst || isProven && warrant != Warrant.FORCE ? Ancestry.Basis.PROVEN : isInSync(present) ? Ancestry.Basis.ASSUMED : Ancestry.Basis.LOSSY;
+        Epoch after = self.seen();
+        if (self.isAlone() && !isConfigured && basis != Ancestry.Basis.PROVEN && (connected.isEmpty() || !self.hearsAll(nowMs))) {
+            // A server that is away may have begun epochs of which nothing is known here. Only the date can put this one after them.
+            long seconds = Math.clamp((branchMs - EPOCH_ZERO_MS) / 1_000, 0, DATED_EPOCH_LIMIT);
+            after = new Epoch(Math.max(after.number(), seconds), after.active());
+        }
+        return new Phase.Proposed(present.promoting(self.id, new TreeSet<>(Set.of(self.id)), after, self.held()), isGuess);
+    }
+
+    private boolean mayPropose(Register current) {
+        return switch (warrant) {
+            case EVIDENCE -> hasEverything(current);
+            case APPOINTMENT -> isInSync(current);
+            case FORCE -> true;
+        };
     }
 
     /** Whether this server is in sync, as far as is known: of a later epoch than the register's it knows nothing. */
-    private boolean mayHaveEverything(Register current) {
+    private boolean isInSync(Register current) {
         boolean isLatest = !self.seen().isAfter(current.epoch()) || self.seen().active().equals(self.id);
-        return isLatest && (isTold || self.mayKnowRegister()) && current.inSync().contains(self.id) && !self.hasLost();
+        return isLatest && current.inSync().contains(self.id) && !self.hasLost();
+    }
+
+    /** Whether there is evidence for that. A register that all share is evidence by itself. */
+    private boolean hasEverything(Register current) {
+        return isInSync(current) && knowsLastActive() && (!self.isAlone() || rivals().isEmpty());
+    }
+
+    /** Whether it is known that the server that was active last has acknowledged nothing without this one. */
+    private boolean knowsLastActive() {
+        boolean isStrict = self.policy() instanceof CommitPolicy.SyncStrict && self.partners().size() == 1;
+        return isTold || self.mayKnowRegister()
+                && (!self.isAlone() || self.seen().active().equals(self.id) || self.activeWatch.hasEnded() || isStrict);
+    }
+
+    /** Who may have been promoted without this server's knowledge. */
+    private Set<ServerId> rivals() {
+        Set<ServerId> rivals = self.missing(connected);
+        rivals.remove(self.seen().active());
+        return rivals;
     }
 
     private String obstacle(Register current) {
@@ -400,9 +493,15 @@ final class PromotingRole implements Role {
         if (current.inSync().contains(self.id) && self.hasLost()) {
             return ParticipantState.LOSS + "; promote a server that has them, or force the promotion to accept the loss";
         }
-        return isTold || self.mayKnowRegister() ? "it may lack acknowledged writes; promote one of the servers in sync: " + current.inSync()
-                : "it has not heard from an active server since it started, so it may lack acknowledged writes"
-                + (current.epoch().active().equals(self.id) ? "" : "; promote " + current.epoch().active() + ", which was active last");
+        if (!isInSync(current)) {
+            return "it may lack acknowledged writes; promote one of the servers in sync: " + current.inSync();
+        }
+        String since = " after record " + self.log.last().index()
+                + self.activeWatch.heardMs().stream().mapToObj(ms -> " (" + Instant.ofEpochSecond(self.dateMs(ms) / 1_000) + ")").findAny().orElse("");
+        ServerId last = current.epoch().active();
+        return (knowsLastActive() ? names(rivals()) + " is not connected, and may have been promoted and have acknowledged writes"
+                : last + ", which was active last, does not answer, and may have acknowledged writes without this server") + since
+                + "; start it, or make sure that it is down or has lost its data, and accept the loss with: understudy promote --force";
     }
 
     String state() {
@@ -422,6 +521,7 @@ final class PromotingRole implements Role {
     }
 
     private void accepted(Register register, long nowMs) {
+        branch(register.epoch()); // A restart would finish this promotion, and must know its basis.
         self.learn(register);
         enter(isDrained ? new Phase.Forking(register, self.log.last()) : new Phase.Draining(register), nowMs);
     }

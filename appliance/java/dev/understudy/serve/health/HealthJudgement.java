@@ -233,7 +233,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
 
         private void active(HealthFacts.Copy copy, RoleStatus roleStatus) {
             List<PeerStatus> backups = copy.status().peers().stream().filter(peer -> !isOther(peer)).toList();
-            boolean isPair = copy.partner() != null || roleStatus.register().version() > 0 || !backups.isEmpty();
+            boolean isPair = copy.partner() != null || !roleStatus.partners().isEmpty() || !copy.status().peers().isEmpty();
             long ready = backups.stream().filter(Judge::isReady).count();
             long wanted = isPair ? Math.max(1, backups(roleStatus.policy())) : 0;
             this.backups = isPair ? ready : UNKNOWN;
@@ -348,6 +348,9 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                         add(FindingCode.NO_ACTIVE_SERVER, Health.DEGRADED, "no server is active: " + source.id() + " is a backup too", isInSync
                                 ? understudy("promote this server", "promote")
                                 : understudy("promote the most up-to-date server; on its host, run", "promote"));
+                    } else if (isBackup && copy.mode() == FailoverMode.MANUAL && roleStatus.epoch().active().equals(copy.self())) {
+                        add(FindingCode.NO_ACTIVE_SERVER, Health.DEGRADED, roleStatus.state().replaceFirst("; start .*", ""),
+                                understudy("start the partner; if it stays down, accept the loss of any writes that only it has", "promote", "--force"));
                     } else if (source != null || roleStatus.role() == RoleStatus.Role.PROMOTING) {
                         add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state(),
                                 roleStatus.role() == RoleStatus.Role.PROMOTING ? decider(copy.mode()).after("if this persists, ") : WAIT);

@@ -3,6 +3,7 @@ package dev.understudy.serve.role;
 import dev.understudy.store.record.Position;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -18,10 +19,11 @@ import java.util.function.Predicate;
  * @param durable up to which index it has everything on disk
  * @param released up to which index everything is committed and may be shown
  * @param hasLost whether it lacks something that it once had, so that it is promoted only by force until it has caught up
+ * @param partners the other servers that were ever active or in sync, unless an operator had them forgotten
  * @param followers who follows it, or is expected to
  */
 public record RoleStatus(Role role, Condition condition, String state, Epoch epoch, Register register, CommitPolicy policy, ServerId source, Position last,
-        long durable, long released, boolean hasLost, List<FollowerStatus> followers) {
+        long durable, long released, boolean hasLost, Set<ServerId> partners, List<FollowerStatus> followers) {
     /** What a server is for a database. */
     public enum Role {
         /** It takes writes. */
@@ -53,7 +55,7 @@ public record RoleStatus(Role role, Condition condition, String state, Epoch epo
     }
 
     public RoleStatus withoutFollowers(Predicate<ServerId> hidden) {
-        return new RoleStatus(role, condition, state, epoch, register, policy, source, last, durable, released, hasLost,
+        return new RoleStatus(role, condition, state, epoch, register, policy, source, last, durable, released, hasLost, partners,
                 followers.stream().filter(follower -> !hidden.test(follower.id())).toList());
     }
 

@@ -67,6 +67,7 @@ public final class PairingCommands {
         commands.add(new Command("understudy/history", "[DB]", 0, 1, self::history));
         commands.add(new Command("understudy/promote", "[--force] [DB]", 0, 2, self::promote));
         commands.add(new Command("understudy/demote", "[DB]", 0, 1, self::demote));
+        commands.add(new Command("understudy/forget", "SERVER [DB]", 1, 2, self::forget));
         commands.add(new Command("understudy/switchover", "[DB] [TARGET]", 0, 2, self::switchOver));
         commands.add(new Command("understudy/rejoin", "[--dry-run|--replace] [DB]", 0, 2, self::rejoin));
     }
@@ -154,10 +155,13 @@ public final class PairingCommands {
         return each(arguments.isEmpty() ? null : arguments.getFirst(), PairAdministration::demote);
     }
 
+    private CommandReply forget(ReplyOptions options, List<String> arguments) {
+        return each(arguments.size() < 2 ? null : arguments.getLast(), (group, database) -> group.forget(database, arguments.getFirst()));
+    }
+
     /** One word is a database's name if there is one of that name, and else that of a server. */
     private CommandReply switchOver(ReplyOptions options, List<String> arguments) {
-        boolean isDatabase = arguments.size() > 1 || arguments.size() == 1
-                && pairing.get().status().stream().anyMatch(status -> status.database().equals(arguments.getFirst()));
+        boolean isDatabase = arguments.size() > 1 || arguments.size() == 1 && pairing.get().databases().contains(arguments.getFirst());
         String database = isDatabase ? arguments.getFirst() : null;
         String target = isDatabase && arguments.size() < 2 || arguments.isEmpty() ? null : arguments.getLast();
         return each(database, (group, name) -> group.switchOver(name, target));
@@ -189,7 +193,7 @@ public final class PairingCommands {
 
     private CommandReply each(String name, BiFunction<PairAdministration, String, CompletableFuture<RequestOutcome>> order) {
         PairAdministration group = pairing.get();
-        List<String> databases = name != null ? List.of(name) : group.status().stream().map(DatabaseStatus::database).toList();
+        List<String> databases = name != null ? List.of(name) : group.databases();
         if (databases.isEmpty() || name != null && clusters.get().stream().anyMatch(status -> status.database().equals(name))) {
             throw new CommandException(clusters.get().isEmpty() ? "this command needs a pair or group, and no database on this server belongs to one"
                     : "this command does not apply to a cluster; for advice on a fault, run: understudy status; "

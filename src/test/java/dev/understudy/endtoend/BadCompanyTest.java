@@ -214,24 +214,22 @@ class BadCompanyTest {
         Member other = unrelatedPartner("b", one);
         other.stop();
         follow(one, other);
-        assertReplaceIsRefused(one, "it may still complete");
+        assertReplaceIsRefused(one, "the request is withdrawn");
         other.start(List.of("--server-name=b", "--active", "--sync-from=" + one.remote()));
-        awaitTrouble(one, "move its DATABASE.understudy file away");
+        awaitDialled(one, other);
+        assertReplaceIsRefused(one, "move its DATABASE.understudy file away");
         write(other, 111, 120);
         assertEquals(numbers(1, 10), serials(one));
 
-        // The operator keeps this copy after all. Its promotion cancels the replacement.
+        // The operator keeps this copy after all.
         control(one, "understudy/promote", "--force");
         write(one, 11, 20);
-        Waiting.until("the other copy is replaced", () -> {
-            other.control("understudy/demote");
-            return other.control("understudy/rejoin", "--replace").contains("following a");
-        });
+        Waiting.until("the other copy is replaced", () -> other.control("understudy/rejoin", "--replace", "Ledger").contains("following a"));
         awaitSerials(other, numbers(1, 20));
     }
 
     @Test
-    void anInterruptedReplacementDoesNotContinueFromAnUnrelatedServer() throws IOException {
+    void anInterruptedReplacementDoesNotContinueFromAnotherServerOrLater() throws IOException {
         Member active = stage.member(Product.OURS, "a");
         Member backup = stage.member(Product.OURS, "b");
         Member stranger = stage.member(Product.OURS, "c");
@@ -242,7 +240,7 @@ class BadCompanyTest {
         write(stranger, 101, 110);
         awaitSerials(backup, numbers(1, 10));
         active.pause();
-        assertReplaceIsRefused(backup, "it may still complete");
+        assertReplaceIsRefused(backup, "; run: understudy status");
         follow(backup, stranger);
         awaitDialled(backup, stranger);
         assertEquals(numbers(1, 10), serials(backup));
@@ -251,7 +249,7 @@ class BadCompanyTest {
         follow(backup, active);
         write(active, 11, 20);
         awaitSerials(backup, numbers(1, 20));
-        assertEquals(1, files(backup, ".replaced-").size());
+        assertEquals(List.of(), files(backup, ".replaced-"));
     }
 
     @Test

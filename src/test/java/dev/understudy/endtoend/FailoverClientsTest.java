@@ -97,7 +97,7 @@ class FailoverClientsTest {
         } else {
             active().kill();
             for (String database : databases) {
-                backup().control("understudy/promote", database);
+                backup().control("understudy/promote", "--force", database);
             }
             active = 1 - active;
             backup().start(with(1 - active, MODEL, "--sync-from=" + active().remote()));

@@ -88,15 +88,15 @@ class InstancePairTest {
         a.stop();
         b.stop();
         b.launch();
-        b.write(41, 50);
-        assertEquals(numbers(1, 50), b.serials());
+        a.launch();
+        assertActive(b, a, 40);
     }
 
     @Test
     void aDemotionIsRemembered() throws IOException {
         a.tell("understudy/demote", "D");
         a.stop();
-        b.tell("understudy/promote", "D");
+        b.tell("understudy/promote", "--force", "D");
         b.write(11, 30);
         b.stop();
         a.launch();

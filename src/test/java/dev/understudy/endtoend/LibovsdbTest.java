@@ -84,7 +84,7 @@ class LibovsdbTest {
             write(client, 2, b);
             awaitInSync(b);
             b.kill();
-            a.control("understudy/promote");
+            a.control("understudy/promote", "--force");
             write(client, 3, a);
             b.start();
             awaitInSync(a);

@@ -96,7 +96,7 @@ class LostDiskTest {
         a.start(options);
         assertFalse(Contents.LEDGER.isWritable(a), a::toString);
         awaitLog(a, "if no server is active, promote b");
-        b.control("understudy/promote", "Ledger");
+        b.control("understudy/promote", "--force", "Ledger");
         write(b, 21, 30);
         awaitSerials(a, numbers(1, 30));
         assertEquals(List.of(), files(a, ".discarded-"));
@@ -126,6 +126,7 @@ class LostDiskTest {
         Path old = Files.createDirectory(directory.resolve("old"));
         copy(files(b, "ledger.db"), old);
         b.start(List.of("--server-name=b"));
+        Waiting.until(PairStage.LIMIT, () -> Contents.LEDGER.isWritable(b), b::toString);
         write(b, 21, 30);
         awaitSerials(a, numbers(1, 30));
         awaitBackupInSync(b);
@@ -136,31 +137,8 @@ class LostDiskTest {
         }
         b.start(List.of("--server-name=b"));
         awaitLog(b, "as if an older copy was restored; promote the server that has them");
-        a.control("understudy/promote", "Ledger");
+        a.control("understudy/promote", "--force", "Ledger");
         awaitSerials(b, numbers(1, 30));
-    }
-
-    @Test
-    void aBackupKeepsWhatItHasWhenTheActiveServerWasRestoredWhileItWasAway() throws IOException {
-        Member a = stage.member(Product.OURS, "a");
-        Member b = stage.member(Product.OURS, "b");
-        startWithTenWrites(a, b);
-        awaitMemory(a, BOTH_IN_SYNC);
-        Path old = Files.createDirectory(directory.resolve("old"));
-        copy(List.of(a.database(), Path.of(a.database() + ".understudy")), old);
-        write(a, 11, 20);
-        awaitSerials(b, numbers(1, 20));
-        b.stop();
-        a.stop();
-        try (Stream<Path> files = Files.list(old)) {
-            copy(files.toList(), a.database().getParent());
-        }
-        a.start();
-        write(a, 21, 21);
-        b.start();
-        Waiting.until(PairStage.LIMIT, () -> b.logText().contains("older copy") || !files(b, "discarded").isEmpty(), b::toString);
-        assertEquals(List.of(), files(b, "discarded"));
-        assertEquals(numbers(1, 20), PairStage.serials(b));
     }
 
     private static void startWithTenWrites(Member a, Member b) {

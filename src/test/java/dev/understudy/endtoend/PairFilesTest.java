@@ -116,7 +116,7 @@ class PairFilesTest {
         Path old = Files.copy(a.database(), directory.resolve("old.db"));
         Program.of(ServerKind.PEER.tool(), "compact", old.toString()).output();
         restore(old);
-        b.control("understudy/promote");
+        b.control("understudy/promote", "--force");
         awaitSerials(a, numbers(1, 20));
         assertEquals(numbers(1, 20), serials(b));
     }

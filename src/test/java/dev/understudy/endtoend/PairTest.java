@@ -66,6 +66,7 @@ class PairTest {
         pair.active().stop();
         assertEquals(numbers(1, 20), serials(pair.backup()), "the backup serves readers while the active server is away");
         pair.active().start();
+        pair.awaitWritable();
         write(pair.active(), 21, 30);
         awaitSerials(pair.backup(), numbers(1, 30));
         pair.backup().kill();
@@ -73,6 +74,7 @@ class PairTest {
         pair.active().kill();
         pair.active().start();
         pair.backup().start();
+        pair.awaitWritable();
         write(pair.active(), 41, 50);
         awaitSerials(pair.backup(), numbers(1, 50));
         pair.awaitReady();
@@ -369,7 +371,8 @@ class PairTest {
         active.kill();
         List<String> nobody = List.of("--sync-from=tcp:127.0.0.1:1");
         backup.start(nobody);
-        assertThrowsIo(() -> backup.control("ovsdb-server/disconnect-active-ovsdb-server"), "which was active last, does not answer");
+        Waiting.until(PairStage.LIMIT, () -> backup.control("understudy/status").contains("not connected"), backup::toString);
+        assertThrowsIo(() -> backup.control("understudy/promote"), "which was active last, does not answer");
         assertFalse(Contents.LEDGER.isWritable(backup));
         active.start(nobody);
         backup.control("ovsdb-server/disconnect-active-ovsdb-server");
@@ -400,7 +403,7 @@ class PairTest {
     }
 
     @Test
-    void promotingWhoIsInSyncTakesNoForceAndLosesNothing() throws IOException {
+    void aClusterManagerPromotesWhoIsInSyncAndLosesNothing() throws IOException {
         ManualPair pair = stage.pair(Product.OURS);
         for (int turn = 1; turn <= 3; turn++) {
             write(pair.active(), 10 * turn, 10 * turn + 9);

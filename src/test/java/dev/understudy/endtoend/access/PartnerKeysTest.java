@@ -34,15 +34,16 @@ class PartnerKeysTest {
             b.command("understudy/promote", "--force");
             b.kill();
             a.start();
-            a.await("read and write");
+            a.await("takes no writes until b answers");
+            a.command("understudy/promote", "--force");
             try (JsonRpcClient impostor = a.local()) {
                 impostor.call("understudy.hello", Requests.hello("b", "active")).expectResult();
-                impostor.notify("understudy.superseded", Json.of("['S',[99,'b']]"));
+                impostor.notify("understudy.superseded", Json.of("['S',[%d,'b']]".formatted(Long.MAX_VALUE / 2)));
                 assertNull(error(impostor, insert("S", "Flow", "still active")));
                 assertTrue(a.log().contains("b is not authenticated"), a::log);
             }
             b.start();
-            a.await("following b");
+            b.await("following a");
         }
     }
 

@@ -2,6 +2,7 @@ package dev.understudy.endtoend.nemesis;
 
 import dev.understudy.support.Program;
 import dev.understudy.support.pair.Client;
+import dev.understudy.support.pair.LostWrites;
 import dev.understudy.support.pair.Shell;
 import dev.understudy.support.pair.Trouble;
 import dev.understudy.support.pair.Waiting;
@@ -222,6 +223,7 @@ final class Maintenance {
         deployment.forcePromotion(restored);
         Procedures.start(partner);
         resumeFrom(backup);
+        LostWrites.remove(partner.database().getParent());
     }
 
     private void install(Backup backup, Node server) throws IOException {

@@ -63,6 +63,18 @@ class PairDeployment extends HostedDeployment {
         node.understudy("promote");
     }
 
+    /** Promotes the backup of a server that is down. Without evidence the operator has to force that; the history shows whether anything was lost. */
+    void replace(HostedNode node) throws IOException {
+        try {
+            promote(node);
+        } catch (IOException refused) {
+            if (!String.valueOf(refused.getMessage()).contains("which was active last, does not answer")) {
+                throw refused;
+            }
+            forcePromotion(node);
+        }
+    }
+
     void demote(HostedNode node) throws IOException {
         node.understudy("demote");
     }

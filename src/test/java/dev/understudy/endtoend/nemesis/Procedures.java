@@ -1,6 +1,7 @@
 package dev.understudy.endtoend.nemesis;
 
 import dev.understudy.support.pair.Client;
+import dev.understudy.support.pair.LostWrites;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +65,8 @@ final class Procedures {
 
     private void performOnPair(Action action, PairDeployment pair) throws IOException {
         switch (action) {
-            case PROMOTE, PROMOTE_OTHER -> pair.promote(backup);
+            case PROMOTE -> pair.replace(backup);
+            case PROMOTE_OTHER -> pair.promote(backup);
             case PROMOTE_SAME -> pair.promote(active);
             case DEMOTE -> pair.demote(active);
             case LEAVE_DEMOTED -> {
@@ -85,7 +87,7 @@ final class Procedures {
             case WIPE_BACKUP -> whileStopped(backup, () -> backup.createDatabase(pair.schemaFile(0)));
             case WIPE_ACTIVE -> {
                 active.kill();
-                pair.promote(backup);
+                pair.replace(backup);
                 pair.active = backup;
                 whileStopped(active, () -> active.createDatabase(pair.schemaFile(0)));
             }
@@ -226,7 +228,7 @@ final class Procedures {
             await(Situation.ALONE);
             start(other);
         }
-        Recovery.poll(other + " follows " + promoted, () -> promoted.health().equals(Node.OK) && other.health().equals(Node.OK));
+        Recovery.poll(other + " follows " + promoted, () -> promoted.health().equals(Node.OK) && other.status().contains("following " + promoted));
         workload.startReaders(random);
         Set<Long> saved = new HashSet<>();
         for (HostedNode node : deployment.members) {
@@ -235,6 +237,7 @@ final class Procedures {
             }
         }
         history.add(new Event.Saved(saved));
+        LostWrites.remove(other.host().disk());
     }
 
     private static List<Path> files(Path directory, String namePattern) throws IOException {

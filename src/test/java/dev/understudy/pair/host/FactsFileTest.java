@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.pair.protocol.Ancestry;
 import dev.understudy.pair.protocol.PersistentFacts;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,7 +44,9 @@ class FactsFileTest {
     private static PersistentFacts facts() {
         Epoch epoch = new Epoch(7, NORTH);
         Register register = new Register(12, epoch, new TreeSet<>(Set.of(NORTH, SOUTH)), position(7));
-        return new PersistentFacts(new Epoch(8, SOUTH), register, epoch, new TreeSet<>(Set.of(NORTH, SOUTH)), position(1L << 40), Epoch.NONE, 3, false, true);
+        List<Ancestry.Branch> branches = Stream.of(Ancestry.Basis.values()).map(basis -> new Ancestry.Branch(epoch, basis.ordinal(), 1L << 41, basis)).toList();
+        return new PersistentFacts(new Epoch(8, SOUTH), register, epoch, new TreeSet<>(Set.of(NORTH, SOUTH)), position(1L << 40), Epoch.NONE, 3, false, true,
+                new TreeSet<>(Set.of("tcp:south:6641")), new Ancestry(branches, new TreeSet<>(Set.of(NORTH)), true));
     }
 
     @Test

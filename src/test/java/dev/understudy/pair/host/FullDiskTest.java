@@ -226,7 +226,7 @@ class FullDiskTest {
     }
 
     private static void promote(ServerProcess server) {
-        Waiting.until(TestServer.PATIENCE, () -> control(server, "understudy/promote").status() == 0, server::tail);
+        Waiting.until(TestServer.PATIENCE, () -> control(server, "ovsdb-server/disconnect-active-ovsdb-server").status() == 0, server::tail);
     }
 
     @Test

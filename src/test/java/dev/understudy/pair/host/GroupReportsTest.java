@@ -30,7 +30,7 @@ class GroupReportsTest {
         Epoch epoch = new Epoch(1, A);
         RoleStatus roleStatus = new RoleStatus(role, RoleStatus.Condition.WORKING, state, epoch, new Register(1, epoch, new TreeSet<>(List.of(A, B)), null),
                 new CommitPolicy.Async(100), role == RoleStatus.Role.ACTIVE ? null : A, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false,
-                List.of());
+                Set.of(B), List.of());
         DatabaseStatus status = new DatabaseStatus("T", roleStatus, List.of(), 0, "");
         HealthFacts.Storage storage = new HealthFacts.Storage(Path.of("/data/T.db"), fileFailure, false, false, true, List.of(), null, false);
         HealthJudgement judgement = HealthJudgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, FailoverMode.VOTE, Set.of(), null, null, null,

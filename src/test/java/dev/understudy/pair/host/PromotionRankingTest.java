@@ -54,7 +54,7 @@ class PromotionRankingTest {
     private static RoleStatus roleStatus(RoleStatus.Role role, Register register, boolean hasLost, FollowerStatus... followers) {
         return new RoleStatus(role, RoleStatus.Condition.WORKING, "following b", register.epoch(), register,
                 new CommitPolicy.Sync(1), null, new Position(LINEAGE, 7, UuidAtom.of(0, 8)), 7, 7,
-                hasLost, List.of(followers));
+                hasLost, Set.of(), List.of(followers));
     }
 
     private static Register register(ServerId active, ServerId... inSync) {

@@ -8,6 +8,7 @@ import dev.understudy.fuzz.Inputs;
 import dev.understudy.net.wire.BadMessageException;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.JsonRpcWriter;
+import dev.understudy.pair.protocol.Ancestry;
 import dev.understudy.pair.protocol.Message;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
@@ -29,7 +30,8 @@ public final class PeerMessageTarget implements FuzzTarget {
         Epoch epoch = new Epoch(2, new ServerId("a"));
         Register register = new Register(1, epoch, new TreeSet<>(Set.of(epoch.active(), new ServerId("b"))), position);
         byte[] record = Inputs.json("{'_date':1}");
-        Stream<Message> messages = Stream.of(new Message.Follow(epoch, 1, List.of(position), false, position), new Message.Common(epoch, 1, null, true),
+        Stream<Message> messages = Stream.of(new Message.Follow(epoch, 1, List.of(position), false, position),
+                new Message.Common(epoch, 1, null, true, List.of(new Ancestry.Branch(epoch, 0, 1, Ancestry.Basis.ASSUMED))),
                 new Message.Start(epoch, false, position), new Message.Copy(epoch, true), new Message.Held(epoch, position),
                 new Message.Records(epoch, position, List.of(new HashChain(position).next(record, 0, record.length)), 3),
                 new Message.Committed(epoch, 3, true, register), new Message.AskAgain(epoch), new Message.HandOver(epoch, register, position),

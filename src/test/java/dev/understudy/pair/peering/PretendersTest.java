@@ -9,6 +9,7 @@ import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
 import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.pair.protocol.Ancestry;
 import dev.understudy.pair.protocol.Message;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
@@ -151,6 +152,8 @@ class PretendersTest {
             byte[] text = "{\"T\":{\"forged\":1}}".getBytes(StandardCharsets.UTF_8);
             LogRecord record = new HashChain(last).next(text, 0, text.length);
             return List.of(List.of(record));
+        } else if (type == List.class && component.getGenericType().getTypeName().contains("Branch")) {
+            return List.of(List.of(new Ancestry.Branch(epochs.getLast(), 0, 1, Ancestry.Basis.LOSSY)));
         } else if (type == List.class) {
             return List.of(List.of(last), List.of(Site.start(1, 0)));
         } else if (type == Object.class) {

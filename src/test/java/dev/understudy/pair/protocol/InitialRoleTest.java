@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** How servers start, what they pass on, how much they send, and who is the best of several. */
 class InitialRoleTest extends ParticipantStage {
     private Participant startAs(InitialRole beginning) {
-        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, beginning), log, facts, nowMs);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, beginning), log, facts, nowMs, 0);
         return server;
     }
 
@@ -95,13 +95,20 @@ class InitialRoleTest extends ParticipantStage {
 
     @ParameterizedTest
     @EnumSource(names = {"ACTIVE", "STANDALONE", "PARTNER"})
-    void whoWasActiveGoesOnWhenNobodyAnswers(InitialRole beginning) {
+    void whoWasActiveServesReadsAndWaitsWhenNobodyAnswers(InitialRole beginning) {
         restart(beginning);
         nowMs += PromotingRole.ASKING_LIMIT_MS - 1;
         take(new Event.Tick());
         assertEquals(new ClientService.Draining(new Epoch(2, A)), service);
         nowMs++;
         take(new Event.Tick());
+        nowMs += 3_600_000;
+        take(new Event.Tick());
+        assertInstanceOf(ClientService.Backup.class, service);
+        String state = server.roleStatus(nowMs).state();
+        assertTrue(state.contains("takes no writes until b answers") && state.endsWith("understudy promote --force"), state);
+        take(new Event.Connected(B));
+        ask(B, new Epoch(2, A));
         assertEquals(new ClientService.Active(new Epoch(2, A)), service);
     }
 
@@ -172,7 +179,9 @@ class InitialRoleTest extends ParticipantStage {
         nowMs += PromotingRole.ASKING_LIMIT_MS;
         take(new Event.Tick());
         assertInstanceOf(ClientService.Backup.class, service);
-        take(new Event.Promote(false, "operator"));
+        ask(B, new Epoch(2, A));
+        assertInstanceOf(ClientService.Backup.class, service);
+        take(new Event.Appoint("agent"));
         assertEquals(new ClientService.Active(new Epoch(2, A)), service);
     }
 
@@ -183,28 +192,13 @@ class InitialRoleTest extends ParticipantStage {
         take(new Event.Reached(new TreeSet<>(List.of("tcp:b"))));
         assertEquals(new TreeSet<>(List.of("tcp:b")), facts.reached());
         assertInstanceOf(ClientService.Backup.class, service, "that one may be about to say that it was promoted");
-        nowMs += PromotingRole.ASKING_LIMIT_MS;
-        take(new Event.Tick());
+        ask(B, new Epoch(2, A));
         assertEquals(new ClientService.Active(new Epoch(2, A)), service);
-    }
-
-    @Test
-    void whoHasHeardFromNobodyIsNotPromotedWithoutForce() {
-        facts = new PersistentFacts(new Epoch(1, B), register(2, 1, B, A, B), Epoch.NONE, new TreeSet<>(), null, Epoch.NONE, 1, false, false);
-        startAs(InitialRole.BACKUP);
-        take(new Event.Promote(false, "operator"));
-        List<Effect> effects = take(new Event.Answered(server.register(), nowMs));
-        assertTrue(only(Effect.Say.class, effects).text().contains("it has not heard from an active server"), effects.toString());
-        Message.Follow question = said(Message.Follow.class, take(new Event.Connected(B)));
-        hear(B, new Message.Common(new Epoch(1, B), question.question(), log.last(), false));
-        hear(B, new Message.Committed(new Epoch(1, B), 0, true, register(2, 1, B, A, B)));
-        take(new Event.Disconnected(B));
-        take(new Event.Promote(false, "operator"));
-        assertTrue(has(Effect.Propose.class, take(new Event.Answered(server.register(), nowMs))));
     }
 
     /** The epoch was this server's own, with another in sync: that one might have been promoted since. */
     private void returnTo(Register last) {
+        log.add(1, 1);
         facts = new PersistentFacts(last.epoch(), last, last.epoch(), new TreeSet<>(List.of(A, B, C)), null, Epoch.NONE, 1, false, false);
         startAs(InitialRole.FOLLOWER);
         take(new Event.Connected(B));
@@ -217,8 +211,8 @@ class InitialRoleTest extends ParticipantStage {
     }
 
     @Test
-    void whoWasActiveGoesOnWhenAllOthersKnowOfNoLaterReign() {
-        returnTo(register(3, 2, A, A, B));
+    void whoWasActiveGoesOnWhenAllInSyncKnowOfNoLaterReign() {
+        returnTo(register(3, 2, A, A, B, C));
         ask(B, new Epoch(2, A));
         assertEquals(RoleStatus.Role.BACKUP, server.role());
         take(new Event.Disconnected(B));
@@ -231,7 +225,7 @@ class InitialRoleTest extends ParticipantStage {
 
     @Test
     void whoWasActiveStaysABackupWhenAnotherWasPromotedSince() {
-        returnTo(register(3, 2, A, A, B));
+        returnTo(register(3, 2, A, A, B, C));
         ask(B, new Epoch(2, A));
         ask(C, new Epoch(3, C));
         ask(B, new Epoch(3, C));
@@ -248,6 +242,8 @@ class InitialRoleTest extends ParticipantStage {
 
         returnTo(register(4, 2, A, A));
         take(new Event.Promote(false, "operator"));
+        assertEquals(RoleStatus.Role.PROMOTING, server.role(), "an operator may have forced another");
+        ask(C, new Epoch(2, A));
         assertEquals(new ClientService.Active(new Epoch(2, A)), service);
     }
 

@@ -23,8 +23,8 @@ class LastActiveTest extends ParticipantStage {
     void restart() {
         log.add(1, 5);
         facts = new PersistentFacts(EPOCH, register(3, 2, B, A, B), Epoch.NONE, new TreeSet<>(List.of(A, B)), log.last(), EPOCH, 1, false, false,
-                new TreeSet<>(List.of("tcp:b")));
-        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.FOLLOWER), log, facts, nowMs);
+                new TreeSet<>(List.of("tcp:b")), Ancestry.NONE);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.FOLLOWER), log, facts, nowMs, 0);
         take(new Event.Tick());
         take(new Event.Answered(server.register(), nowMs));
     }
@@ -72,6 +72,7 @@ class LastActiveTest extends ParticipantStage {
     void whoWentOnAloneIsToBePromotedInstead() {
         take(new Event.Connected(B));
         take(new Event.Promote(false, "operator"));
+        hear(B, new Message.Held(EPOCH, log.last()));
         List<Effect> effects = hear(B, new Message.Committed(EPOCH, 5, false, register(4, 2, B, B)));
         assertTrue(effects.toString().contains("promote b instead"), effects::toString);
         assertEquals(RoleStatus.Role.BACKUP, server.role());
@@ -82,6 +83,7 @@ class LastActiveTest extends ParticipantStage {
     void whoHasForgottenIsNotBelieved() {
         take(new Event.Connected(B));
         take(new Event.Promote(false, "operator"));
+        hear(B, new Message.Held(EPOCH, log.last()));
         List<Effect> effects = hear(B, new Message.Committed(EPOCH, 1, false, register(2, 2, B, A, B)));
         assertTrue(effects.toString().contains("b has older failover state"), effects::toString);
         assertEquals(RoleStatus.Role.BACKUP, server.role());
@@ -121,6 +123,7 @@ class LastActiveTest extends ParticipantStage {
     void whoDoesNotSayWhatItHasIsNotBelieved() {
         take(new Event.Connected(B));
         take(new Event.Promote(false, "operator"));
+        hear(B, new Message.Common(EPOCH, 0, log.last(), false, List.of()));
         hear(B, new Message.Committed(EPOCH, 5, false, register(3, 2, B, A, B)));
         giveUp();
         assertEquals(RoleStatus.Role.BACKUP, server.role());
@@ -137,7 +140,8 @@ class LastActiveTest extends ParticipantStage {
     @Test
     void withoutAnAnswerItStaysABackup() {
         take(new Event.Promote(false, "operator"));
-        List<Effect> effects = giveUp();
+        giveUp();
+        List<Effect> effects = take(new Event.Answered(server.register(), nowMs));
         assertTrue(effects.toString().contains("b, which was active last, does not answer"), effects::toString);
         assertEquals(RoleStatus.Role.BACKUP, server.role());
         assertFalse(has(Effect.Propose.class, giveUp()));
@@ -155,9 +159,11 @@ class LastActiveTest extends ParticipantStage {
     @Test
     void whoFollowsItMustCatchUpFirst() {
         Message.Follow question = said(Message.Follow.class, take(new Event.Connected(B)));
-        said(Message.Start.class, hear(B, new Message.Common(EPOCH, question.question(), log.last(), false)));
+        said(Message.Start.class, hear(B, new Message.Common(EPOCH, question.question(), log.last(), false, List.of())));
         take(new Event.Promote(false, "operator"));
-        answer(5, register(3, 2, B, A, B));
+        hear(B, new Message.Common(EPOCH, 0, log.last(), false, List.of()));
+        hear(B, new Message.Committed(EPOCH, 5, false, register(3, 2, B, A, B)));
+        giveUp();
         assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
@@ -166,7 +172,7 @@ class LastActiveTest extends ParticipantStage {
     void whoWasActiveLastSaysWhoIsInSyncAndSendsWhatItHas() {
         Epoch own = new Epoch(2, A);
         facts = new PersistentFacts(own, register(3, 2, A, A, B), own, new TreeSet<>(List.of(A, B)), position(1, 4), Epoch.NONE, 1, false, false);
-        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.FOLLOWER), log, facts, nowMs);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.FOLLOWER), log, facts, nowMs, 0);
         take(new Event.Connected(B));
         List<Effect> answer = hear(B, new Message.Follow(own, 1, List.of(position(1, 3)), false, null));
         assertEquals(log.last(), said(Message.Held.class, answer).upTo());

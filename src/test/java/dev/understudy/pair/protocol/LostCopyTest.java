@@ -37,7 +37,7 @@ class LostCopyTest extends ParticipantStage {
     private List<Effect> follow(Position common) {
         take(new Event.Connected(B));
         Message.Follow question = said(Message.Follow.class, take(new Event.Lead(B)));
-        return hear(B, new Message.Common(EPOCH, question.question(), common, false));
+        return hear(B, new Message.Common(EPOCH, question.question(), common, false, List.of()));
     }
 
     @Test
@@ -102,7 +102,7 @@ class LostCopyTest extends ParticipantStage {
         Position end = log.last();
         log.cut(5);
         facts = new PersistentFacts(new Epoch(1, B), register(2, 1, B, A, B), Epoch.NONE, new TreeSet<>(), log.last(), Epoch.NONE, 1, false, false);
-        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.BACKUP), log, facts, nowMs);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.BACKUP), log, facts, nowMs, 0);
         take(new Event.Connected(B));
         hear(B, new Message.HandOver(new Epoch(2, A), register(3, 2, A, A, B).holding(end), end));
         assertNotPromoted(server.register(), "this server has lost records");
@@ -131,7 +131,7 @@ class LostCopyTest extends ParticipantStage {
         log.add(1, 9);
         Register present = register(4, 2, A, A).holding(log.last());
         log.cut(5);
-        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.REGISTERED), log, facts, nowMs);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.REGISTERED), log, facts, nowMs, 0);
         assertTrue(only(Effect.Say.class, take(new Event.Answered(present, nowMs))).text().contains("this server has lost records"));
         assertTrue(service.toString().contains("broken: not active again"), service::toString);
         assertEquals(RoleStatus.Role.BACKUP, server.role());
@@ -173,10 +173,12 @@ class LostCopyTest extends ParticipantStage {
     void anActiveServerThatHasStartedAgainIsNotSureWhatItHadCommitted() {
         log.add(1, 9);
         facts = new PersistentFacts(new Epoch(1, A), register(2, 1, A, A, B), new Epoch(1, A), new TreeSet<>(), log.at(3), Epoch.NONE, 1, false, false);
-        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.ACTIVE), log, facts, nowMs);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.ACTIVE), log, facts, nowMs, 0);
         take(new Event.Tick());
         take(new Event.Durable(log.last()));
-        assertEquals(new Message.Committed(server.epoch(), 3, false, server.register()), said(Message.Committed.class, take(new Event.Connected(B))));
+        take(new Event.Connected(B));
+        assertEquals(new Message.Committed(server.epoch(), 3, false, server.register()),
+                said(Message.Committed.class, hear(B, new Message.Follow(server.epoch(), 1, List.of(log.last()), false, null))));
         hear(B, new Message.Start(server.epoch(), false, log.last()));
         assertEquals(new Message.Committed(server.epoch(), 9, true, server.register()),
                 said(Message.Committed.class, hear(B, new Message.Held(server.epoch(), log.last()))));
@@ -201,7 +203,7 @@ class LostCopyTest extends ParticipantStage {
         Position had = log.last();
         log.cut(5);
         facts = new PersistentFacts(new Epoch(4, A), register(7, 4, A, inSync), new Epoch(4, A), new TreeSet<>(), had, Epoch.NONE, 1, false, false);
-        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, beginning), log, facts, nowMs);
+        server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, beginning), log, facts, nowMs, 0);
     }
 
     @Test
@@ -317,7 +319,7 @@ class LostCopyTest extends ParticipantStage {
         start(new CommitPolicy.Sync(1));
         List<Effect> effects = follow(log.at(5));
         assertFalse(has(Effect.Cut.class, effects), effects::toString);
-        assertTrue(service.toString().contains("broken: b has lost writes that it committed in epoch 2/b"), service::toString);
+        assertTrue(service.toString().contains("broken: b lacks committed writes that this server has"), service::toString);
         take(new Event.Rejoin(true));
         effects = hear(B, new Message.Contents(EPOCH, log.at(5), "contents"));
         assertTrue(has(Effect.Install.class, effects), "a person has said so");

@@ -85,7 +85,7 @@ abstract class ParticipantStage {
     }
 
     Participant start(CommitPolicy policy) {
-        server = new Participant(new Settings(A, policy, timing, false, InitialRole.EXTERNAL), log, facts, nowMs);
+        server = new Participant(new Settings(A, policy, timing, false, InitialRole.EXTERNAL), log, facts, nowMs, 0);
         return server;
     }
 

@@ -259,7 +259,8 @@ class ParticipantTest extends ParticipantStage {
         take(new Event.Connected(B));
         hear(B, new Message.HandOver(new Epoch(2, A), register(2, 2, A, A, B), log.last()));
         assertFalse(has(Effect.Send.class, hear(B, new Message.Follow(new Epoch(2, A), 7, List.of(log.first()), false, null))));
-        assertEquals(new Message.Common(new Epoch(2, A), 7, log.first(), false), said(Message.Common.class, take(new Event.Durable(log.last()))));
+        assertEquals(new Message.Common(new Epoch(2, A), 7, log.first(), false, facts.ancestry().branches()),
+                said(Message.Common.class, take(new Event.Durable(log.last()))));
     }
 
     @Test
@@ -301,7 +302,8 @@ class ParticipantTest extends ParticipantStage {
             }
             nowMs += 50;
             Message.Follow due = questions.remove(nowMs);
-            effects = due == null ? take(new Event.Tick()) : hear(B, new Message.Common(new Epoch(1, B), due.question(), due.probes().getLast(), false));
+            effects = due == null ? take(new Event.Tick())
+                    : hear(B, new Message.Common(new Epoch(1, B), due.question(), due.probes().getLast(), false, List.of()));
         }
         throw new AssertionError("asks for ever");
     }
@@ -312,7 +314,7 @@ class ParticipantTest extends ParticipantStage {
         start(new CommitPolicy.Sync(1));
         take(new Event.Connected(B));
         Message.Follow question = said(Message.Follow.class, take(new Event.Lead(B)));
-        said(Message.Start.class, hear(B, new Message.Common(server.epoch(), question.question(), log.last(), false)));
+        said(Message.Start.class, hear(B, new Message.Common(server.epoch(), question.question(), log.last(), false, List.of())));
         int reports = 0;
         for (long end = nowMs + 5 * timing.answerLimitMs(); nowMs < end; nowMs += 50) {
             for (Effect effect : take(nowMs % 100 == 0 ? new Event.Arriving(B) : new Event.Tick())) {
@@ -351,7 +353,7 @@ class ParticipantTest extends ParticipantStage {
         List<Effect> effects = List.of();
         while (!has(Effect.Cut.class, effects)) {
             Position known = question.probes().stream().filter(probe -> probe.index() <= common).reduce((one, other) -> other).orElseThrow();
-            effects = hear(B, new Message.Common(new Epoch(2, B), question.question(), known, false));
+            effects = hear(B, new Message.Common(new Epoch(2, B), question.question(), known, false, List.of()));
             if (!has(Effect.Cut.class, effects)) {
                 question = said(Message.Follow.class, effects);
             }
@@ -359,7 +361,7 @@ class ParticipantTest extends ParticipantStage {
         assertEquals(log.at(common), only(Effect.Cut.class, effects).end());
         log.cut(common);
         question = said(Message.Follow.class, take(new Event.Cut(log.last())));
-        effects = hear(B, new Message.Common(new Epoch(2, B), question.question(), log.last(), false));
+        effects = hear(B, new Message.Common(new Epoch(2, B), question.question(), log.last(), false, List.of()));
         assertEquals(log.last(), said(Message.Start.class, effects).from());
     }
 
@@ -370,10 +372,10 @@ class ParticipantTest extends ParticipantStage {
         take(new Event.Connected(B));
         Message.Follow question = said(Message.Follow.class, take(new Event.Lead(B)));
         Position before = log.last();
-        hear(B, new Message.Common(new Epoch(2, B), question.question(), log.at(1), false));
+        hear(B, new Message.Common(new Epoch(2, B), question.question(), log.at(1), false, List.of()));
         log.cut(1);
         question = said(Message.Follow.class, take(new Event.Cut(log.last())));
-        hear(B, new Message.Common(new Epoch(2, B), question.question(), log.last(), false));
+        hear(B, new Message.Common(new Epoch(2, B), question.question(), log.last(), false, List.of()));
         hear(B, new Message.Records(new Epoch(2, B), log.last(), List.of(new Record(position(2, 2)), new Record(position(2, 3))), 0));
         Message.Held held = said(Message.Held.class, take(new Event.Durable(before)));
         assertTrue(held.upTo().index() <= 1, held.toString());
@@ -387,7 +389,7 @@ class ParticipantTest extends ParticipantStage {
         start(new CommitPolicy.Sync(1));
         take(new Event.Connected(B));
         Message.Follow question = said(Message.Follow.class, take(new Event.Lead(B)));
-        hear(B, new Message.Common(new Epoch(2, B), question.question(), log.last(), false));
+        hear(B, new Message.Common(new Epoch(2, B), question.question(), log.last(), false, List.of()));
         hear(B, new Message.Records(new Epoch(2, B), log.last(), List.of(new Record(position(2, 2))), 2));
         List<Effect> effects = take(new Event.Durable(log.last()));
         int reported = effects.indexOf(new Effect.Send(B, said(Message.Held.class, effects)));
@@ -401,7 +403,7 @@ class ParticipantTest extends ParticipantStage {
         start(new CommitPolicy.Sync(1));
         take(new Event.Connected(B));
         Message.Follow question = said(Message.Follow.class, take(new Event.Lead(B)));
-        hear(B, new Message.Common(new Epoch(2, B), question.question(), null, false));
+        hear(B, new Message.Common(new Epoch(2, B), question.question(), null, false, List.of()));
         Position foreign = new Position(UuidAtom.of(0, 99), 8, UuidAtom.of(5, 8));
         List<Effect> effects = hear(B, new Message.Contents(new Epoch(2, B), foreign, "contents"));
         assertFalse(has(Effect.Install.class, effects));

@@ -148,6 +148,24 @@ enum Fault {
             }
         }
     },
+    /** A cluster manager promotes, and has not fenced anybody. */
+    APPOINT {
+        @Override
+        void happen(Story story, SimulatedServer server) {
+            if (!server.isReplica() && story.isForceUsed()) {
+                server.handle(new Event.Appoint("manager"));
+            }
+        }
+    },
+    /** Somebody says that a server is gone for good, and is wrong. */
+    FORGET {
+        @Override
+        void happen(Story story, SimulatedServer server) {
+            if (story.isManual() && story.isForceUsed()) {
+                story.forget(server, story.other(server));
+            }
+        }
+    },
     /** Somebody promotes and accepts what may be lost. */
     PROMOTE_BY_FORCE {
         @Override

@@ -30,39 +30,38 @@ final class Judge {
     private record Acknowledged(Position position, Moment moment, ServerId server, long write) {}
 
     /** @param known the values of the register that led to the one that the server knew of; null where all ask the same register
-     * @param bornMs when the life of the server began in which somebody said so
      * @param hadLost whether the server's disk had ever been replaced, or the server was forced although it said that it lacks something
      * @param atMs when the epoch was asked for
      * @param renounced what the server had put aside before because somebody had forced a promotion */
-    private record Fork(Position position, Epoch epoch, ServerId server, boolean force, Set<Register> known, long bornMs, boolean hadLost, long atMs,
-            Set<Position> renounced) {
+    private record Fork(Position position, Epoch epoch, ServerId server, boolean force, boolean isAppointed, Set<Register> known, boolean hadLost,
+            long atMs, Set<Position> renounced) {
+        boolean isOverride() {
+            return force || isAppointed;
+        }
+
         boolean excuses(Position position, Moment moment) {
             return excuses(moment) || force && renounced.contains(position);
         }
 
         /**
          * Whether a promotion may have cost what was acknowledged at a moment: the server was not among those who held it, or has lost its disk since, and a
-         * person had said that this does not matter, or could not know of that moment's register from this server.
+         * person had said that this does not matter, or a cluster manager could not know of that moment's register from this server.
          */
         boolean excuses(Moment moment) {
             boolean wasInSync = moment.register().inSync().contains(server);
             // Who has lost its memory may use the name of an epoch again, or help an earlier one to go on.
             boolean isAgain = moment.hadLost() && (moment.atMs() > atMs || !wasInSync);
-            boolean couldNotKnow = known != null && (isAgain || !known.contains(moment.register()) && (moment.atMs() >= bornMs || !hasHeardOf(moment.epoch())));
+            boolean couldNotKnow = known != null && (isAgain || !known.contains(moment.register()));
             // Forced with an empty disk, it may also take the number of another server's epoch.
             boolean isReused = epoch.equals(moment.epoch()) || force && epoch.number() == moment.epoch().number();
             boolean isLater = epoch.isAfter(moment.epoch()) || hadLost && isReused && atMs > moment.atMs();
-            boolean hasForgotten = hadLost && known != null && !hasHeardOf(moment.epoch());
-            return isLater && (known != null && isAgain || (force ? !wasInSync || hadLost : (!wasInSync || hasForgotten) && couldNotKnow));
-        }
-
-        private boolean hasHeardOf(Epoch epoch) {
-            return known.stream().anyMatch(register -> register.epoch().equals(epoch));
+            return isOverride() && isLater && (known != null && isAgain || hadLost || !wasInSync && (force || couldNotKnow));
         }
     }
 
-    /** For how long a server that was active waits for others after a restart, by whatever clock. */
-    private static final int ASKING_MS = 1_900;
+    /** For how long a message may be under way that is not held up. */
+    private static final int CROSSING_MS = 25;
+    private static final int UNDATED_EPOCHS = 1_000;
 
     private final CommitPolicy policy;
     private final boolean isManual;
@@ -93,6 +92,8 @@ final class Judge {
     private final Set<Position> givenUp = new HashSet<>();
     /** What each server had when a person told it to take a copy instead. */
     private final Map<ServerId, Set<Position>> waived = new HashMap<>();
+    /** Whether an operator has told a server not to wait for another. */
+    private boolean isAnyForgotten;
     private long lost;
 
     /** @param isManual whether each server has a register of its own, and people decide who is active */
@@ -156,7 +157,7 @@ final class Judge {
             fail(server.id() + " is promoted without force, and does not know who was in sync in epoch " + seen);
         }
         if (!next.epoch().active().equals(server.id())) {
-            orders.put(next.epoch(), new Order(false, next, server.nowMs()));
+            orders.put(next.epoch(), new Order(false, false, next));
         } else if (order != null) {
             orders.put(next.epoch(), order);
         }
@@ -182,23 +183,39 @@ final class Judge {
             fail(other + " and " + server.id() + " both began epoch " + epoch);
         }
         boolean isForced = forced.contains(epoch);
+        if (isManual && isForced) {
+            checkOvertaking(server, epoch);
+        }
         boolean hadLost = !server.disk().isSame() || isForced && server.disk().facts.hasLost();
-        forks.add(new Fork(position, epoch, server.id(), isForced, isManual ? past(order.known()) : null,
-                isManual ? order.bornMs() : 0, hadLost, proposedMs.getOrDefault(epoch, server.nowMs()),
+        forks.add(new Fork(position, epoch, server.id(), isForced, isManual && order.isAppointment(), isManual ? past(order.known()) : null,
+                hadLost, proposedMs.getOrDefault(epoch, server.nowMs()),
                 Set.copyOf(renounced.getOrDefault(server.id(), Set.of()))));
         checkHistory("the log of " + server.id() + ", active in epoch " + epoch + ",", position, epoch);
     }
 
+    /** A force overrides what a partner that is away began some time ago. Two epochs that were both dated within seconds may be in either order. */
+    private void checkOvertaking(SimulatedServer server, Epoch epoch) {
+        Set<ServerId> partners = server.participant().roleStatus(0).partners();
+        if (server.disk().isSame() && forks.stream().anyMatch(fork -> fork.epoch().isAfter(epoch) && fork.epoch().number() < UNDATED_EPOCHS
+                && partners.contains(fork.server()) && fork.atMs() < proposedMs.get(epoch) && !server.isConnectedTo(fork.server()))) {
+            fail(server.id() + " was forced into epoch " + epoch + ", which an earlier promotion overrides");
+        }
+    }
+
+    void forgets() {
+        isAnyForgotten = true;
+    }
+
     /**
-     * Whoever is written to has begun that epoch, and knows of no later one. If one that was in sync had begun a later one before it was started, it has waited
-     * for that one's word, and in vain.
+     * Whoever is written to has begun that epoch, and knows of no later one. It does not go on with it after a restart if one that was in sync had begun a
+     * later one by then.
      *
      * @param bornMs when it was started
-     * @param askingMs since when it has waited
      */
-    void serves(SimulatedServer server, Epoch epoch, long bornMs, long askingMs) {
+    void serves(SimulatedServer server, Epoch epoch, long bornMs) {
         Set<ServerId> inSync = server.participant().register().inSync();
-        if (isManual && server.nowMs() - askingMs < ASKING_MS && forks.stream().anyMatch(fork -> fork.epoch().isAfter(epoch) && fork.atMs() < bornMs
+        boolean isResumed = forks.stream().noneMatch(fork -> fork.epoch().equals(epoch) && fork.atMs() >= bornMs);
+        if (isManual && isResumed && forks.stream().anyMatch(fork -> fork.epoch().isAfter(epoch) && fork.atMs() < bornMs
                 && servers.stream().anyMatch(one -> one != server && one.id().equals(fork.server()) && inSync.contains(one.id()) && one.disk().isSame()))) {
             fail(server.id() + " goes on in epoch " + epoch + " although one that was in sync has been promoted since");
         }
@@ -267,7 +284,7 @@ final class Judge {
         Set<Position> history = history(end);
         List<Fork> past = forks.stream().filter(fork -> history.contains(fork.position())).toList();
         List<Acknowledged> missing = acknowledged.stream().filter(one -> before.isAfter(one.moment().epoch()) && !history.contains(one.position())
-                && past.stream().noneMatch(fork -> fork.excuses(one.position(), one.moment()) || decides(fork, one.moment()))).toList();
+                && !mayLack(past, one.position(), one.moment())).toList();
         if (policy instanceof CommitPolicy.Async(long maximumLag)) {
             Map<Epoch, Long> byEpoch = missing.stream().collect(Collectors.groupingBy(one -> one.moment().epoch(), Collectors.counting()));
             byEpoch.forEach((epoch, count) -> {
@@ -283,11 +300,24 @@ final class Judge {
             fail(whose + " lacks acknowledged writes: " + missing.size() + " from " + missing.getFirst());
         }
         shown.forEach((position, moment) -> {
-            if (before.isAfter(moment.epoch()) && !history.contains(position)
-                    && past.stream().noneMatch(fork -> fork.excuses(position, moment) || decides(fork, moment))) {
+            if (before.isAfter(moment.epoch()) && !history.contains(position) && !mayLack(past, position, moment)) {
                 fail(whose + " lacks what was shown: " + position);
             }
         });
+    }
+
+    /**
+     * Whether a history with these promotions may lack a record. Where people decide, two servers can be active: the one that was replaced has not heard of
+     * it, or somebody has promoted the other without evidence. Then nobody may discard the record, until a person chooses.
+     */
+    private boolean mayLack(List<Fork> past, Position position, Moment moment) {
+        if (past.stream().anyMatch(fork -> fork.excuses(position, moment) || decides(fork, moment))) {
+            return true;
+        }
+        Set<Position> other = isManual ? history(position) : Set.of();
+        List<Fork> rivals = forks.stream().filter(fork -> other.contains(fork.position()) && !past.contains(fork)).toList();
+        return isManual && (isAnyForgotten || rivals.stream().anyMatch(Fork::isOverride) || past.stream().anyMatch(fork -> !other.contains(fork.position())
+                && (fork.atMs() <= moment.atMs() + CROSSING_MS || fork.isOverride() && !rivals.isEmpty())));
     }
 
     /** Whether a server's disk has everything that was acknowledged and that nobody has given up. */
@@ -325,14 +355,13 @@ final class Judge {
     }
 
     /**
-     * A copy takes the place of what a server has. If that lacks something that was shown, the server must know that it does, unless it is a replica. Of a
-     * epoch with two histories the other one is gone then: a person has said so, or the log of the source does not go back any more to where they parted.
+     * A copy takes the place of what a server has. If that lacks something that was shown, the server must know that it does, unless it is a replica.
      */
-    void replaced(SimulatedServer server, Position at) {
+    void replaced(SimulatedServer server, Position at, boolean isReported) {
         Set<Position> copy = history(at);
         List<Position> surplus = history(server.log().last()).stream().filter(position -> !copy.contains(position)).toList();
-        surplus.stream().filter(position -> shown.containsKey(position) && isTwofold(shown.get(position).epoch())).forEach(givenUp::add);
-        discarded(server, server.participant().epoch(), server.isReplica() || server.disk().facts.hasLost() ? List.of() : surplus);
+        surplus.stream().filter(waived.getOrDefault(server.id(), Set.of())::contains).forEach(givenUp::add);
+        discarded(server, server.participant().epoch(), server.isReplica() || server.disk().facts.hasLost() ? List.of() : surplus, isReported);
     }
 
     /** A person gives up what a server has of an epoch with two histories, whether the copy then comes or its log is cut. */
@@ -340,8 +369,13 @@ final class Judge {
         waived.put(server.id(), history(server.log().last()));
     }
 
-    /** A server puts its surplus aside: what had been shown only if somebody has given it up, for good then. */
-    void discarded(SimulatedServer server, Epoch under, List<Position> surplus) {
+    /**
+     * A server puts its surplus aside: what had been shown only if somebody has given it up, for good then.
+     *
+     * @param isReported whether the server says that a person must review it
+     */
+    void discarded(SimulatedServer server, Epoch under, List<Position> surplus, boolean isReported) {
+        checkReport(server, surplus, isReported);
         if (forced.contains(under)) {
             renounced.computeIfAbsent(server.id(), id -> new HashSet<>()).addAll(surplus);
         }
@@ -353,12 +387,12 @@ final class Judge {
             }
             // With async nobody can tell an active server that was put back from one that lost its newest records with its power.
             boolean isUnknown = policy instanceof CommitPolicy.Async && moment != null && isTwofold(moment.epoch());
-            boolean isWaived = moment != null && isTwofold(moment.epoch()) && waived.getOrDefault(server.id(), Set.of()).contains(entry);
-            boolean isExcused = isUnknown || isWaived || isForgottenFork(entry)
-                    || moment != null && forks.stream().anyMatch(fork -> fork.excuses(moment) || decides(fork, moment));
+            boolean isWaived = moment != null && waived.getOrDefault(server.id(), Set.of()).contains(entry);
+            boolean isExcused = isUnknown || isWaived || isFork(entry)
+                    || moment != null && isOverridden(entry, under);
             if (isExcused) {
                 givenUp.add(entry);
-            } else if (!(policy instanceof CommitPolicy.Async) && moment != null && !isKept(server, entry, moment)) {
+            } else if (!(policy instanceof CommitPolicy.Async) && moment != null && !isKept(server, entry)) {
                 fail(server.id() + " discarded what had been shown: " + entry);
             }
         }
@@ -366,15 +400,44 @@ final class Judge {
         acknowledged.removeIf(one -> givenUp.contains(one.position()));
     }
 
-    /** Whether a record is no write, but the fork of an epoch that its server has begun again after it lost its disk. */
-    private boolean isForgottenFork(Position entry) {
-        return forks.stream().anyMatch(first -> first.position().equals(entry)
-                && forks.stream().anyMatch(again -> again.hadLost() && again.epoch().equals(first.epoch()) && again.atMs() > first.atMs()));
+    /** Whether the history of an epoch has a promotion without evidence that a record's own history lacks. */
+    private boolean isOverridden(Position entry, Epoch under) {
+        Set<Position> own = history(entry);
+        return forks.stream().filter(fork -> fork.epoch().equals(under)).map(fork -> history(fork.position()))
+                .anyMatch(history -> forks.stream().anyMatch(fork -> fork.isOverride() && history.contains(fork.position()) && !own.contains(fork.position())));
     }
 
-    /** Whether another server still has what was shown in an epoch with two histories, and will tell people that there is a choice. */
-    private boolean isKept(SimulatedServer server, Position position, Moment moment) {
-        return isTwofold(moment.epoch()) && servers.stream().anyMatch(other -> other != server && history(other.log().last()).contains(position));
+    /** A server that discards writes which it has acknowledged says so. After an ordinary failover none does. */
+    private void checkReport(SimulatedServer server, List<Position> surplus, boolean isReported) {
+        Set<Position> accepted = waived.getOrDefault(server.id(), Set.of());
+        if (!isReported && server.disk().isSame() && acknowledged.stream().anyMatch(one -> one.server().equals(server.id())
+                && one.position().index() <= server.shown() && surplus.contains(one.position()) && !accepted.contains(one.position()))) {
+            fail(server.id() + " has discarded acknowledged writes in silence");
+        }
+        if (isReported && !(policy instanceof CommitPolicy.Async) && isOrdinary()) {
+            fail(server.id() + " reports lost writes after an ordinary failover");
+        }
+    }
+
+    /** Whether no disk was replaced, and nobody was promoted without evidence. */
+    private boolean isOrdinary() {
+        return forks.stream().skip(1).noneMatch(Fork::isOverride) && servers.stream().allMatch(one -> one.disk().isSame());
+    }
+
+    /** A server keeps its records, and asks a person to choose. With a shared register, only a restore or a force may lead to that. */
+    void asksForChoice(SimulatedServer server) {
+        if (!isManual && isOrdinary() && forced.isEmpty()) {
+            fail(server.id() + " needs a person after an ordinary failover");
+        }
+    }
+
+    private boolean isFork(Position entry) {
+        return forks.stream().anyMatch(fork -> fork.position().equals(entry));
+    }
+
+    /** Whether another server still has what was shown, and will tell people that there is a choice. */
+    private boolean isKept(SimulatedServer server, Position position) {
+        return (isManual || !isOrdinary()) && servers.stream().anyMatch(other -> other != server && history(other.log().last()).contains(position));
     }
 
     /** When all is quiet, all copies are equal and hold everything. */

@@ -15,6 +15,7 @@ import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.LogEntry;
 import dev.understudy.store.record.Position;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -30,6 +31,7 @@ final class SimulatedServer {
     private static final int SLOW_SYNC_LIMIT_MS = 500;
     private static final int DISK_WORK_LIMIT_MS = 40;
     private static final int LOOK_EVERY_MS = 1_000;
+    private static final long FIRST_DATE_MS = Instant.parse("2026-01-02T00:00:00Z").toEpochMilli();
 
     private final Story story;
     private final Judge judge;
@@ -65,10 +67,7 @@ final class SimulatedServer {
     private Order order;
     /** What this server knew of the register before it tried to change it itself. */
     private Register known = Register.NONE;
-    private long knownMs;
     private long bornMs;
-    /** Since when others have been asked whether they were promoted, unless somebody has said before that this server is to be active. */
-    private long askingMs;
     private long releasedBefore;
     private final Reports reports = new Reports();
     /** Whether somebody has just told this active server to be a backup. */
@@ -197,18 +196,17 @@ final class SimulatedServer {
         lookedMs = story.nowMs() - story.random().nextInt(LOOK_EVERY_MS);
         isUp = true;
         bornMs = story.nowMs();
-        askingMs = bornMs;
         incarnation++;
         isBroken = false;
         isBusy = false;
         pausedUntilMs = 0;
-        participant = new Participant(settings, log, disk.facts, localMs());
+        participant = new Participant(settings, log, disk.facts, localMs(), FIRST_DATE_MS + story.nowMs());
         service = new ClientService.Backup("starting");
         forwarding = story.forwards() && !isReplica() ? new SimulatedForwarding(story, this) : null;
         PersistentFacts facts = disk.facts;
         boolean isMeant = settings.beginning() == InitialRole.STANDALONE && disk.isBehind(); // An older copy on a server that is told of no other.
         if (settings.beginning().begins() && facts.seen().equals(Epoch.NONE) || isMeant) {
-            order = new Order(true, facts.register(), bornMs);
+            order = new Order(true, false, facts.register());
         }
         releasedBefore = Math.min(facts.committedIndex(), participant.released());
         release(participant.released());
@@ -233,11 +231,12 @@ final class SimulatedServer {
         ServerId source = options.source();
         if (source != null && !source.equals(Options.NOBODY) && !source.equals(found) && story.network().isConnected(this, story.server(source))) {
             found = source;
-            if (settings.beginning() == InitialRole.FOLLOWER) {
-                askingMs = story.nowMs();
-            }
             handle(new Event.Reached(new TreeSet<>(Set.of(source.name()))));
         }
+    }
+
+    boolean isConnectedTo(ServerId other) {
+        return story.network().isConnected(this, story.server(other));
     }
 
     /** Whether this server connects to another one. */
@@ -339,20 +338,8 @@ final class SimulatedServer {
         if (event instanceof Event.Received(ServerId from, Message message)) {
             reports.hear(from, message);
         }
-        if ((event instanceof Event.Promote || event instanceof Event.Succeed) && (participant.role() == RoleStatus.Role.BACKUP || isAsking())) {
-            if (!isUnfinished()) {
-                known = participant.register();
-                knownMs = bornMs;
-            }
-            order = new Order(event instanceof Event.Promote(boolean force, String reason) && force, known, knownMs);
-        }
+        noteOrder(event);
         isResigning |= event instanceof Event.Demote && participant.role() == RoleStatus.Role.ACTIVE;
-        if (event instanceof Event.Promote || event instanceof Event.Succeed) {
-            ended = null;
-        }
-        if (event instanceof Event.Promote(boolean force, String reason) && force && order != null && participant.role() == RoleStatus.Role.PROMOTING) {
-            order = new Order(true, order.known(), order.bornMs());
-        }
         for (Effect effect : participant.step(event, localMs())) {
             story.trace(id(), "    -> ", (Record) effect);
             if (story.dies()) {
@@ -364,11 +351,27 @@ final class SimulatedServer {
             }
             carryOut(effect);
         }
+        if (participant.role() != RoleStatus.Role.PROMOTING) {
+            order = null;
+        }
     }
 
-    /** Whether it was active before it was started, and is about to be so again. */
-    private boolean isAsking() {
-        return order == null && participant.role() == RoleStatus.Role.PROMOTING;
+    /** Remembers what people and programs ask for, so that the judge knows who has accepted a loss. */
+    private void noteOrder(Event event) {
+        boolean force = event instanceof Event.Promote(boolean isForced, String reason) && isForced || event instanceof Event.Forget;
+        boolean isAppointment = event instanceof Event.Appoint || event instanceof Event.Promote && settings.beginning() == InitialRole.BACKUP;
+        if (!force && !isAppointment && !(event instanceof Event.Promote) && !(event instanceof Event.Succeed)) {
+            return;
+        }
+        ended = null;
+        if (order != null && participant.role() == RoleStatus.Role.PROMOTING) {
+            order = new Order(force || order.force(), isAppointment || order.isAppointment(), order.known());
+        } else if (force || participant.role() != RoleStatus.Role.ACTIVE) {
+            if (!isUnfinished()) {
+                known = participant.register();
+            }
+            order = new Order(force, isAppointment, known);
+        }
     }
 
     /** A client writes; returns whether the server took it, to answer it when it is committed. */
@@ -418,13 +421,13 @@ final class SimulatedServer {
             case Effect.Cut(Position end, boolean losesWrites) -> {
                 Epoch under = participant.epoch();
                 later(() -> {
-                    judge.discarded(this, under, log.cut(end.index()).stream().map(SimulatedRecord::position).toList());
+                    judge.discarded(this, under, log.cut(end.index()).stream().map(SimulatedRecord::position).toList(), losesWrites);
                     releasedBefore = Math.min(releasedBefore, end.index());
                     handle(new Event.Cut(log.last()));
                 });
             }
             case Effect.Install(Position at, Object contents, boolean losesWrites) -> later(() -> {
-                judge.replaced(this, at);
+                judge.replaced(this, at, losesWrites);
                 log.install(at);
                 releasedBefore = at.index();
                 handle(new Event.Installed(at));
@@ -469,16 +472,13 @@ final class SimulatedServer {
                     ended = participant.epoch();
                     isResigning = false;
                 }
-                if (participant.role() == RoleStatus.Role.BACKUP) {
-                    order = null;
-                }
             }
             case ClientService.Draining draining -> {
                 int life = incarnation;
                 writer.execute(() -> handleIn(life, new Event.Drained(log.last())));
             }
             case ClientService.Active(Epoch epoch) -> {
-                judge.serves(this, epoch, bornMs, order == null ? askingMs : bornMs);
+                judge.serves(this, epoch, bornMs);
                 if (story.isManual() && epoch.equals(ended)) {
                     throw new AssertionError(id() + " is active again in epoch " + epoch + " although it was demoted");
                 }

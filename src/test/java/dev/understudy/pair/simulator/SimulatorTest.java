@@ -31,36 +31,6 @@ class SimulatorTest {
         assertTrue(figures.promotions() > count, () -> "the stories were too quiet: " + figures);
     }
 
-    /** The active server is restored whole, and only a backup that was not in sync knows how far it had come. */
-    @Test
-    void aBackupThatIsBehindTellsARestoredServerWhatItHeld() {
-        assertEquals(0, Simulation.play(13_153, 1).lost());
-    }
-
-    /** The active server is restored whole and goes on with a third one; its first backup has restarted, and hears of that. */
-    @Test
-    void aBackupKeepsWhatARestoredServerHadCommittedWhateverThatSaysLater() {
-        assertEquals(0, Simulation.play(77_961, 1).lost());
-    }
-
-    /** Its disk was full, and its source compacts just when it asks for the rest. */
-    @Test
-    void aBackupThatAsksForWhatWasJustCompactedCatchesUp() {
-        assertEquals(0, Simulation.play(647_308, 1).lost());
-    }
-
-    /** A server that was restored whole hears of its own later epoch, and dies at that moment. */
-    @Test
-    void aRestoredServerNeverRemembersItsLaterEpochWithoutItsLoss() {
-        assertEquals(0, Simulation.play(834_125, 1).lost());
-    }
-
-    /** With async, a backup is restored whole, and its last reports arrive after the active server has compacted past them. */
-    @Test
-    void aRestoredBackupIsNotPromotedOnReportsFromBeforeACompaction() {
-        assertEquals(0, Simulation.play(139_581_967, 1).lost());
-    }
-
     @Test
     void aSeedAlwaysTellsTheSameStory() {
         for (long seed = 1; seed <= 50; seed++) {

@@ -373,18 +373,29 @@ final class Story {
             SimulatedServer server = servers.get(random.nextInt(servers.size()));
             boolean force = leaderlessLooks > 8 && (isPeace || isForceUsed);
             if (!server.isReplica()) {
-                server.handle(new Event.Promote(force, "operator"));
+                server.handle(hasAgent && !force ? new Event.Appoint("agent") : new Event.Promote(force, "operator"));
             }
         }
         replaceWhatIsAhead();
-        if (isPeace || isForceUsed) {
-            servers.stream().filter(server -> server.isUp() && server.participant().roleStatus(nowMs()).state().contains("older copy")).forEach(this::choose);
-        }
+        chooseForAll();
         in(100 + random.nextInt(400), this::look);
+    }
+
+    void forget(SimulatedServer server, SimulatedServer partner) {
+        judge.forgets();
+        server.handle(new Event.Forget(partner.id()));
+    }
+
+    private void chooseForAll() {
+        if (isPeace || isForceUsed) {
+            servers.stream().filter(server -> server.isUp() && server.participant().roleStatus(nowMs()).state().contains("lacks committed writes"))
+                    .forEach(this::choose);
+        }
     }
 
     /** A person decides between what a server has kept and what the active one has. */
     private void choose(SimulatedServer server) {
+        judge.asksForChoice(server);
         if (server.isReplica() || random.nextBoolean()) {
             judge.isToBeReplaced(server);
             server.handle(new Event.Rejoin(true));
@@ -419,6 +430,7 @@ final class Story {
                     .ifPresent(server -> server.handle(new Event.Promote(true, "operator")));
         }
         replaceWhatIsAhead();
+        chooseForAll();
         in(100 + random.nextInt(400), this::lookAfterDisks);
     }
 

@@ -50,7 +50,7 @@ class HealthJudgementTest {
         Epoch epoch = inSync.length == 0 ? Epoch.NONE : new Epoch(1, A);
         Register register = inSync.length == 0 ? Register.NONE : new Register(1, epoch, new TreeSet<>(List.of(inSync)), null);
         RoleStatus roleStatus = new RoleStatus(role, condition, state, epoch, register, policy, role == Role.ACTIVE ? null : A,
-                new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
+                new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, inSync.length == 0 ? Set.of() : Set.of(B), List.of());
         DatabaseStatus status = new DatabaseStatus("T", roleStatus, peers, 0, "");
         return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, mode, Set.of("w"), null, partner, obstacle, storage), disk, deaf,
                 isReachable,
@@ -235,7 +235,7 @@ class HealthJudgementTest {
     @Test
     void aServerThatWasDemotedIsNotAskedWhetherItIsDeadItself() {
         partner = "tcp:192.0.2.2:6641";
-        assertIs(Health.DEGRADED, false, "if the other server (--sync-from=tcp:192.0.2.2:6641) is dead",
+        assertIs(Health.DEGRADED, false, "start the partner; if it stays down",
                 judge(A, Role.BACKUP, Condition.WAITING, "nobody to follow", A, B));
     }
 
@@ -298,7 +298,7 @@ class HealthJudgementTest {
     private static HealthJudgement member(MemberCondition condition, Condition doing, Role role, boolean isAvailable, ServerId silent, ServerId leader) {
         Epoch epoch = new Epoch(3, A);
         RoleStatus roleStatus = new RoleStatus(role, doing, "what it does", epoch, new Register(3, epoch, new TreeSet<>(List.of(A)), null),
-                new CommitPolicy.Sync(1), leader, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, List.of());
+                new CommitPolicy.Sync(1), leader, new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, Set.of(), List.of());
         List<PeerStatus> peers = List.of(peer(B, "backup", !B.equals(silent), !B.equals(silent)));
         return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Member(new DatabaseStatus("T", roleStatus, peers, 0, "", A), condition, isAvailable,
                 "why", List.of("tcp:192.0.2.9:6643"), null, null, List.of("a", "b", "c")), HealthFacts.Disk.HEALTHY, List.of(), true,

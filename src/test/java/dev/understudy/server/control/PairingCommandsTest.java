@@ -27,6 +27,7 @@ import dev.understudy.store.record.Position;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -59,6 +60,11 @@ class PairingCommandsTest {
         }
 
         @Override
+        public List<String> databases() {
+            return databases.stream().map(DatabaseStatus::database).toList();
+        }
+
+        @Override
         public List<DatabaseStatus> status() {
             return databases;
         }
@@ -77,6 +83,11 @@ class PairingCommandsTest {
         public CompletableFuture<RequestOutcome> promote(String database, boolean force, String reason) {
             CompletableFuture<RequestOutcome> promotion = take("promote " + database + " " + force + " " + reason);
             return database.equals(endless) ? new CompletableFuture<>() : promotion;
+        }
+
+        @Override
+        public CompletableFuture<RequestOutcome> forget(String database, String server) {
+            return take("forget " + database + " " + server);
         }
 
         @Override
@@ -101,7 +112,7 @@ class PairingCommandsTest {
         FollowerStatus follower = new FollowerStatus(B, false, true, 5, 2, 1_340);
         RoleStatus roleStatus = new RoleStatus(RoleStatus.Role.ACTIVE, RoleStatus.Condition.WORKING,
                 "read and write; " + (inSync.length - 1) + " of " + wanted + " backups in sync", new Epoch(2, A), register,
-                new CommitPolicy.Sync(wanted), null, last, 7, 6, false, List.of(follower));
+                new CommitPolicy.Sync(wanted), null, last, 7, 6, false, Set.of(), List.of(follower));
         PeerStatus peer = new PeerStatus(B, "unix#3", "backup", null, inSync.length > 1, follower, null, null);
         return new DatabaseStatus(database, roleStatus, List.of(peer), 0, "");
     }
@@ -177,7 +188,7 @@ class PairingCommandsTest {
         DatabaseStatus whole = status("nb", 1, A, B);
         RoleStatus one = whole.roleStatus();
         RoleStatus lost = new RoleStatus(one.role(), one.condition(), one.state(), one.epoch(), one.register(), one.policy(), one.source(), one.last(),
-                one.durable(), one.released(), true, one.followers());
+                one.durable(), one.released(), true, Set.of(), one.followers());
         databases.add(new DatabaseStatus("nb", lost, whole.peers(), 0, ""));
         assertTrue(run("understudy/status").contains("*a      active  no "), () -> run("understudy/status"));
     }
@@ -186,7 +197,7 @@ class PairingCommandsTest {
     void aClusterFollowerDoesNotClaimThatAnotherIsOutOfSync() {
         RoleStatus one = status("nb", 1, A).roleStatus();
         RoleStatus following = new RoleStatus(RoleStatus.Role.BACKUP, one.condition(), "following a", one.epoch(), one.register(), one.policy(), A,
-                one.last(), one.durable(), one.released(), false, List.of());
+                one.last(), one.durable(), one.released(), false, Set.of(), List.of());
         PeerStatus other = new PeerStatus(B, "unix#3", "backup", null, false, null, null, null);
         databases.add(new DatabaseStatus("nb", following, List.of(other), 0, "", new ServerId("c")));
         assertTrue(run("understudy/status").contains("b       backup  - "), () -> run("understudy/status"));

@@ -20,6 +20,7 @@ import dev.understudy.serve.role.ServerId;
 import dev.understudy.server.metrics.CopyStatus;
 import dev.understudy.store.record.Position;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +47,7 @@ class GroupPictureTest {
         Epoch epoch = new Epoch(1, A);
         RoleStatus own = new RoleStatus(RoleStatus.Role.BACKUP, RoleStatus.Condition.WORKING, "following a", epoch,
                 new Register(1, epoch, new TreeSet<>(List.of(A, B)), null), new CommitPolicy.Sync(1), A, new Position(LINEAGE, 7, UuidAtom.of(0, 8)), 7, 7,
-                false, List.of());
+                false, Set.of(), List.of());
         ToldMembers group = new ToldMembers("b", List.of(
                 ToldMembers.member("a", false, Presence.PRESENT, report(DatabaseReport.Role.ACTIVE, Health.GOOD, "read and write", "")), c));
         Html page = new Html();

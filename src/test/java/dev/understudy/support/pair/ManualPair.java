@@ -39,11 +39,7 @@ public final class ManualPair extends Pair {
 
     @Override
     public void takeOver() throws IOException {
-        if (ours) {
-            backup().control("understudy/promote", database().name());
-        } else {
-            backup().control("ovsdb-server/disconnect-active-ovsdb-server");
-        }
+        backup().control("ovsdb-server/disconnect-active-ovsdb-server");
         swap();
     }
 

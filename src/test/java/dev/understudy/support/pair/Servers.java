@@ -155,7 +155,8 @@ public final class Servers implements AutoCloseable {
         int killed = leader();
         server(killed).kill();
         if (model == Model.PAIR) {
-            Waiting.until(LIMIT, () -> control(1 - killed, "understudy/promote").contains("active in epoch"), () -> server(1 - killed).tail());
+            Waiting.until(LIMIT, () -> control(1 - killed, "understudy/promote", "--force").contains("active in epoch"),
+                    () -> server(1 - killed).tail());
         } else if (model == Model.CLUSTER) {
             leader();
         }

@@ -1,0 +1,264 @@
+package dev.understudy.endtoend;
+
+import static dev.understudy.endtoend.PairStage.awaitSerials;
+import static dev.understudy.endtoend.PairStage.control;
+import static dev.understudy.endtoend.PairStage.numbers;
+import static dev.understudy.endtoend.PairStage.serials;
+import static dev.understudy.endtoend.PairStage.write;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.support.Program;
+import dev.understudy.support.ServerKind;
+import dev.understudy.support.pair.Contents;
+import dev.understudy.support.pair.Member;
+import dev.understudy.support.pair.Product;
+import dev.understudy.support.pair.VotingPair;
+import dev.understudy.support.pair.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** No order of starts, no restored disk and no promotion loses an acknowledged write, unless an operator has accepted that. */
+@Tag("long")
+class BootOrderTest {
+    private static final String APPOINT = "ovsdb-server/disconnect-active-ovsdb-server";
+
+    @TempDir
+    Path directory;
+
+    private PairStage stage;
+    private Member a;
+    private Member b;
+
+    @BeforeEach
+    void prepare() {
+        stage = new PairStage(directory);
+    }
+
+    @AfterEach
+    void end() {
+        stage.close();
+    }
+
+    /** Starts a pair as "understudy setup" configures it, with the first three serials. */
+    private void startPair() {
+        a = stage.member(Product.OURS, "a");
+        b = stage.member(Product.OURS, "b");
+        a.start(List.of("--server-name=a", "--sync-from=" + b.remote(), "--active"));
+        b.start(List.of("--server-name=b", "--sync-from=" + a.remote()));
+        awaitWhole();
+        write(a, 1, 3);
+    }
+
+    private void awaitWhole() {
+        Stream.of(a, b).forEach(member -> awaitHealth(member, "ok\n"));
+    }
+
+    private static void awaitHealth(Member member, String text) {
+        Waiting.until(PairStage.LIMIT, () -> control(member, "understudy/health").contains(text), () -> control(member, "understudy/status") + member);
+    }
+
+    private static void assertWaits(Member member, String partner) throws IOException {
+        awaitHealth(member, "takes no writes until " + partner + " answers");
+        assertTrue(control(member, "understudy/health").contains("understudy promote --force"));
+        assertFalse(Contents.LEDGER.isWritable(member));
+    }
+
+    private static String refusal(Member member, String... command) {
+        return assertThrows(IOException.class, () -> member.control(command)).getMessage();
+    }
+
+    /** Copies all files of a stopped server. */
+    private static Map<Path, byte[]> snapshot(Member member) throws IOException {
+        Map<Path, byte[]> copies = new HashMap<>();
+        for (Path file : PairStage.files(member, "")) {
+            if (Files.isRegularFile(file)) {
+                copies.put(file, Files.readAllBytes(file));
+            }
+        }
+        return copies;
+    }
+
+    private static void restore(Map<Path, byte[]> copies) throws IOException {
+        for (Map.Entry<Path, byte[]> copy : copies.entrySet()) {
+            Files.write(copy.getKey(), copy.getValue());
+        }
+    }
+
+    @Test
+    void aReplacedServerThatBootsFirstOnlyServesReads() throws IOException {
+        startPair();
+        a.stop();
+        control(b, APPOINT);
+        write(b, 4, 5);
+        b.stop();
+        a.start();
+        assertWaits(a, "b");
+        assertEquals(numbers(1, 3), serials(a));
+        b.start();
+        awaitWhole();
+        awaitSerials(a, numbers(1, 5));
+    }
+
+    @Test
+    void aRestoredActiveServerWaitsForItsBackupAndCopiesFromIt() throws IOException {
+        startPair();
+        a.stop();
+        Map<Path, byte[]> old = snapshot(a);
+        a.start();
+        awaitWhole();
+        write(a, 4, 6);
+        awaitSerials(b, numbers(1, 6));
+        b.stop();
+        a.stop();
+        restore(old);
+        a.start();
+        assertWaits(a, "b");
+        b.start();
+        Waiting.until(PairStage.LIMIT, () -> a.logText().contains("as if an older copy was restored"), a::toString);
+        assertFalse(Contents.LEDGER.isWritable(a));
+        control(b, "understudy/promote", "--force");
+        awaitWhole();
+        awaitSerials(a, numbers(1, 6));
+    }
+
+    @Test
+    void aBackupKeepsWhatAServerLacksThatTheVotersHaveMadeActive() throws IOException {
+        VotingPair pair = stage.votingPair();
+        write(pair, 1, 3);
+        pair.findActive();
+        a = pair.active();
+        b = pair.backup();
+        a.pause();
+        Map<Path, byte[]> old = snapshot(a);
+        a.resume();
+        write(pair, 4, 6);
+        awaitSerials(b, numbers(1, 6));
+        pair.witness().kill();
+        b.stop();
+        a.kill();
+        restore(old);
+        a.start();
+        pair.witness().start();
+        Waiting.until(PairStage.LIMIT, () -> Contents.LEDGER.isWritable(a), a::toString);
+        b.start();
+        awaitHealth(b, "lacks committed writes");
+        assertEquals(numbers(1, 6), serials(b));
+        control(b, "understudy/promote", "--force");
+        awaitSerials(a, numbers(1, 6));
+        awaitHealth(a, "discarded");
+    }
+
+    @Test
+    void aForcedPromotionWinsOverTheServerThatWasGivenUp() throws IOException {
+        startPair();
+        control(a, "understudy/switchover");
+        awaitWhole();
+        a.stop();
+        write(b, 4, 4);
+        b.stop();
+        a.start();
+        awaitHealth(a, "not connected to b");
+        String refusal = refusal(a, "understudy/promote");
+        assertTrue(refusal.contains("may have acknowledged writes without this server after record"), refusal);
+        control(a, "understudy/promote", "--force");
+        write(a, 5, 5);
+        b.start();
+        awaitHealth(b, "discarded");
+        Waiting.until(PairStage.LIMIT, () -> serials(b).equals(serials(a)), b::toString);
+        assertTrue(serials(a).contains(5));
+        assertTrue(control(b, "understudy/health").startsWith("degraded"));
+    }
+
+    @Test
+    void aBackupThatWasCutOffNeedsForceAndAClusterManagerDoesNot() throws IOException {
+        startPair();
+        a.pause();
+        awaitHealth(b, "degraded");
+        a.kill();
+        String refusal = refusal(b, "understudy/promote");
+        assertTrue(refusal.contains("a, which was active last, does not answer") && refusal.contains("understudy promote --force"), refusal);
+        b.stop();
+        b.start(List.of("--server-name=b", "--sync-from=tcp:127.0.0.1:1"));
+        control(b, APPOINT);
+        write(b, 4, 4);
+        a.start();
+        awaitSerials(a, numbers(1, 4));
+        awaitWhole();
+    }
+
+    /** The backup must notice the end within the time in which the active server cannot go on alone, which a busy machine may miss. */
+    @Test
+    @Tag("soak")
+    void aBackupThatHasSeenTheActiveProcessEndNeedsNoForce() {
+        startPair();
+        a.kill();
+        assertTrue(control(b, "understudy/promote").contains("active in epoch 2/b"));
+        a.start();
+        awaitWhole();
+        b.stop();
+        assertTrue(control(a, "understudy/promote").contains("active in epoch 3/a"));
+    }
+
+    @Test
+    void aWaitingServerKeepsItsPlaceThroughAReloadAndARewriteByOpenVswitchsTool() throws IOException {
+        startPair();
+        b.stop();
+        write(a, 4, 4);
+        a.stop();
+        a.start();
+        assertWaits(a, "b");
+        control(a, "ovsdb-server/set-active-ovsdb-server-probe-interval", "7000");
+        assertWaits(a, "b");
+        a.stop();
+        Program.of(ServerKind.PEER.tool(), "compact", a.database().toString()).output();
+        a.start();
+        b.start();
+        awaitWhole();
+        awaitSerials(b, numbers(1, 4));
+    }
+
+    /** OVN's agent demotes only a server that says that it is active. */
+    @Test
+    void aClusterManagerCanDemoteAWaitingServer() throws IOException {
+        startPair();
+        b.stop();
+        a.stop();
+        a.start();
+        assertWaits(a, "b");
+        assertTrue(control(a, "ovsdb-server/sync-status").contains("state: active"));
+        control(a, "ovsdb-server/connect-active-ovsdb-server");
+        b.start();
+        awaitHealth(a, "b is a backup too");
+        assertTrue(control(a, "ovsdb-server/sync-status").contains("state: backup"));
+        assertFalse(Contents.LEDGER.isWritable(a));
+    }
+
+    @Test
+    void aPartnerThatIsGoneForGoodIsForgotten() throws IOException {
+        startPair();
+        assertTrue(refusal(a, "understudy/forget", "b").contains("still connected"));
+        b.stop();
+        a.stop();
+        a.start(List.of("--server-name=a"));
+        assertWaits(a, "b");
+        control(a, "understudy/forget", "b");
+        write(a, 4, 4);
+        a.stop();
+        a.start();
+        awaitHealth(a, "ok\n");
+        write(a, 5, 5);
+    }
+}

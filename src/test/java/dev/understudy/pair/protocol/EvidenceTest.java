@@ -1,0 +1,246 @@
+package dev.understudy.pair.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.pair.protocol.Ancestry.Basis;
+import dev.understudy.serve.role.CommitPolicy;
+import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.RoleStatus;
+import dev.understudy.serve.role.ServerId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a server that keeps its own register needs in order to become active. */
+class EvidenceTest extends ParticipantStage {
+    private static final Epoch EPOCH = new Epoch(2, B);
+    private static final long DATE_MS = Instant.parse("2026-01-02T00:00:00Z").toEpochMilli();
+    private static final long DATED_EPOCH = 86_400;
+    private static final Event PROMOTE = new Event.Promote(false, "operator");
+    private static final Event FORCE = new Event.Promote(true, "operator");
+    private static final Event APPOINT = new Event.Appoint("manager");
+
+    private CommitPolicy policy = new CommitPolicy.Sync(1);
+
+    private void restart(Register register) {
+        log.add(1, 5);
+        facts = new PersistentFacts(register.epoch(), register, register.epoch(), new TreeSet<>(register.inSync()), log.last(), register.epoch(), 1, false,
+                false);
+        server = new Participant(new Settings(A, policy, timing, false, InitialRole.PARTNER), log, facts, nowMs, DATE_MS);
+        run(new Event.Tick());
+    }
+
+    private void follow(ServerId... inSync) {
+        restart(register(3, 2, B, inSync));
+        Message.Follow question = said(Message.Follow.class, take(new Event.Connected(B)));
+        hear(B, new Message.Common(EPOCH, question.question(), log.last(), false, List.of()));
+        hear(B, new Message.Committed(EPOCH, 5, true, server.register()));
+    }
+
+    /** Takes an event, and does what the own register and the disk would do. Returns what was said. */
+    private String run(Event event) {
+        List<Event> events = new ArrayList<>(List.of(event));
+        StringBuilder said = new StringBuilder();
+        while (!events.isEmpty()) {
+            for (Effect effect : take(events.removeFirst())) {
+                switch (effect) {
+                    case Effect.ReadRegister _ -> events.add(new Event.Answered(server.register(), nowMs));
+                    case Effect.Propose(Register next) -> events.addAll(List.of(new Event.Answered(next, nowMs), new Event.Drained(log.last())));
+                    case Effect.AppendFork _ -> events.add(new Event.Durable(log.last()));
+                    case Effect.Say(boolean _, String text) -> said.append(text);
+                    default -> { }
+                }
+            }
+        }
+        return said.toString();
+    }
+
+    /** Gives an order that nobody answers. */
+    private String runUnanswered(Event order) {
+        String said = run(order);
+        nowMs += PromotingRole.ASKING_LIMIT_MS;
+        return said + run(new Event.Tick());
+    }
+
+    private void seeTheEnd() {
+        take(new Event.Disconnected(B));
+        take(new Event.Ended(B));
+    }
+
+    private void assertActive(long epoch, Basis basis) {
+        assertEquals(RoleStatus.Role.ACTIVE, server.role());
+        assertEquals(new Epoch(epoch, A), server.epoch());
+        assertEquals(basis, facts.ancestry().branches().getLast().basis());
+    }
+
+    private void assertRefused(String words) {
+        String said = runUnanswered(PROMOTE);
+        assertTrue(said.contains(words) && said.endsWith("understudy promote --force"), said);
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
+    }
+
+    @Test
+    void theEndOfTheActiveProcessIsEvidenceForGood() {
+        follow(A, B);
+        seeTheEnd();
+        nowMs += 3_600_000;
+        take(new Event.Paused(1_000));
+        run(PROMOTE);
+        assertActive(3, Basis.PROVEN);
+    }
+
+    @Test
+    void itMayComeAfterTheCommand() {
+        follow(A, B);
+        take(new Event.Disconnected(B));
+        run(PROMOTE);
+        run(new Event.Ended(B));
+        assertActive(3, Basis.PROVEN);
+    }
+
+    @Test
+    void aLostConnectionIsNoneAndTheRefusalSaysFromWhenWritesMayBeMissing() {
+        follow(A, B);
+        take(new Event.Disconnected(B));
+        assertRefused("after record 5 (2026-01-02T00:00:00Z)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"silent", "late", "paused", "paused, noticed later"})
+    void anEndIsNoneIfTheActiveServerHadTimeToGoOnAlone(String why) {
+        follow(A, B);
+        nowMs += why.equals("silent") ? timing.answerLimitMs() / 2 : 0;
+        take(why.equals("paused") ? new Event.Paused(timing.graceMs()) : new Event.Tick());
+        take(new Event.Disconnected(B));
+        nowMs += why.equals("late") ? timing.graceMs() : 0;
+        take(new Event.Ended(B));
+        take(why.equals("paused, noticed later") ? new Event.Paused(timing.graceMs()) : new Event.Tick());
+        assertRefused("b, which was active last, does not answer");
+    }
+
+    @Test
+    void aServerThatHasStartedAgainMayHaveGoneOnUnlessItHasLostItsData() {
+        follow(A, B);
+        seeTheEnd();
+        take(new Event.Connected(B));
+        hear(B, new Message.Follow(EPOCH, 1, List.of(log.last()), false, null));
+        assertRefused("b, which was active last, does not answer");
+        hear(B, new Message.Follow(Epoch.NONE, 1, List.of(log.first()), false, null));
+        run(PROMOTE);
+        assertActive(3, Basis.PROVEN);
+    }
+
+    @Test
+    void anActiveServerThatAnswersSaysWhoIsInSync() {
+        follow(A, B);
+        run(PROMOTE);
+        run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, server.register())));
+        assertEquals(RoleStatus.Role.PROMOTING, server.role(), "that may have been under way for long");
+        hear(B, new Message.Common(EPOCH, 0, log.last(), false, List.of()));
+        run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, server.register())));
+        assertActive(3, Basis.PROVEN);
+    }
+
+    @Test
+    void withSyncStrictThePartnerCannotHaveGoneOnAlone() {
+        policy = new CommitPolicy.SyncStrict(1);
+        follow(A, B);
+        take(new Event.Disconnected(B));
+        run(PROMOTE);
+        assertActive(3, Basis.PROVEN);
+    }
+
+    @Test
+    void anotherBackupMayHaveBeenPromoted() {
+        follow(A, B, C);
+        seeTheEnd();
+        assertRefused("c is not connected");
+        take(new Event.Connected(C));
+        run(PROMOTE);
+        assertActive(3, Basis.PROVEN);
+    }
+
+    @Test
+    void aClusterManagerNeedsNoneAlsoAfterARestart() {
+        restart(register(3, 2, B, A, B));
+        assertRefused("b, which was active last, does not answer");
+        runUnanswered(APPOINT);
+        assertActive(DATED_EPOCH + 3, Basis.ASSUMED);
+    }
+
+    @Test
+    void itCannotPromoteAServerThatIsKnownToLackWrites() {
+        restart(register(3, 2, B, B));
+        assertTrue(runUnanswered(APPOINT).contains("it may lack acknowledged writes"));
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
+        run(FORCE);
+        assertActive(DATED_EPOCH + 3, Basis.LOSSY);
+    }
+
+    @Test
+    void theLastActiveServerBeginsANewEpochIfItIsAppointedWithoutItsPartner() {
+        restart(register(3, 2, A, A, B));
+        assertRefused("takes no writes until b answers");
+        runUnanswered(APPOINT);
+        assertActive(DATED_EPOCH + 3, Basis.ASSUMED);
+    }
+
+    @Test
+    void forceOnTheActiveServerOvertakesAPartnerThatIsAway() {
+        follow(A, B);
+        seeTheEnd();
+        run(PROMOTE);
+        run(FORCE);
+        assertActive(DATED_EPOCH + 1, Basis.ASSUMED);
+    }
+
+    @Test
+    void aForceOvertakesAnAbsentPartnerAlsoWithEvidence() {
+        follow(A, B);
+        seeTheEnd();
+        run(FORCE);
+        assertActive(DATED_EPOCH + 1, Basis.ASSUMED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"as a replica", "for a copy"})
+    void aPartnerConsentsHoweverItAsksButNotWithAnEmptyDisk(String how) {
+        restart(register(3, 2, A, A, B));
+        take(new Event.Connected(B));
+        hear(B, new Message.Follow(server.epoch(), 1, List.of(log.first()), false, null));
+        runUnanswered(new Event.Tick());
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
+        hear(B, how.equals("for a copy") ? new Message.Copy(server.epoch(), false) : new Message.Follow(server.epoch(), 2, List.of(log.last()), true, null));
+        assertActive(2, Basis.PROVEN);
+    }
+
+    @Test
+    void aServerThatForgetsThePartnerForWhichItWaitsIsActiveAlsoAfterARestart() {
+        restart(register(3, 2, A, A, B));
+        runUnanswered(new Event.Tick());
+        run(new Event.Forget(B));
+        assertActive(DATED_EPOCH + 3, Basis.ASSUMED);
+        server = new Participant(new Settings(A, policy, timing, false, InitialRole.STANDALONE), log, facts, nowMs, DATE_MS);
+        assertEquals(RoleStatus.Role.ACTIVE, server.role());
+    }
+
+    @Test
+    void anActiveServerForgetsABackupThatSyncStrictKeepsInSync() {
+        lead(new CommitPolicy.SyncStrict(1));
+        join(B);
+        assertTrue(run(new Event.Forget(B)).contains("still connected"));
+        assertTrue(run(new Event.Forget(C)).contains("no such partner, only [b]"));
+        take(new Event.Disconnected(B));
+        run(new Event.Forget(B));
+        assertEquals(Set.of(A), facts.members());
+        assertFalse(server.register().inSync().contains(B));
+    }
+}

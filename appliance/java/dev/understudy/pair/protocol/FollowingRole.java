@@ -124,7 +124,7 @@ final class FollowingRole implements Role {
             case Event.Installed(Position at) -> {
                 replacing = false;
                 self.logBegins(at.index());
-                self.setLosesWrites(false);
+                self.descend(branches);
                 goOn(FollowerPhase.BUSY, nowMs);
             }
             case Event.Failed(String reason) -> breakDown(reason);
@@ -207,6 +207,7 @@ final class FollowingRole implements Role {
                 self.send(source, handOver);
             }
             if (replacing) {
+                branches = List.of();
                 copy(nowMs);
             } else {
                 compare(self.log.first().index(), self.log.last().index(), nowMs);
@@ -369,7 +370,8 @@ final class FollowingRole implements Role {
                     cut(found, nowMs);
                 } else {
                     if (self.descend(branches)) {
-                        followers.askAgain(nowMs); // Replicas learn it in the same way.
+                        // Replicas learn it in the same way, also one that has had its answer and is about to ask for records.
+                        connected.stream().filter(peer -> !peer.equals(source)).forEach(peer -> self.send(peer, new Message.AskAgain(self.seen())));
                     }
                     stream(found, nowMs);
                 }

@@ -39,6 +39,42 @@ class RestoredServerTest extends ParticipantStage {
     }
 
     @Test
+    void aFullCopyBringsItsAncestrySoThatAnotherMayFollowAtOnce() {
+        log.add(1, 5);
+        List<Ancestry.Branch> branches = List.of(new Ancestry.Branch(EPOCH, 7, 1, Ancestry.Basis.PROVEN));
+        hear(B, new Message.Common(EPOCH, restartAsBackup(register(4, 2, B, B), 5).question(), null, false, branches));
+        assertTrue(has(Effect.Install.class, hear(B, new Message.Contents(EPOCH, position(1, 9), "contents"))));
+        log.begin(position(1, 9));
+        take(new Event.Installed(log.last()));
+        assertEquals(branches, facts.ancestry().branches());
+    }
+
+    @Test
+    void aReplicaThatWasToldAnOutdatedAncestryIsToldToAskAgain() {
+        log.add(1, 5);
+        Message.Follow question = restartAsBackup(register(4, 2, B, B), 5);
+        take(new Event.Connected(C));
+        said(Message.Common.class, hear(C, new Message.Follow(EPOCH, 1, List.of(log.last()), true, null)));
+        List<Ancestry.Branch> branches = List.of(new Ancestry.Branch(EPOCH, 5, 1, Ancestry.Basis.PROVEN));
+        assertTrue(hear(B, new Message.Common(EPOCH, question.question(), log.last(), false, branches))
+                .contains(new Effect.Send(C, new Message.AskAgain(EPOCH))));
+    }
+
+    @Test
+    void aTruncationThatIsRepeatedAfterACrashStillReportsItsLostWrites() {
+        log.add(1, 9);
+        List<Ancestry.Branch> branches = List.of(new Ancestry.Branch(new Epoch(3, B), 5, 1, Ancestry.Basis.ASSUMED));
+        restartAsBackup(register(4, 2, B, A, B), 9);
+        facts = facts.withSeen(new Epoch(3, B)).withAncestry(new Ancestry(List.of(), new TreeSet<>(List.of(A, B)), false));
+        for (int attempt = 0; attempt < 2; attempt++) {
+            start(new CommitPolicy.Sync(1));
+            take(new Event.Connected(B));
+            long question = said(Message.Follow.class, take(new Event.Lead(B))).question();
+            assertTrue(only(Effect.Cut.class, hear(B, new Message.Common(server.epoch(), question, log.at(5), false, branches))).losesWrites());
+        }
+    }
+
+    @Test
     void aRestoredServerNeverRemembersItsLaterEpochWithoutItsLoss() {
         server = new Participant(new Settings(A, new CommitPolicy.Sync(1), timing, false, InitialRole.FOLLOWER), log, facts, nowMs, 0);
         PersistentFacts saved = only(Effect.SaveFacts.class, hear(B, new Message.Superseded(new Epoch(5, A)))).facts();

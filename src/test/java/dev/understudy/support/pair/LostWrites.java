@@ -1,6 +1,5 @@
 package dev.understudy.support.pair;
 
-import dev.understudy.store.storage.KeptFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,7 +15,7 @@ public final class LostWrites {
     /** Those in a directory. */
     public static List<Path> in(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(KeptFiles::isLost).sorted().toList();
+            return files.filter(file -> file.toString().matches(".*-lost(\\.json)?")).sorted().toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -157,7 +157,7 @@ enum Fault {
             }
         }
     },
-    /** Somebody says that a server is gone for good, and is wrong. */
+    /** An operator forgets a server that later returns. */
     FORGET {
         @Override
         void happen(Story story, SimulatedServer server) {

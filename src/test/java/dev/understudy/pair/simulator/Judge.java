@@ -207,8 +207,8 @@ final class Judge {
     }
 
     /**
-     * Whoever is written to has begun that epoch, and knows of no later one. It does not go on with it after a restart if one that was in sync had begun a
-     * later one by then.
+     * A server that takes writes has begun that epoch, and knows of no later one. It does not resume the epoch after a restart if an in-sync server had
+     * begun a later one by then.
      *
      * @param bornMs when it was started
      */
@@ -308,7 +308,7 @@ final class Judge {
 
     /**
      * Whether a history with these promotions may lack a record. Where people decide, two servers can be active: the one that was replaced has not heard of
-     * it, or somebody has promoted the other without evidence. Then nobody may discard the record, until a person chooses.
+     * it, or the other was promoted without evidence. Then the record must be kept until an operator chooses.
      */
     private boolean mayLack(List<Fork> past, Position position, Moment moment) {
         if (past.stream().anyMatch(fork -> fork.excuses(position, moment) || decides(fork, moment))) {
@@ -370,7 +370,7 @@ final class Judge {
     }
 
     /**
-     * A server puts its surplus aside: what had been shown only if somebody has given it up, for good then.
+     * A server discards the records that its source lacks. Those that readers have seen may go only if an operator has accepted their loss.
      *
      * @param isReported whether the server says that a person must review it
      */

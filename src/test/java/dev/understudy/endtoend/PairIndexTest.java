@@ -23,6 +23,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -108,17 +109,22 @@ class PairIndexTest {
         Waiting.until(LIMIT, () -> add.run().status() == 0, () -> "cannot add " + name);
     }
 
+    /** @throws IOException also if the server closes the connection, as it does when it installs another schema */
     private static long index(Member member) throws IOException {
         try (JsonRpcClient client = JsonRpcClient.connect(member.socket())) {
-            JsonNode index = client.transact("['_Server',{'op':'select','table':'Database','where':[['name','==','" + NAME + "']]}]").at("/0/rows/0/index");
+            JsonNode index = client.poll("['_Server',{'op':'select','table':'Database','where':[['name','==','" + NAME + "']]}]").at("/0/rows/0/index");
             return index.isNumber() ? index.asLong() : NONE;
         }
     }
 
     /** Waits until both servers show the same index, above an earlier one, and returns it. */
-    private long awaitIndexAbove(long earlier) throws IOException {
-        Waiting.until(LIMIT, () -> index(a) > earlier && index(a) == index(b), () -> "no common index above " + earlier + ": " + a + b);
-        return index(a);
+    private long awaitIndexAbove(long earlier) {
+        AtomicLong shown = new AtomicLong();
+        Waiting.until(LIMIT, () -> {
+            shown.set(index(a));
+            return shown.get() > earlier && shown.get() == index(b);
+        }, () -> "no common index above " + earlier + ": " + a + b);
+        return shown.get();
     }
 
     private void rewrite(Path tool, String command, String... more) throws IOException {

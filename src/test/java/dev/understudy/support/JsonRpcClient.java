@@ -108,6 +108,19 @@ public final class JsonRpcClient implements AutoCloseable {
         return transact(Json.of(params));
     }
 
+    /** As {@link #transact(String)}, for a caller that asks again if the server closes the connection. */
+    public JsonNode poll(String params) throws IOException {
+        try {
+            Reply reply = replyUnlessClosed(request("transact", Json.of(params)));
+            if (reply == null) {
+                throw new IOException("no reply");
+            }
+            return reply.expectResult();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
     /** Sends a request without waiting, and returns its id. */
     public JsonNode request(String method, JsonNode params) {
         JsonNode id = Json.NODES.numberNode(++lastId);

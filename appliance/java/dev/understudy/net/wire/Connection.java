@@ -295,6 +295,13 @@ public final class Connection {
         });
     }
 
+    /** Closes as if the handler had thrown an exception, for a message that it has processed elsewhere. From any thread. */
+    public void fail(RuntimeException failure) {
+        onLoop(() -> guarded(() -> {
+            throw failure;
+        }));
+    }
+
     private void guarded(Runnable call) {
         try {
             call.run();

@@ -100,6 +100,11 @@ public final class IoLoops implements AutoCloseable {
         return loops[0].eventLoop();
     }
 
+    /** A new executor on that loop, with the guarantees of {@link OrderedTasks}. */
+    public Executor newOrderedExecutor() {
+        return new OrderedTasks(loops[0]);
+    }
+
     /** The loop for a new connection, in turn. */
     IoLoop nextLoop() {
         return loops[Math.floorMod(next.getAndIncrement(), loops.length)];

@@ -14,6 +14,8 @@ import dev.understudy.pair.peering.LocalServer;
 import dev.understudy.pair.peering.Membership;
 import dev.understudy.pair.peering.Participation;
 import dev.understudy.pair.peering.PartnerKeys;
+import dev.understudy.pair.peering.PeerClock;
+import dev.understudy.pair.peering.PeerConnection;
 import dev.understudy.pair.peering.PeerIdentity;
 import dev.understudy.pair.peering.Peers;
 import dev.understudy.pair.peering.PeersAdministration;
@@ -59,6 +61,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -81,6 +84,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     private final Map<String, DatabaseHost> hosts;
     private final ServerOptions options;
     private final WorkerThreads threads;
+    private final PeerClock clock;
     private final Peers peers;
     private final PeersAdministration pairing;
     private final PairingOverview overview;
@@ -89,7 +93,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     /** Where the sources of databases were found, as their participations were told. */
     private final Map<String, SortedSet<String>> found = new ConcurrentHashMap<>();
     private final Supplier<SortedMap<String, HealthJudgement>> health;
-    private final PartnerKeys partnerKeys = new PartnerKeys(this::saveKeyOf, this::announceSoon);
+    private final PartnerKeys partnerKeys = new PartnerKeys(this::saveKeyOf, this::changed);
     private final FirstEpoch first;
     private final SharedLocks locks;
     private final SortedMap<String, PairForwarding> forwardings = new ConcurrentSkipListMap<>();
@@ -107,18 +111,20 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
 
     /**
      * @param instance what distinguishes this process from all others
+     * @param peering the executor of {@link Peers}
      * @param hosts the databases in files, by name
      * @param states what they are to those that they follow
      * @param health how this server fares with them; not asked before it {@linkplain #join joins} its group
      */
-    public Participations(String instance, ServerOptions options, WorkerThreads threads, Map<String, DatabaseHost> hosts,
+    public Participations(String instance, ServerOptions options, WorkerThreads threads, Executor peering, Map<String, DatabaseHost> hosts,
             Supplier<SortedMap<String, SyncState>> states, Supplier<SortedMap<String, HealthJudgement>> health, SharedLocks locks) {
         this.locks = locks;
         this.health = health;
         this.options = options;
         this.threads = threads;
         this.hosts = hosts;
-        this.peers = new Peers(this::self, instance, threads.encoders(), Participations::nowMs, this);
+        this.clock = PeerClock.of(threads.timer());
+        this.peers = new Peers(this::self, instance, peering, threads.encoders(), clock, this);
         this.first = new FirstEpoch(threads.timer(), this::hasPartnerAnswered, this::serveFirst, open);
         threads.timer().scheduleWithFixedDelay(() -> Writer.guarded(this::look), LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
         this.overview = new PairingOverview(hosts, this::pair, states, this::group, peers::troubled);
@@ -127,10 +133,6 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
             peers.announce();
             group.changed();
         });
-    }
-
-    private static long nowMs() {
-        return System.nanoTime() / 1_000_000;
     }
 
     /**
@@ -237,8 +239,8 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         found.remove(database);
         Timeouts timing = registers == null ? Timeouts.DEFAULT : registers.timing();
         Settings own = new Settings(self(), pair.policy(), timing, pair.replica(), beginning(pair, host.facts().facts()));
-        return new Participation(database, own, peers, new Participation.Means(threads.timer(), threads.database("facts-" + database),
-                Participations::nowMs, options.tape()::dateMs, (roleStatus, why) -> remember(host, roleStatus, why)));
+        return new Participation(database, own, peers, new Participation.Means(clock, threads.database("facts-" + database), options.tape()::dateMs,
+                (roleStatus, why) -> remember(host, roleStatus, why), event -> LOG.debug("{}: event: {}", database, event)));
     }
 
     PairSettings pair(String database) {
@@ -364,10 +366,6 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         }));
     }
 
-    private void announceSoon() {
-        threads.timer().execute(() -> Writer.guarded(peers::announce));
-    }
-
     private String newName() {
         UuidSource random = newUuids();
         return UuidAtom.of(random.nextHigh(), random.nextLow()).toString();
@@ -484,7 +482,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
 
     @Override
     public ConnectionHandler greet(String database, Connection made, Function<Connection, ConnectionHandler> plain, Consumer<String> trouble) {
-        return peers.greet(database, made, plain, trouble);
+        return PeerConnection.greet(peers, database, made, plain, trouble);
     }
 
     @Override

@@ -34,7 +34,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -61,10 +60,6 @@ final class ServedCopy implements LocalCopy {
     private volatile PairModel model = PairModel.STANDALONE;
     /** Null until the database takes part in replication or is configured with a partner. */
     private volatile UuidAtom serverId;
-    /** How much that was asked is not done yet. */
-    private final AtomicInteger unfinished = new AtomicInteger();
-    /** The writer's thread while it tells what it wrote. */
-    private volatile Thread telling;
     /** Whether something that was appended could not be written. */
     private volatile boolean appendFailed;
     /** Whether clients are served as those of an active server, as far as the participant knows. Used by the participant. */
@@ -197,14 +192,11 @@ final class ServedCopy implements LocalCopy {
 
     /** Has something done on the writer, with nothing half done. */
     void onWriter(boolean mayTakeLong, Runnable action) {
-        unfinished.incrementAndGet();
         Runnable guarded = () -> {
             try {
                 action.run();
             } catch (RuntimeException | Error e) {
                 fail(e);
-            } finally {
-                unfinished.decrementAndGet();
             }
         };
         host.execution().executeInOrderHere(mayTakeLong, guarded);
@@ -263,12 +255,7 @@ final class ServedCopy implements LocalCopy {
         if (last.index() > told) {
             told = last.index();
             synced.sync(last);
-            telling = Thread.currentThread();
-            try {
-                events.written(last);
-            } finally {
-                telling = null;
-            }
+            events.written(last);
         }
     }
 
@@ -322,11 +309,6 @@ final class ServedCopy implements LocalCopy {
 
     @Override
     public void release(long index) {
-        if (telling == Thread.currentThread() && unfinished.get() == 0) {
-            transactor().gate().release(index);
-            file.release(index);
-            return;
-        }
         Releases now = releases;
         if (now.ask(index)) {
             onWriter(false, () -> now.carryOut(upTo -> {

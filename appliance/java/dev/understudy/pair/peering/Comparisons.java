@@ -6,18 +6,17 @@ import dev.understudy.data.json.JsonToken;
 import dev.understudy.net.wire.BadMessageException;
 import dev.understudy.net.wire.JsonRpcMessage;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 
-/** Carries the questions and answers by which two servers compare their contents over one connection. Thread-safe. */
+/** Carries the questions and answers by which two servers compare their contents over one connection. Used on the executor of {@link Peers}. */
 final class Comparisons {
     private final Peers peers;
     private final PeerLink link;
-    private final AtomicLong numbers = new AtomicLong();
-    private final Map<Long, Question> open = new ConcurrentHashMap<>();
+    private final Map<Long, Question> open = new HashMap<>();
+    private long numbers;
 
     private record Question(String database, CompletableFuture<byte[]> answer) {}
 
@@ -26,17 +25,15 @@ final class Comparisons {
         this.link = link;
     }
 
-    CompletableFuture<byte[]> ask(String database, byte[] question) {
-        long number = numbers.incrementAndGet();
-        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    void ask(String database, byte[] question, CompletableFuture<byte[]> answer) {
+        long number = ++numbers;
         open.put(number, new Question(database, answer));
-        answer.whenComplete((text, failure) -> open.remove(number));
+        answer.whenCompleteAsync((_, _) -> open.remove(number), peers.executor());
         if (peers.participation(link, database) == null) {
             forget(database);
         } else {
             send(PeerMethod.COMPARE, database, number, question);
         }
-        return answer;
     }
 
     /** This connection is not used for a database any more, so the other side will not answer on it. */

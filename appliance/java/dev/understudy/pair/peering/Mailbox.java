@@ -35,13 +35,10 @@ final class Mailbox {
 
     /** Has something done, now or as soon as what was posted before is done. */
     void post(Runnable action) {
-        put(action).run();
-    }
-
-    /** Takes a place for something in the order; what is returned must be run soon, with nothing locked. */
-    Runnable put(Runnable action) {
         queue.add(action);
-        return waiting.getAndIncrement() == 0 ? () -> work(false) : () -> { };
+        if (waiting.getAndIncrement() == 0) {
+            work(false);
+        }
     }
 
     /** Whether what is being done may keep the thread. For what is being done. */

@@ -51,6 +51,8 @@ sealed interface OperatorRequest {
         public RequestOutcome outcome(RoleStatus roleStatus, String said) {
             if (roleStatus.isActive()) {
                 return new RequestOutcome(false, "this server is active: there is nothing to rejoin; to make it a backup, switch over or demote it");
+            } else if (roleStatus.role() == RoleStatus.Role.PROMOTING) {
+                return new RequestOutcome(false, "this server is being promoted, which cancels a rejoin; try again");
             } else if (roleStatus.isBroken()) {
                 return new RequestOutcome(false, roleStatus.state());
             }

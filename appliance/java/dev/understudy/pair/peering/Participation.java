@@ -22,9 +22,6 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -76,13 +73,12 @@ public final class Participation implements CopyEvents {
     /**
      * What a participation needs to work.
      *
-     * @param timer for what is short
      * @param own a thread of its own, which may be kept waiting for a disk; runs one thing at a time
-     * @param clockMs a time that never goes back
      * @param dateMs milliseconds since 1970
      * @param roles is told, by the own thread, when the role or the epoch has changed: what it is now, and why; may wait for a disk
+     * @param trace is told of each event before the participant is
      */
-    public record Means(ScheduledExecutorService timer, Executor own, LongSupplier clockMs, LongSupplier dateMs, BiConsumer<RoleStatus, String> roles) {}
+    public record Means(PeerClock clock, Executor own, LongSupplier dateMs, BiConsumer<RoleStatus, String> roles, Consumer<Event> trace) {}
 
     /** Why the contents are known to be wrong; or null. */
     private volatile String disqualification;
@@ -97,7 +93,6 @@ public final class Participation implements CopyEvents {
     private final AtomicBoolean ticking = new AtomicBoolean();
     /** Whether it has begun, or never will because it has ended. */
     private final AtomicBoolean begun = new AtomicBoolean();
-    private Future<?> clock;
     private volatile LocalCopy copy;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean closed;
@@ -134,7 +129,7 @@ public final class Participation implements CopyEvents {
         copy = local;
         facts = remembered;
         saved = remembered;
-        clock = means.timer().scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+        means.clock().schedule(TICK_MS, this::tick);
         mailbox.start(guarded(() -> {
             copy.advanceLog();
             participant = new Participant(settings, copy.log(), facts, nowMs(), means.dateMs().getAsLong());
@@ -177,7 +172,7 @@ public final class Participation implements CopyEvents {
     }
 
     private long nowMs() {
-        return means.clockMs().getAsLong();
+        return means.clock().nowMs();
     }
 
     /** Has the participant told of something. */
@@ -186,11 +181,6 @@ public final class Participation implements CopyEvents {
             copy.heardOf(received.message().epoch());
         }
         post(() -> step(event));
-    }
-
-    /** Takes a place for an event in the order; what is returned is to be run with nothing locked. */
-    Runnable put(Event event) {
-        return mailbox.put(guarded(() -> step(event)));
     }
 
     @Override
@@ -233,6 +223,10 @@ public final class Participation implements CopyEvents {
     }
 
     private void tick() {
+        if (closed) {
+            return;
+        }
+        means.clock().schedule(TICK_MS, this::tick);
         if (ticking.compareAndSet(false, true)) {
             ServerId source = post.arrivingFrom(this);
             if (source != null) {
@@ -351,9 +345,10 @@ public final class Participation implements CopyEvents {
     private void step(Event event) {
         copy.advanceLog();
         watch.steps();
+        means.trace().accept(event);
         List<Effect> effects = decide(event);
         isResuming = participant.isResuming();
-        LOG.debug("{}: {}: {}", database, event, effects);
+        LOG.debug("{}: effects: {}", database, effects);
         carryOut(effects, 0);
     }
 
@@ -402,7 +397,7 @@ public final class Participation implements CopyEvents {
     }
 
     private void afterAWhile(Runnable task) {
-        means.timer().schedule(() -> means.own().execute(task), SAVE_AGAIN_MS, TimeUnit.MILLISECONDS);
+        means.clock().schedule(SAVE_AGAIN_MS, () -> means.own().execute(task));
     }
 
     private boolean save() {
@@ -477,7 +472,6 @@ public final class Participation implements CopyEvents {
             ended.complete(null);
         }
         mailbox.post(() -> {
-            clock.cancel(false);
             if (participant != null) {
                 facts = participant.remembered();
                 saveQuietly();

@@ -3,39 +3,40 @@ package dev.understudy.pair.peering;
 import dev.understudy.net.wire.JsonRpcMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeoutException;
 
 /**
- * Carries messages between authenticated servers over one connection, and their answers. Thread-safe.
+ * Carries messages between authenticated servers over one connection, and their answers. Used on the executor of {@link Peers}.
  * A message travels as a string, so that a client's deeply nested request cannot break the connection.
  */
 final class PeerCalls {
     private final Peers peers;
     private final PeerLink link;
-    private final AtomicLong numbers = new AtomicLong();
-    private final Map<Long, CompletableFuture<byte[]>> open = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<byte[]>> open = new HashMap<>();
+    private long numbers;
 
     PeerCalls(Peers peers, PeerLink link) {
         this.peers = peers;
         this.link = link;
     }
 
-    CompletableFuture<byte[]> call(String database, byte[] message) {
-        long number = numbers.incrementAndGet();
-        CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        open.put(number, answer);
-        answer.orTimeout(MessageLimits.SILENCE_MS, TimeUnit.MILLISECONDS).whenComplete((_, _) -> open.remove(number));
-        if (link.connection().isClosed() || !isTrusted(database)) {
+    void call(String database, byte[] message, CompletableFuture<byte[]> answer) {
+        if (!isTrusted(database)) {
             fail(answer);
-        } else {
-            send(PeerMethod.CALL, database, number, message);
+            return;
         }
-        return answer;
+        long number = ++numbers;
+        Runnable cancel = peers.clock().schedule(MessageLimits.SILENCE_MS, () -> answer.completeExceptionally(new TimeoutException()));
+        open.put(number, answer);
+        answer.whenCompleteAsync((_, _) -> {
+            cancel.run();
+            open.remove(number);
+        }, peers.executor());
+        send(PeerMethod.CALL, database, number, message);
     }
 
     private boolean isTrusted(String database) {

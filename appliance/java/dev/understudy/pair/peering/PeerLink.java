@@ -5,17 +5,17 @@ import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.wire.BadMessageException;
 import dev.understudy.net.wire.CloseReason;
-import dev.understudy.net.wire.Connection;
-import dev.understudy.net.wire.ConnectionHandler;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.JsonRpcWriter;
 import dev.understudy.pair.protocol.Message;
 import dev.understudy.serve.access.Right;
 import dev.understudy.serve.role.ServerId;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -23,15 +23,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to another server, made by this one or by the other. Reads what comes and hands it to {@link Peers}. Lives on the connection's I/O loop;
- * what any thread may call says so.
+ * One connection to another server, made by this one or by the other. Performs the handshake, and hands later messages to {@link Peers}. Call only on the
+ * executor of {@link Peers}, except for methods marked for any thread.
  */
-public final class PeerLink implements ConnectionHandler {
+public final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger("failover");
     private static final byte[] HELLO_ID = "\"understudy\"".getBytes(StandardCharsets.US_ASCII);
 
     private final Peers peers;
-    private final Connection connection;
+    private final PeerChannel connection;
     /** Why this server made the connection; null when the other side made it. */
     private final LinkPurpose purpose;
     private final SnapshotTransfers copies;
@@ -40,40 +40,43 @@ public final class PeerLink implements ConnectionHandler {
     /** Who is there; null before the hello. */
     private volatile Hello hello;
     /** The fingerprint of the other side's key; null before the hello. */
-    private volatile String fingerprint;
+    private String fingerprint;
     /** The random text by which the other side has to prove that it knows the group's secret, before its hello is answered. */
     private String challenge;
     /** That hello, as long as there is no proof; else null. */
     private JsonRpcMessage unanswered;
-    private volatile boolean proven;
-    /** Who gets everything, when the other side is a server of another kind. */
-    private ConnectionHandler plain;
+    private boolean proven;
+    /** Whether the connection has been handed over to row-by-row replication. */
+    private boolean isRowByRow;
+    /** The messages that have arrived while {@link Twins} decides; null at other times. */
+    private Queue<JsonRpcMessage> deferred;
+    /** Whether the connection has closed or is about to. Later messages are ignored. */
+    private boolean isOver;
     private boolean warned;
     /** What this side has said last. A hello may catch a refusal that ends before anybody else has seen it. */
-    private volatile Hello told;
+    private Hello told;
     /** How many of this server's announcements {@link #told} includes. */
-    private volatile long toldAnnouncements;
+    private long toldAnnouncements;
     /** Whether the other side has reason to speak several times in a second: it is active, or gets records. */
-    private volatile boolean speaks;
+    private boolean speaks;
     /** What had come and gone when something last did, and when. */
-    private long receivedBytes;
-    private long sentBytes;
+    private PeerChannel.Traffic traffic;
     private long movedMs;
     /** When the last message came, or else when this link was made. */
-    private volatile long heardMs;
+    private long heardMs;
 
-    PeerLink(Peers peers, Connection connection, LinkPurpose purpose) {
+    PeerLink(Peers peers, PeerChannel connection, LinkPurpose purpose) {
         this.peers = peers;
         this.connection = connection;
         this.purpose = purpose;
         this.copies = new SnapshotTransfers(peers, this);
         this.comparisons = new Comparisons(peers, this);
         this.calls = new PeerCalls(peers, this);
-        this.heardMs = peers.nowMs();
+        this.heardMs = peers.clock().nowMs();
     }
 
     /** Any thread may call. */
-    Connection connection() {
+    PeerChannel connection() {
         return connection;
     }
 
@@ -87,17 +90,16 @@ public final class PeerLink implements ConnectionHandler {
         return hello == null ? null : hello.server();
     }
 
-    /** The fingerprint of the other side's key. Any thread may call. */
+    /** The fingerprint of the other side's key. It does not change after the hello, so any thread may call then. */
     String fingerprint() {
         return fingerprint;
     }
 
-    /** Any thread may call. */
     long heardMs() {
         return heardMs;
     }
 
-    /** Whether the other side has proved that it is one of the servers, by its certificate or by the group's secret. Any thread may call. */
+    /** Whether the other side has proved that it is one of the servers, by its certificate or by the group's secret. As {@link #fingerprint}. */
     boolean isProven() {
         return proven;
     }
@@ -112,12 +114,12 @@ public final class PeerLink implements ConnectionHandler {
         return standing() == PeerTrust.Standing.SERVER;
     }
 
-    /** Who made the connection. Any thread may call. */
+    /** Who made the connection. */
     ServerId dialler() {
         return purpose != null ? peers.self() : hello.server();
     }
 
-    /** The databases that it is about: what this side wants to follow, or the other. Any thread may call. */
+    /** The databases that it is about: what this side wants to follow, or the other. */
     Set<String> databases() {
         return purpose != null ? Set.of(purpose.database()) : hello.databases().keySet();
     }
@@ -151,33 +153,30 @@ public final class PeerLink implements ConnectionHandler {
         connection.send(text);
     }
 
-    /** Whether the other side, which should speak, has been silent for too long. Called by one thread now and then. */
+    /** Whether the other side, which should speak, has been silent for too long. */
     boolean isSilent(long nowMs) {
         // A spare connection carries nothing, though it may have been in use before.
         if (databases().stream().allMatch(database -> peers.participation(this, database) == null)) {
             speaks = false;
         }
-        long received = connection.receivedBytes();
-        long sent = connection.sentBytes();
-        boolean gotAway = sent != sentBytes && connection.queuedBytes() > MessageLimits.SILENCE_QUEUE_BYTES;
-        if (received != receivedBytes || gotAway || movedMs == 0) {
+        PeerChannel.Traffic before = traffic;
+        traffic = connection.traffic();
+        if (before == null || traffic.receivedBytes() != before.receivedBytes()
+                || traffic.sentBytes() != before.sentBytes() && traffic.queuedBytes() > MessageLimits.SILENCE_QUEUE_BYTES) {
             movedMs = nowMs;
         }
-        receivedBytes = received;
-        sentBytes = sent;
         return speaks && nowMs - movedMs > MessageLimits.SILENCE_MS;
     }
 
     private Hello describe(Collection<String> names, boolean follows) {
         toldAnnouncements = peers.announcements();
-        Hello now = peers.describe(names, follows);
-        told = now;
-        return now;
+        told = peers.describe(names, follows);
+        return told;
     }
 
     /**
      * Whether the other side has missed an announcement, or a database has begun or ceased to refuse writes since the other side was told of it, or has a
-     * new epoch, which a copy with an unrelated history cannot learn from the protocol. Any thread may call.
+     * new epoch, which a copy with an unrelated history cannot learn from the protocol.
      */
     boolean hasNews() {
         return toldAnnouncements != peers.announcements() || told.databases().entrySet().stream().anyMatch(database -> {
@@ -195,7 +194,7 @@ public final class PeerLink implements ConnectionHandler {
         describe(databases(), isDialled()).write(out.beginArray());
         out.endArray();
         JsonRpcWriter.endRequest(out);
-        connection.sendCopy(out);
+        send(out.toByteArray());
     }
 
     /** Takes the hello of the other side, and answers it, at once or when that has proved who it is. */
@@ -272,7 +271,7 @@ public final class PeerLink implements ConnectionHandler {
         JsonRpcWriter.beginError(out, request);
         out.value(why);
         JsonRpcWriter.endError(out);
-        connection.sendCopy(out);
+        send(out.toByteArray());
     }
 
     private void answer(JsonRpcMessage request, Hello theirs) {
@@ -288,18 +287,24 @@ public final class PeerLink implements ConnectionHandler {
     /** Continues a handshake once {@link Twins} has decided. Later messages wait meanwhile. */
     private void unlessTwin(Hello theirs, Consumer<String> refusal, Runnable admission) {
         CompletableFuture<String> verdict = peers.twins().admit(this, theirs);
-        Consumer<String> conclusion = why -> Optional.ofNullable(why).ifPresentOrElse(refusal, admission);
-        if (verdict.isDone()) {
-            conclusion.accept(verdict.join());
-            return;
+        boolean waits = !verdict.isDone();
+        if (waits) {
+            deferred = new ArrayDeque<>();
+            connection.setPaused(true);
         }
-        connection.pause();
-        verdict.thenAccept(why -> connection.execute(() -> {
-            if (!connection.isClosed()) {
-                conclusion.accept(why);
-                connection.resume();
+        verdict.thenAccept(why -> guarded(() -> {
+            Optional.ofNullable(why).ifPresentOrElse(refusal, admission);
+            if (waits) {
+                resume();
             }
         }));
+    }
+
+    private void resume() {
+        Queue<JsonRpcMessage> messages = deferred;
+        deferred = null;
+        connection.setPaused(false);
+        messages.forEach(message -> guarded(() -> take(message)));
     }
 
     private void welcome(JsonRpcMessage request, Hello theirs) {
@@ -307,26 +312,45 @@ public final class PeerLink implements ConnectionHandler {
         JsonRpcWriter.beginReply(out, request);
         describe(theirs.databases().keySet(), false).write(out);
         JsonRpcWriter.endReply(out);
-        connection.sendCopy(out);
+        send(out.toByteArray());
         hello = theirs;
         peers.up(this);
     }
 
-    /** Says what has changed since the hello. Any thread may call. */
+    /** Says what has changed since the hello. */
     void announce() {
-        Hello theirs = hello;
-        if (theirs != null) {
-            send(PeerMethod.DATABASES, describe(databases(), isDialled())::write);
+        send(PeerMethod.DATABASES, describe(databases(), isDialled())::write);
+    }
+
+    /** Submits a message that has arrived. Any thread may call. */
+    public void deliver(JsonRpcMessage message) {
+        execute(() -> take(message));
+    }
+
+    /** Submits a task that is dropped if the connection has ended by then. Any thread may call. */
+    void execute(Runnable task) {
+        peers.executor().execute(() -> guarded(task));
+    }
+
+    /** A failure costs only this connection. */
+    private void guarded(Runnable task) {
+        try {
+            if (!isOver) {
+                task.run();
+            }
+        } catch (RuntimeException failure) {
+            isOver = true;
+            connection.fail(failure);
         }
     }
 
-    @Override
-    public void onMessage(Connection from, JsonRpcMessage message) {
-        if (plain != null) {
+    private void take(JsonRpcMessage message) {
+        if (deferred != null) {
+            deferred.add(message);
+            return;
+        } else if (isRowByRow) {
             if (message.kind() == JsonRpcMessage.Kind.NOTIFICATION && message.method().equals(PeerMethod.DATABASES)) {
                 described(message);
-            } else {
-                plain.onMessage(from, message);
             }
             return;
         }
@@ -367,20 +391,18 @@ public final class PeerLink implements ConnectionHandler {
     }
 
     private void followPlain() {
-        plain = purpose.plain().apply(connection);
-        if (plain == null) {
-            connection.close(CloseReason.local("the peer does not support pair replication"));
-        }
+        isRowByRow = true;
+        connection.followRowByRow();
     }
 
     private void fail(String why) {
         peers.cannotFollow(connection, purpose, why);
-        connection.close(CloseReason.local(why));
+        close(CloseReason.local(why));
     }
 
     /** Takes a notification of the other side. */
-    public void heard(JsonRpcMessage message) {
-        heardMs = peers.nowMs();
+    private void heard(JsonRpcMessage message) {
+        heardMs = peers.clock().nowMs();
         if (purpose != null && message.method().equals(PeerMethod.CHALLENGE)) {
             prove(message);
             return;
@@ -389,7 +411,7 @@ public final class PeerLink implements ConnectionHandler {
             return;
         } else if (hello == null) {
             LOG.warn("{}: disconnecting a peer that sent {} before the replication handshake; check its version", connection.name(), message.method());
-            connection.close(CloseReason.PROTOCOL_ERROR);
+            close(CloseReason.PROTOCOL_ERROR);
             return;
         } else if (!standing().principal().may(message.method())) {
             deny(message);
@@ -430,9 +452,9 @@ public final class PeerLink implements ConnectionHandler {
             return;
         }
         Hello now = Hello.read(params);
-        if (purpose != null && peers.isRowByRow(now, purpose.database()) != (plain != null)) {
-            connection.close(CloseReason.local(plain != null ? "switching to pair replication" : "switching to row-by-row replication"));
-        } else if (plain == null) {
+        if (purpose != null && peers.isRowByRow(now, purpose.database()) != isRowByRow) {
+            close(CloseReason.local(isRowByRow ? "switching to pair replication" : "switching to row-by-row replication"));
+        } else if (!isRowByRow) {
             hello = now.from(hello.server());
             speaks = false;
             peers.described(this);
@@ -453,25 +475,18 @@ public final class PeerLink implements ConnectionHandler {
         }
     }
 
-    @Override
-    public void onReadBatchEnd(Connection from) {
-        if (plain != null) {
-            plain.onReadBatchEnd(from);
-        }
+    void close(CloseReason why) {
+        isOver = true;
+        connection.close(why);
     }
 
-    @Override
-    public void onWritable(Connection from) {
-        if (plain != null) {
-            plain.onWritable(from);
-        }
+    /** Reports that the connection has closed. Any thread may call. */
+    public void closed() {
+        peers.executor().execute(this::end);
     }
 
-    @Override
-    public void onClosed(Connection from, CloseReason reason) {
-        if (plain != null) {
-            plain.onClosed(from, reason);
-        }
+    private void end() {
+        isOver = true;
         copies.close();
         calls.close();
         peers.twins().forget(this);

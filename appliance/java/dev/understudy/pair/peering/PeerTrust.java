@@ -1,6 +1,6 @@
 package dev.understudy.pair.peering;
 
-import dev.understudy.net.wire.Connection;
+import dev.understudy.net.tls.ServerProof;
 import dev.understudy.pair.protocol.Message;
 import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.role.Epoch;
@@ -36,34 +36,42 @@ final class PeerTrust {
     }
 
     /** Whether a client needs the group's secret or a listed certificate in order to be a backup, and has not shown the certificate. */
-    boolean requiresProof(Connection connection) {
-        return home.membership().isClosed() || connection.serverProof().isStranger();
+    boolean requiresProof(ServerProof proof) {
+        return home.membership().isClosed() || proof.isStranger();
     }
 
     /** Whether a server has a certificate that only servers have, and is in the group if there is one. */
-    boolean isCertified(Connection connection, ServerId name) {
+    boolean isCertified(PeerChannel connection, ServerId name) {
         return connection.serverProof().isServer() && (!home.membership().isClosed() || home.membership().isNamed(name));
     }
 
     /** Whether the group's secret would authenticate a server. */
-    boolean acceptsSecret(Connection connection, ServerId name) {
+    boolean acceptsSecret(PeerChannel connection, ServerId name) {
         return !connection.serverProof().isStranger() && home.membership().isNamed(name);
     }
 
     Standing standing(PeerLink link, ServerId name) {
         if (link.isDialled() || link.isProven()) {
             return Standing.SERVER;
-        } else if (requiresProof(link.connection())) {
+        } else if (requiresProof(link.connection().serverProof())) {
             return Standing.GUEST;
         }
         return home.partnerKeys().recognizes(name, link.fingerprint()) ? Standing.SERVER : Standing.CANDIDATE;
     }
 
-    /** Remembers the key of a server that was dialled or has proved who it is. */
+    /**
+     * Remembers the key of a server that was dialled or has proved who it is. Only once for each connection: a half-open one may still show the key of a
+     * disk that has been replaced.
+     */
     void meet(PeerLink link) {
         if (link.isDialled() || link.isProven()) {
             home.partnerKeys().remember(link.server(), link.fingerprint());
-        } else if (link.standing() == Standing.CANDIDATE) {
+        }
+    }
+
+    /** Takes the key of a member whose key was never stored. */
+    void recognize(PeerLink link) {
+        if (link.standing() == Standing.CANDIDATE) {
             home.partnerKeys().rememberIfNeverStored(link.server(), link.fingerprint());
         }
     }

@@ -4,7 +4,6 @@ import dev.understudy.base.vlog.Level;
 import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
-import dev.understudy.net.wire.ConnectionHandler;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.pair.protocol.Event;
 import dev.understudy.pair.protocol.FirstEpochClaim;
@@ -16,19 +15,18 @@ import dev.understudy.serve.role.ServerId;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -36,7 +34,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The connections of this server to others that have copies of its databases: tells the participations who is connected and what they say, and carries what
- * these have to say. Any thread may call; nothing waits.
+ * these have to say.
+ *
+ * <p>All state of the connections changes on one executor. Any thread may call the public methods, which submit a task or read the {@link Routes}, and never
+ * wait. The other methods are for the executor.
  */
 public final class Peers implements Participation.Post, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("failover");
@@ -49,40 +50,42 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     private final Supplier<ServerId> self;
     private final String instance;
+    private final Executor executor;
     private final Executor workers;
     private final LocalServer home;
-    private final LongSupplier clockMs;
+    private final PeerClock clock;
     private final SnapshotProgress copies;
     /** The databases that may take a full copy of an unrelated history. */
-    private final Set<String> replacing = ConcurrentHashMap.newKeySet();
+    private final Set<String> replacing = new HashSet<>();
     /** Those whose replacement has outlasted its command. The copy that is under way may finish, but no other may begin. */
-    private final Set<String> overdue = ConcurrentHashMap.newKeySet();
-    private final AtomicLong announcements = new AtomicLong();
+    private final Set<String> overdue = new HashSet<>();
     private final Routes routes = new Routes();
     private final PeerTrust trust;
     private final Departures departures;
     private final Twins twins;
+    private long announcements;
     private long lookedMs;
     private long awakeMs = 1;
     /** Why sources could not be followed last, by database, so that each reason is logged once. */
-    private final Map<String, String> refusals = new ConcurrentHashMap<>();
+    private final Map<String, String> refusals = new HashMap<>();
 
     /**
      * @param self the name of this server, always the same; asked when it is needed
      * @param instance what distinguishes this process from all others
+     * @param executor runs tasks one at a time, in the order of submission, and never one inside another
      * @param workers where copies are encoded and built
-     * @param clockMs a time that never goes back
      */
-    public Peers(Supplier<ServerId> self, String instance, Executor workers, LongSupplier clockMs, LocalServer home) {
+    public Peers(Supplier<ServerId> self, String instance, Executor executor, Executor workers, PeerClock clock, LocalServer home) {
         this.self = self;
         this.instance = instance;
+        this.executor = executor;
         this.workers = workers;
-        this.clockMs = clockMs;
-        this.copies = new SnapshotProgress(clockMs);
+        this.clock = clock;
+        this.copies = new SnapshotProgress(clock::nowMs);
         this.home = home;
         this.trust = new PeerTrust(home);
         this.departures = new Departures(home);
-        this.twins = new Twins(clockMs);
+        this.twins = new Twins(clock, executor);
     }
 
     ServerId self() {
@@ -101,8 +104,12 @@ public final class Peers implements Participation.Post, AutoCloseable {
         return twins;
     }
 
-    long nowMs() {
-        return clockMs.getAsLong();
+    PeerClock clock() {
+        return clock;
+    }
+
+    Executor executor() {
+        return executor;
     }
 
     SnapshotProgress copies() {
@@ -118,13 +125,12 @@ public final class Peers implements Participation.Post, AutoCloseable {
     /**
      * Takes a connection that this server has made in order to follow another with one database.
      *
-     * @param plain takes the connection over when the other side only knows the requests of every OVSDB server; called once, on the connection's loop, and
-     *     told of everything that happens to the connection from then on. Null from it closes the connection
      * @param trouble is told, by any thread, why the server cannot be followed, and null once it can
+     * @return the receiver of the connection's messages and of its end
      */
-    public ConnectionHandler greet(String database, Connection made, Function<Connection, ConnectionHandler> plain, Consumer<String> trouble) {
-        PeerLink link = new PeerLink(this, made, new LinkPurpose(database, plain, trouble));
-        link.greet();
+    public PeerLink greet(String database, PeerChannel made, Consumer<String> trouble) {
+        PeerLink link = new PeerLink(this, made, new LinkPurpose(database, trouble));
+        link.execute(link::greet);
         return link;
     }
 
@@ -133,15 +139,15 @@ public final class Peers implements Participation.Post, AutoCloseable {
      *
      * @return who takes its notifications of {@link PeerMethod#isOurs}, and is told of the connection's end
      */
-    public PeerLink accept(Connection connection, JsonRpcMessage hello) {
+    public PeerLink accept(PeerChannel connection, JsonRpcMessage hello) {
         PeerLink link = new PeerLink(this, connection, null);
-        link.receiveHello(hello);
+        link.execute(() -> link.receiveHello(hello));
         return link;
     }
 
     /** Whether an administrator that follows row by row on a connection counts as a backup. */
     public boolean admitsBackup(Connection connection) {
-        return !trust.requiresProof(connection);
+        return !trust.requiresProof(connection.serverProof());
     }
 
     // ---- who is there ----
@@ -191,7 +197,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
             return !trust.acceptsSecret(link.connection(), theirs.server()) ? ONLY_REPLICA
                     : theirs.server() + " failed authentication; check --group-secret and the certificates";
         }
-        return routes.isFull() && standing != PeerTrust.Standing.SERVER ? "more than " + MessageLimits.PEERS + " servers are connected" : null;
+        return routes.links().size() >= MessageLimits.PEERS && standing != PeerTrust.Standing.SERVER
+                ? "more than " + MessageLimits.PEERS + " servers are connected" : null;
     }
 
     /** A guest is a replica, and cannot make a standalone database begin an epoch. */
@@ -220,7 +227,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
     }
 
     /** A server that this one has connected to cannot be followed. */
-    void cannotFollow(Connection connection, LinkPurpose purpose, String why) {
+    void cannotFollow(PeerChannel connection, LinkPurpose purpose, String why) {
         if (!why.equals(refusals.put(purpose.database(), why))) {
             LOG.error("{}: {} cannot be followed: {}; for advice, run: understudy status", connection.name(), purpose.database(), why);
         }
@@ -230,39 +237,27 @@ public final class Peers implements Participation.Post, AutoCloseable {
     /** A server has said hello. */
     void up(PeerLink link) {
         LOG.info("{}: connected to server {}", link.connection().name(), link.hello().server());
+        trust.meet(link);
+        if (link.hasNews()) {
+            link.announce();
+        }
         described(link);
     }
 
     /** A server has said what it has. */
     void described(PeerLink link) {
         trust.learnPartners(link, routes.links());
-        changed(link);
-    }
-
-    /** What a server has, or what is wanted of it, may have changed. */
-    private void changed(PeerLink link) {
-        untilCurrent(link, () -> route(link));
+        route(link);
     }
 
     private void announce(PeerLink link) {
-        untilCurrent(link, link::announce);
-        changed(link);
-    }
-
-    /** Repeats a step if either side has announced a change meanwhile. The step may have overwritten what another thread made of that change. */
-    private void untilCurrent(PeerLink link, Runnable step) {
-        long announced;
-        Hello theirs;
-        do {
-            announced = announcements.get();
-            theirs = link.hello();
-            step.run();
-        } while (announced != announcements.get() || theirs != link.hello());
+        link.announce();
+        route(link);
     }
 
     /** Decides which databases a connection may be used for. */
     private void route(PeerLink link) {
-        trust.meet(link);
+        trust.recognize(link);
         Hello theirs = link.hello();
         Map<String, String> troubles = new HashMap<>();
         Map<String, Participation> shared = new HashMap<>();
@@ -279,7 +274,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
                 LOG.error("{}: {}: {}; for advice, run: understudy status", link.connection().name(), name, trouble);
             }
         });
-        routes.set(link, shared, troubles).forEach(Runnable::run);
+        routes.set(link, shared, troubles);
         // Whoever hears of a trouble may do something about it at once, so the connection must be known by then.
         link.databases().forEach(name -> link.trouble(troubles.get(name)));
         if (link.isDialled()) {
@@ -366,22 +361,30 @@ public final class Peers implements Participation.Post, AutoCloseable {
     void down(PeerLink link) {
         LOG.info("{}: lost the connection to server {}; if that is unexpected and lasts, check that server",
                 link.connection().name(), link.hello().server());
-        routes.remove(link).forEach(Runnable::run);
+        routes.remove(link);
         departures.down(link, routes.links());
     }
 
     long announcements() {
-        return announcements.get();
+        return announcements;
     }
 
-    /** Databases were added or removed, or take part in another way: says so to everybody. {@link #look} tells those that are still in the handshake. */
+    /** Databases were added or removed, or take part in another way: says so to everybody. A server in the handshake is told when that ends. */
     public void announce() {
-        announcements.incrementAndGet();
+        executor.execute(this::announceNow);
+    }
+
+    private void announceNow() {
+        announcements++;
         routes.links().forEach(this::announce);
     }
 
-    /** Takes a copy of the active server's database in the place of the one here, whatever that is. A refusal changes nothing. */
+    /** Takes a copy of the active server's database in the place of the one here, whatever that is. A refusal changes nothing. Any thread may call. */
     CompletableFuture<RequestOutcome> replace(String database) {
+        return CompletableFuture.completedFuture(database).thenComposeAsync(this::replaceNow, executor);
+    }
+
+    private CompletableFuture<RequestOutcome> replaceNow(String database) {
         LocalServer.Kept kept = home.find(database);
         ServerId rival = kept != null && kept.isStandalone() ? rival(database, kept) : null;
         String obstacle = kept == null ? "no such database" : rival == null ? obstacleToReplacing(database, kept) : null;
@@ -395,10 +398,10 @@ public final class Peers implements Participation.Post, AutoCloseable {
         if (rival != null) {
             home.giveWay(database, rival, "an operator is replacing it with a full copy");
         }
-        announce();
+        announceNow();
         Participation participation = home.participation(database, true);
         return participation == null ? CompletableFuture.completedFuture(new RequestOutcome(false, "no such database"))
-                : participation.rejoin(true).thenApply(outcome -> outcome.done() ? outcome : lapse(participation, outcome));
+                : participation.rejoin(true).thenApplyAsync(outcome -> outcome.done() ? outcome : lapse(participation, outcome), executor);
     }
 
     /** An operator's request ends with its command, because a later source may have other data than the one that was meant. */
@@ -409,14 +412,14 @@ public final class Peers implements Participation.Post, AutoCloseable {
             return outcome;
         }
         withdraw(participation);
-        return status == null || status.isActive() || status.isBroken() ? outcome
+        return status == null || status.isActive() || status.role() == RoleStatus.Role.PROMOTING || status.isBroken() ? outcome
                 : new RequestOutcome(false, "no copy is arriving (" + status.state() + "), so the request is withdrawn; run: understudy status");
     }
 
     private void withdraw(Participation participation) {
         participation.tell(new Event.Rejoin(false));
         if (replacing.remove(participation.database())) {
-            announce();
+            announceNow();
         }
     }
 
@@ -466,10 +469,12 @@ public final class Peers implements Participation.Post, AutoCloseable {
     @Override
     public void installed(Participation at) {
         home.joined(at.database());
-        overdue.remove(at.database());
-        if (replacing.remove(at.database())) {
-            announce();
-        }
+        executor.execute(() -> {
+            overdue.remove(at.database());
+            if (replacing.remove(at.database())) {
+                announceNow();
+            }
+        });
     }
 
     /** The server that this one has connected to at a remote; null when it is not connected, or is no Understudy server. */
@@ -480,14 +485,18 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     /**
      * Gives up connections that the network seems to have lost, and tells others when a database takes no writes any more, or does again. To be called
-     * about once in a second, by one thread at a time.
+     * about once in a second.
      */
     public void look() {
+        executor.execute(this::lookNow);
+    }
+
+    private void lookNow() {
         // Time in which this process did not run does not count as silence.
-        awakeMs += Math.min(clockMs.getAsLong() - lookedMs, LOOK_GAP_LIMIT_MS);
-        lookedMs = clockMs.getAsLong();
+        awakeMs += Math.min(clock.nowMs() - lookedMs, LOOK_GAP_LIMIT_MS);
+        lookedMs = clock.nowMs();
         if (replacing.removeIf(this::isPromoted)) {
-            announce();
+            announceNow();
         }
         for (PeerLink link : routes.links()) {
             if (link.hasNews()) {
@@ -498,7 +507,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
             if (link.isSilent(awakeMs)) {
                 LOG.warn("{}: server {} has stopped responding, disconnecting"
                         + "; check its host and the network", link.connection().name(), link.hello().server());
-                link.connection().close(new CloseReason(CloseReason.Kind.FAILURE, "the peer stopped responding"));
+                link.close(new CloseReason(CloseReason.Kind.FAILURE, "the peer stopped responding"));
             }
         }
     }
@@ -538,6 +547,10 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     @Override
     public void send(Participation from, ServerId to, Message message) {
+        executor.execute(() -> sendNow(from, to, message));
+    }
+
+    private void sendNow(Participation from, ServerId to, Message message) {
         PeerLink link = routes.link(from.database(), to);
         if (message instanceof Message.Copy && overdue.remove(from.database())) {
             withdraw(from);
@@ -551,12 +564,16 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     @Override
     public void sendCopy(Participation from, ServerId to, Epoch epoch) {
-        PeerLink link = routes.link(from.database(), to);
-        if (link != null) {
-            link.copies().send(from, epoch);
-        }
+        from.copy().withReleased((position, moment) ->
+                withLink(from, to, link -> link.copies().send(from.database(), epoch, position, moment.snapshot())));
     }
 
+    /** Submits an action on the connection that a participation uses to a server, if there is one by then. Any thread may call. */
+    private void withLink(Participation from, ServerId to, Consumer<PeerLink> action) {
+        executor.execute(() -> Optional.ofNullable(routes.link(from.database(), to)).ifPresent(action));
+    }
+
+    /** Acts on the calling thread, because the participation saves the key next. */
     @Override
     public void admit(Participation from, ServerId backup) {
         PeerLink link = routes.link(from.database(), backup);
@@ -567,10 +584,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     @Override
     public void disconnect(Participation from, ServerId server) {
-        PeerLink link = routes.link(from.database(), server);
-        if (link != null) {
-            link.connection().close(CloseReason.PROTOCOL_ERROR);
-        }
+        withLink(from, server, link -> link.close(CloseReason.PROTOCOL_ERROR));
     }
 
     @Override
@@ -587,12 +601,14 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     /** Sends a message to a server that shares a database. Fails unless both have authenticated each other. */
     public CompletableFuture<byte[]> call(String database, ServerId to, byte[] message) {
-        PeerLink link = routes.link(database, to);
-        return link == null ? CompletableFuture.failedFuture(new IOException(to + " is not connected")) : link.calls().call(database, message);
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        executor.execute(() -> Optional.ofNullable(routes.link(database, to)).ifPresentOrElse(link -> link.calls().call(database, message, answer),
+                () -> answer.completeExceptionally(new IOException(to + " is not connected"))));
+        return answer;
     }
 
     public boolean isConnected(String database, ServerId server) {
-        return routes.isConnected(database, server);
+        return routes.link(database, server) != null;
     }
 
     // ---- what is shown ----
@@ -600,12 +616,11 @@ public final class Peers implements Participation.Post, AutoCloseable {
     /** The servers that share a database with this one, and how to ask them for a comparison. A stranger that follows has no say in who is right. */
     public Map<String, Function<byte[], CompletableFuture<byte[]>>> comparable(String database) {
         Map<String, Function<byte[], CompletableFuture<byte[]>>> servers = new TreeMap<>();
-        for (PeerLink link : routes.links()) {
-            Participation participation = routes.participation(database, link);
-            if (participation != null && link.isKnown()) {
-                servers.put(link.server().name(), question -> link.comparisons().ask(database, question));
-            }
-        }
+        routes.linksInUse(database).stream().filter(PeerLink::isKnown).forEach(link -> servers.put(link.server().name(), question -> {
+            CompletableFuture<byte[]> answer = new CompletableFuture<>();
+            executor.execute(() -> link.comparisons().ask(database, question, answer));
+            return answer;
+        }));
         return servers;
     }
 

@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -164,13 +163,14 @@ public final class PeersAdministration implements PairAdministration {
     }
 
     /** Says whether a server is in sync, as soon as it is, or after so many looks. */
-    private static CompletableFuture<Boolean> inSync(Participation participation, ServerId server, int looks) {
+    private CompletableFuture<Boolean> inSync(Participation participation, ServerId server, int looks) {
         boolean isInSync = participation.roleStatus() != null && participation.roleStatus().register().inSync().contains(server);
         if (isInSync || looks == 0) {
             return CompletableFuture.completedFuture(isInSync);
         }
-        return CompletableFuture.runAsync(() -> { }, CompletableFuture.delayedExecutor(SYNC_LOOK_MS, TimeUnit.MILLISECONDS))
-                .thenCompose(later -> inSync(participation, server, looks - 1));
+        CompletableFuture<Void> later = new CompletableFuture<>();
+        peers.clock().schedule(SYNC_LOOK_MS, () -> later.complete(null));
+        return later.thenCompose(_ -> inSync(participation, server, looks - 1));
     }
 
     /**

@@ -77,9 +77,9 @@ final class RoleWatch {
     /** An answer for somebody who asks for something: it is given in time, even if nothing goes on here. Any thread. */
     CompletableFuture<RequestOutcome> newAnswer() {
         CompletableFuture<RequestOutcome> answer = new CompletableFuture<>();
-        means.timer().schedule(() -> answer.complete(new RequestOutcome(false, "not done after " + OUTCOME_LIMIT_SECONDS + " seconds"
-                + (roleStatus == null ? "" : " (" + roleStatus.state() + ")")
-                + "; it may still complete; run: understudy status")), OUTCOME_LIMIT_SECONDS, TimeUnit.SECONDS);
+        means.clock().schedule(TimeUnit.SECONDS.toMillis(OUTCOME_LIMIT_SECONDS), () -> answer.complete(new RequestOutcome(false,
+                "not done after " + OUTCOME_LIMIT_SECONDS + " seconds" + (roleStatus == null ? "" : " (" + roleStatus.state() + ")")
+                + "; it may still complete; run: understudy status")));
         return answer;
     }
 

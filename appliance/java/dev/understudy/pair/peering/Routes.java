@@ -3,63 +3,63 @@ package dev.understudy.pair.peering;
 import dev.understudy.pair.protocol.Event;
 import dev.understudy.serve.role.ServerId;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Which connection is used to talk to which server about which database. When two servers have several connections, both use the one that was made by the
  * server whose name comes first, and of several such the newest; the others are kept for the case that it breaks. Nobody takes the place of another by saying
- * its name: one that has shown who it is comes first, and of two others the one that was there. Any thread may call. Changes put what
- * participations must be told into their order at once, and return it to be run with nothing locked.
+ * its name: one that has shown who it is comes first, and of two others the one that was there.
+ *
+ * <p>Only the executor of {@link Peers} changes the routes. Any thread may read them, and never sees a change half done.
  */
 final class Routes {
     private record Key(String database, ServerId server) {}
 
     private record Sharing(PeerLink link, Participation participation, long number) {}
 
-    private final Map<Key, List<Sharing>> sharings = new ConcurrentHashMap<>();
-    private final Map<Key, Sharing> used = new ConcurrentHashMap<>();
-    private final Map<Key, String> troubles = new ConcurrentHashMap<>();
+    private record View(List<PeerLink> links, Map<Key, Sharing> used, Map<Key, String> troubles) {}
+
+    private final Map<Key, List<Sharing>> sharings = new LinkedHashMap<>();
+    private final Map<Key, Sharing> used = new HashMap<>();
+    private final Map<Key, String> troubles = new HashMap<>();
     private final List<PeerLink> links = new ArrayList<>();
     private long numbers;
+    private volatile View view = new View(List.of(), Map.of(), Map.of());
 
-    synchronized Collection<PeerLink> links() {
-        return List.copyOf(links);
-    }
-
-    synchronized boolean isFull() {
-        return links.size() >= MessageLimits.PEERS;
-    }
-
-    /** Whether there is a connection to use. Unlike {@link #link}, it never sees a change of connections half done. */
-    synchronized boolean isConnected(String database, ServerId server) {
-        return link(database, server) != null;
+    List<PeerLink> links() {
+        return view.links();
     }
 
     /** The connections that are used for a database, one for each server. */
-    synchronized List<PeerLink> linksInUse(String database) {
-        return links.stream().filter(link -> participation(database, link) != null).toList();
+    List<PeerLink> linksInUse(String database) {
+        View now = view;
+        return now.links().stream().filter(link -> participation(now, database, link) != null).toList();
     }
 
     /** The connection to use, or null. */
     PeerLink link(String database, ServerId server) {
-        Sharing sharing = used.get(new Key(database, server));
+        Sharing sharing = view.used().get(new Key(database, server));
         return sharing == null ? null : sharing.link();
     }
 
     /** Who talks about a database over a connection, if it is the one used for that; or null. */
     Participation participation(String database, PeerLink link) {
-        Sharing sharing = used.get(new Key(database, link.hello().server()));
+        return participation(view, database, link);
+    }
+
+    private static Participation participation(View view, String database, PeerLink link) {
+        Sharing sharing = view.used().get(new Key(database, link.hello().server()));
         return sharing == null || sharing.link() != link ? null : sharing.participation();
     }
 
     /** What keeps servers from sharing a database, by their names. */
     Map<ServerId, String> troubles(String database) {
         Map<ServerId, String> ofOne = new TreeMap<>();
-        troubles.forEach((key, trouble) -> {
+        view.troubles().forEach((key, trouble) -> {
             if (key.database().equals(database)) {
                 ofOne.put(key.server(), trouble);
             }
@@ -69,15 +69,12 @@ final class Routes {
 
     /** Whether a trouble is not known yet. */
     boolean isNewTrouble(String database, ServerId server, String trouble) {
-        return !trouble.equals(troubles.get(new Key(database, server)));
+        return !trouble.equals(view.troubles().get(new Key(database, server)));
     }
 
     /** Sets for which databases a connection may be used. */
-    synchronized List<Runnable> set(PeerLink link, Map<String, Participation> shared, Map<String, String> newTroubles) {
-        List<Runnable> posted = new ArrayList<>();
-        if (link.connection().isClosed()) {
-            return posted;
-        }
+    void set(PeerLink link, Map<String, Participation> shared, Map<String, String> newTroubles) {
+        List<Runnable> reports = new ArrayList<>();
         if (!links.contains(link)) {
             links.add(link);
         }
@@ -90,7 +87,7 @@ final class Routes {
         for (Key key : List.copyOf(sharings.keySet())) {
             if (key.server().equals(server) && sharings.get(key).removeIf(sharing -> sharing.link() == link
                     && shared.get(key.database()) != sharing.participation())) {
-                choose(key, posted);
+                choose(key, reports);
             }
         }
         shared.forEach((database, participation) -> {
@@ -98,25 +95,33 @@ final class Routes {
             List<Sharing> ofKey = sharings.computeIfAbsent(key, same -> new ArrayList<>());
             if (ofKey.stream().noneMatch(sharing -> sharing.link() == link)) {
                 ofKey.add(new Sharing(link, participation, ++numbers));
-                choose(key, posted);
+                choose(key, reports);
             }
         });
-        return posted;
+        publish(reports);
     }
 
     /** A connection is closed. */
-    synchronized List<Runnable> remove(PeerLink link) {
-        List<Runnable> posted = new ArrayList<>();
+    void remove(PeerLink link) {
+        List<Runnable> reports = new ArrayList<>();
         links.remove(link);
         for (Key key : List.copyOf(sharings.keySet())) {
             if (sharings.get(key).removeIf(sharing -> sharing.link() == link)) {
-                choose(key, posted);
+                choose(key, reports);
             }
         }
-        return posted;
+        publish(reports);
     }
 
-    private void choose(Key key, List<Runnable> posted) {
+    /** Participations hear of a change only when they can read the new routes. */
+    private void publish(List<Runnable> reports) {
+        if (!reports.isEmpty() || !links.equals(view.links()) || !troubles.equals(view.troubles())) {
+            view = new View(List.copyOf(links), Map.copyOf(used), Map.copyOf(troubles));
+        }
+        reports.forEach(Runnable::run);
+    }
+
+    private void choose(Key key, List<Runnable> reports) {
         Sharing best = null;
         for (Sharing sharing : sharings.get(key)) {
             if (best == null || isBetter(sharing, best)) {
@@ -129,18 +134,23 @@ final class Routes {
         }
         if (before != null) {
             used.remove(key);
-            before.link().copies().forget(key.database());
-            posted.add(() -> before.link().comparisons().forget(key.database()));
-            posted.add(before.participation().put(new Event.Disconnected(key.server())));
-            if (!before.link().isKnown()) {
-                posted.add(before.participation().put(new Event.Left(key.server())));
-            }
+            reports.add(() -> leave(key, before));
         }
         if (best != null) {
             used.put(key, best);
-            posted.add(best.participation().put(new Event.Connected(key.server())));
+            Participation participation = best.participation();
+            reports.add(() -> participation.tell(new Event.Connected(key.server())));
         } else {
             sharings.remove(key);
+        }
+    }
+
+    private static void leave(Key key, Sharing sharing) {
+        sharing.link().copies().forget(key.database());
+        sharing.link().comparisons().forget(key.database());
+        sharing.participation().tell(new Event.Disconnected(key.server()));
+        if (!sharing.link().isKnown()) {
+            sharing.participation().tell(new Event.Left(key.server()));
         }
     }
 

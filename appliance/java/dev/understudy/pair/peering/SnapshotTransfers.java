@@ -2,6 +2,7 @@ package dev.understudy.pair.peering;
 
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.SchemaReader;
@@ -13,49 +14,40 @@ import dev.understudy.relay.replication.TableUpdates;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The copies of whole databases that come and go over one connection. Any thread may call. */
+/** The copies of whole databases that come and go over one connection. Used on the executor of {@link Peers}. */
 final class SnapshotTransfers {
     private static final Logger LOG = LoggerFactory.getLogger("failover");
     private static final Logger REPLICATION = LoggerFactory.getLogger("replication");
 
     private final Peers peers;
     private final PeerLink link;
-    private final Map<String, OutgoingSnapshot> going = new ConcurrentHashMap<>();
-    private final Map<String, IncomingSnapshot> coming = new ConcurrentHashMap<>();
+    private final Map<String, OutgoingSnapshot> going = new HashMap<>();
+    private final Map<String, IncomingSnapshot> coming = new HashMap<>();
     /** The databases of which a copy was asked for that has not begun. */
-    private final Set<String> expected = ConcurrentHashMap.newKeySet();
+    private final Set<String> expected = new HashSet<>();
     private long numbers;
-    private volatile boolean closed;
 
     SnapshotTransfers(Peers peers, PeerLink link) {
         this.peers = peers;
         this.link = link;
     }
 
-    /** Sends a copy of what is released now; one that is on its way already is given up. */
-    void send(Participation participation, Epoch epoch) {
-        participation.copy().withReleased((position, moment) -> {
-            OutgoingSnapshot copy = new OutgoingSnapshot(participation.database(), number(), epoch, position, moment.snapshot(), link::send, peers.workers());
-            OutgoingSnapshot before = going.put(participation.database(), copy);
-            if (before != null) {
-                before.cancel();
-            }
-            LOG.info("{}: sending {} a copy as of record {}", participation.database(), link.hello().server(), position.index());
-            if (!closed) {
-                copy.start(link.hello().server().name());
-            }
-        });
-    }
-
-    private synchronized long number() {
-        return ++numbers;
+    /** Sends a copy; one that is on its way already is given up. */
+    void send(String database, Epoch epoch, Position position, DatabaseSnapshot snapshot) {
+        OutgoingSnapshot copy = new OutgoingSnapshot(database, ++numbers, epoch, position, snapshot, link::send, peers.workers());
+        OutgoingSnapshot before = going.put(database, copy);
+        if (before != null) {
+            before.cancel();
+        }
+        LOG.info("{}: sending {} a copy as of record {}", database, link.hello().server(), position.index());
+        copy.start(link.hello().server().name());
     }
 
     /** A copy is being asked for; one that is coming in is thrown away. */
@@ -85,14 +77,13 @@ final class SnapshotTransfers {
     }
 
     void close() {
-        closed = true;
         Set<String> all = new HashSet<>(going.keySet());
         all.addAll(coming.keySet());
         all.addAll(expected);
         all.forEach(this::forget);
     }
 
-    /** Takes a notification about copies. On the connection's loop. */
+    /** Takes a notification about copies. */
     void heard(MessageReader reader, JsonRpcMessage message) {
         String database = reader.database();
         long number = reader.number();
@@ -161,7 +152,7 @@ final class SnapshotTransfers {
         return ofCopy;
     }
 
-    /** What becomes of a copy that comes in. */
+    /** What becomes of a copy that comes in. Workers call it. */
     private final class Intake implements IncomingSnapshot.Owner {
         private final Participation participation;
         private final Epoch epoch;
@@ -174,24 +165,31 @@ final class SnapshotTransfers {
 
         @Override
         public void taken(IncomingSnapshot copy, long parts) {
-            moves(participation.database());
-            link.send(PeerMethod.TAKEN, out -> out.value(participation.database()).value(copy.number()).value(parts));
+            link.execute(() -> {
+                if (coming.get(participation.database()) == copy) {
+                    moves(participation.database());
+                    link.send(PeerMethod.TAKEN, out -> out.value(participation.database()).value(copy.number()).value(parts));
+                }
+            });
         }
 
         @Override
         public void complete(IncomingSnapshot copy, Database contents) {
-            if (coming.remove(participation.database(), copy)) {
-                peers.copies().ended(participation.database());
-                participation.tell(new Event.Received(source, new Message.Contents(epoch, copy.position(), contents)));
-            }
+            finish(copy, () -> participation.tell(new Event.Received(source, new Message.Contents(epoch, copy.position(), contents))));
         }
 
         @Override
         public void unusable(IncomingSnapshot copy, String why) {
-            if (coming.remove(participation.database(), copy)) {
-                peers.copies().ended(participation.database());
-                participation.quarantine(source, "the full copy from " + source + " cannot be used: " + why);
-            }
+            finish(copy, () -> participation.quarantine(source, "the full copy from " + source + " cannot be used: " + why));
+        }
+
+        private void finish(IncomingSnapshot copy, Runnable report) {
+            link.execute(() -> {
+                if (coming.remove(participation.database(), copy)) {
+                    peers.copies().ended(participation.database());
+                    report.run();
+                }
+            });
         }
     }
 }

@@ -8,11 +8,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.concurrent.Executor;
 
 /**
- * Keeps out a process that has the name and key of another running one, as after a disk was cloned. Thread-safe.
+ * Keeps out a process that has the name and key of another running one, as after a disk was cloned. Used on the executor of {@link Peers}.
  *
  * <p>A server that has restarted looks the same while its old connection is half open. So the old connection is probed, and only an answer makes the newcomer
  * a twin. The newcomer waits for that answer only if the old process has just spoken. Otherwise it gets in at once, and is disconnected if the answer comes.
@@ -21,7 +20,8 @@ final class Twins {
     /** Several heartbeats, but less than a host needs to restart. */
     private static final int RECENT_MS = 1_000;
 
-    private final LongSupplier clockMs;
+    private final PeerClock clock;
+    private final Executor executor;
     /** The open connections that have been admitted or are waiting, oldest first. */
     private final List<Claim> claims = new ArrayList<>();
 
@@ -34,27 +34,25 @@ final class Twins {
         }
     }
 
-    Twins(LongSupplier clockMs) {
-        this.clockMs = clockMs;
+    Twins(PeerClock clock, Executor executor) {
+        this.clock = clock;
+        this.executor = executor;
     }
 
-    /** Completes, on any thread, with the reason to refuse a connection, or with null. */
+    /** Completes, on the executor, with the reason to refuse a connection, or with null. */
     CompletableFuture<String> admit(PeerLink link, Hello theirs) {
         Claim claim = new Claim(link, theirs.server(), link.fingerprint(), theirs.instance(), theirs.databases().keySet(), new HashSet<>());
-        List<Claim> earlier;
-        synchronized (this) {
-            earlier = claims.stream().filter(claim::competesWith).toList();
-            for (Claim first : earlier) {
-                if (first.twins.contains(claim.instance)) {
-                    return CompletableFuture.completedFuture(refusal(first));
-                }
+        List<Claim> earlier = claims.stream().filter(claim::competesWith).toList();
+        for (Claim first : earlier) {
+            if (first.twins.contains(claim.instance)) {
+                return CompletableFuture.completedFuture(refusal(first));
             }
-            // Another connection of a process that came first must not wait for its twin.
-            if (claims.stream().takeWhile(other -> !claim.competesWith(other)).anyMatch(other -> other.instance.equals(claim.instance))) {
-                earlier = List.of();
-            }
-            claims.add(claim);
         }
+        // Another connection of a process that came first must not wait for its twin.
+        if (claims.stream().takeWhile(other -> !claim.competesWith(other)).anyMatch(other -> other.instance.equals(claim.instance))) {
+            earlier = List.of();
+        }
+        claims.add(claim);
         CompletableFuture<String> verdict = new CompletableFuture<>();
         CompletableFuture.allOf(earlier.stream().map(first -> probe(first, claim, verdict)).toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> verdict.complete(null));
@@ -63,19 +61,22 @@ final class Twins {
 
     /** Completes when the newcomer need not wait for that connection any longer. */
     private CompletableFuture<Void> probe(Claim first, Claim newcomer, CompletableFuture<String> verdict) {
-        long waitMs = Math.max(0, first.link.heardMs() + RECENT_MS - clockMs.getAsLong());
-        return first.link.connection().ping().thenAccept(isRunning -> {
+        CompletableFuture<Void> waited = new CompletableFuture<>();
+        clock.schedule(Math.max(0, first.link.heardMs() + RECENT_MS - clock.nowMs()), () -> executor.execute(() -> waited.complete(null)));
+        first.link.connection().ping().thenAcceptAsync(isRunning -> {
             if (isRunning) {
                 exclude(first, newcomer);
                 if (!verdict.complete(refusal(first)) && verdict.join() == null) {
                     // It learns the reason when it reconnects.
-                    newcomer.link.connection().close(CloseReason.local(refusal(first)));
+                    newcomer.link.close(CloseReason.local(refusal(first)));
                 }
             }
-        }).copy().completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS);
+            waited.complete(null);
+        }, executor);
+        return waited;
     }
 
-    private synchronized void exclude(Claim first, Claim twin) {
+    private void exclude(Claim first, Claim twin) {
         if (first.twins.size() >= MessageLimits.PEERS) {
             first.twins.clear();
         }
@@ -84,7 +85,7 @@ final class Twins {
     }
 
     /** A connection is closed or refused. */
-    synchronized void forget(PeerLink link) {
+    void forget(PeerLink link) {
         claims.removeIf(claim -> claim.link == link);
     }
 

@@ -12,6 +12,8 @@
  * <ul>
  * <li>What a participant is told about one other server is in order: connected, what was said, disconnected. Of several connections between two
  * servers both use the same one, whoever made them.
+ * <li>The state of the connections changes on one executor. Time comes from a {@link dev.understudy.pair.peering.PeerClock}, and the network is a
+ * {@link dev.understudy.pair.peering.PeerChannel}, so the simulator runs this package from a seed.
  * <li>What must be on disk before the next effect is there before; nobody else waits for that: neither an I/O loop nor a writer.
  * <li>Records travel as they are in the file, byte for byte, and whoever gets them finds their positions anew by hashing. If the hash of the last
  * is not what the sender says, nothing is taken over, now or later, until a person has looked: the copy is broken.

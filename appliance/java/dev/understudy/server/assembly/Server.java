@@ -126,7 +126,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
         threads.timer().scheduleWithFixedDelay(this::releaseIdle, IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
         this.tls = new TlsConfiguration(options.tls(), new Tls(loops.background()), databases);
         SharedLocks sharedLocks = new SharedLocks(locks, threads.timer(), this::lockDecider);
-        this.participations = new Participations(id.toString(), options, threads, hosts, this::syncStates, this::health, sharedLocks);
+        this.participations = new Participations(id.toString(), options, threads, loops.newOrderedExecutor(), hosts, this::syncStates, this::health,
+                sharedLocks);
         this.sessions = new Sessions(new Sessions.Means(id, databases, locks, threads.clientWork(), participations.peers(), this,
                 () -> profile(Probe.ALL), new Authentication(options.tls())));
         threads.timer().scheduleWithFixedDelay(sessions::sampleLoad, IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);

@@ -12,6 +12,7 @@ import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.JsonRpcWriter;
+import dev.understudy.pair.peering.PeerConnection;
 import dev.understudy.pair.peering.PeerLink;
 import dev.understudy.pair.peering.PeerMethod;
 import dev.understudy.relay.replication.Follower;
@@ -193,7 +194,7 @@ final class Session implements ConnectionHandler, Watcher {
             connection.close(CloseReason.PROTOCOL_ERROR);
         } else if (!isRequest && peer != null && PeerMethod.isOurs(message.method()) && Right.of(message.method()) != Right.RELAY) {
             // The link checks these itself, because the handshake decides whether the client is a server.
-            peer.heard(message);
+            peer.deliver(message);
         } else if (!principal.may(message.method())) {
             deny(isRequest ? message : null);
         } else if (isRequest) {
@@ -466,7 +467,7 @@ final class Session implements ConnectionHandler, Watcher {
         }
         databaseChangeAware = true;
         connection.account().setClient(false);
-        peer = all.means().peers().accept(connection, hello);
+        peer = PeerConnection.accept(all.means().peers(), connection, hello);
     }
 
     @Override
@@ -498,7 +499,7 @@ final class Session implements ConnectionHandler, Watcher {
     public void onClosed(Connection from, CloseReason reason) {
         all.remove(this);
         if (peer != null) {
-            peer.onClosed(from, reason);
+            peer.closed();
         }
         monitors.close();
         output.close();

@@ -42,7 +42,7 @@ class ParticipationTest {
     private volatile ServerId arrivingFrom;
     private final Participation participation = new Participation("D",
             new Settings(new ServerId("a"), new CommitPolicy.Async(100), Timeouts.DEFAULT, false, InitialRole.STANDALONE), new Silence(),
-            new Participation.Means(timer, own, () -> System.nanoTime() / 1_000_000, System::currentTimeMillis, (roleStatus, why) -> { }));
+            new Participation.Means(PeerClock.of(timer), own, System::currentTimeMillis, (roleStatus, why) -> { }, event -> { }));
 
     /** What the log was when others were asked where theirs parts from it. */
     private final List<Position> asked = new CopyOnWriteArrayList<>();

@@ -62,7 +62,7 @@ class PeersTest {
             CompletableFuture<byte[]> before = replaced.apply(question);
             AutoCloseable second = a.dial(b);
             Site.await("the open question fails", before::isCompletedExceptionally);
-            assertTrue(replaced.apply(question).isCompletedExceptionally());
+            Site.await("a later question fails", replaced.apply(question)::isCompletedExceptionally);
 
             CompletableFuture<byte[]> lost = b.peers.comparable(Site.DATABASE).get("a").apply(question);
             assertFalse(lost.isDone());
@@ -331,7 +331,7 @@ class PeersTest {
     void aReplacementRequestedDuringTheHandshakeReachesTheSource() throws Exception {
         try (Site a = Site.active(directory, "a", Site.start(1, 5), 3); Site b = Site.backup(directory, "b", Site.start(2, 5), Site.SCHEMA)) {
             b.raw(a, connection -> {
-                ConnectionHandler link = b.peers.greet(Site.DATABASE, connection, plain -> null, trouble -> { });
+                ConnectionHandler link = PeerConnection.greet(b.peers, Site.DATABASE, connection, plain -> null, trouble -> { });
                 b.peers.replace(Site.DATABASE);
                 return link;
             });
@@ -370,7 +370,7 @@ class PeersTest {
             b.findsLeft.set(finds);
             b.peers.announce();
             b.peers.announce();
-            assertFalse(b.peers.isConnected(Site.DATABASE, new ServerId("a")));
+            Site.await("b stops sharing it", () -> !b.peers.isConnected(Site.DATABASE, new ServerId("a")));
         }
     }
 

@@ -90,7 +90,7 @@ final class Site implements LocalServer, AutoCloseable {
     private final boolean isReplica;
     private Listener secured;
     volatile Participation participation;
-    private final PartnerKeys partnerKeys = new PartnerKeys(_ -> { }, this::announceSoon);
+    private final PartnerKeys partnerKeys = new PartnerKeys(_ -> { }, this::announce);
     volatile Membership membership = OPEN;
     /** Whether it was told to follow as the first thing that it had to do with other servers. */
     volatile boolean newcomer;
@@ -112,8 +112,8 @@ final class Site implements LocalServer, AutoCloseable {
         this.tls = new Tls(loops.background());
         this.schema = SchemaReader.read(schemaText.replace('\'', '"').getBytes());
         this.copy = new MemoryCopy(start, contents(rows), disk);
-        this.peers = new Peers(() -> new ServerId(name), "instance of " + directory.resolve(name) + start, workers,
-                () -> System.nanoTime() / 1_000_000, this);
+        this.peers = new Peers(() -> new ServerId(name), "instance of " + directory.resolve(name) + start, loops.newOrderedExecutor(), workers,
+                PeerClock.of(timer), this);
         timer.scheduleWithFixedDelay(peers::look, 1, 1, TimeUnit.SECONDS);
         open.add(Listener.open(loops, remote("punix:" + name), options(), tls, Accepted::new));
     }
@@ -195,16 +195,16 @@ final class Site implements LocalServer, AutoCloseable {
         @Override
         public void onMessage(Connection connection, JsonRpcMessage message) {
             if (message.method().equals(PeerMethod.HELLO)) {
-                link = peers.accept(connection, message);
+                link = PeerConnection.accept(peers, connection, message);
             } else {
-                link.heard(message);
+                link.deliver(message);
             }
         }
 
         @Override
         public void onClosed(Connection connection, CloseReason reason) {
             if (link != null) {
-                link.onClosed(connection, reason);
+                link.closed();
             }
         }
     }
@@ -217,7 +217,7 @@ final class Site implements LocalServer, AutoCloseable {
 
     AutoCloseable dialWithoutPart(Site other) {
         Connector connector = Connector.open(loops, other.place(), options(), tls,
-                connection -> peers.greet(DATABASE, connection, this::refusePlain, trouble -> troubles.add(String.valueOf(trouble))));
+                connection -> PeerConnection.greet(peers, DATABASE, connection, this::refusePlain, trouble -> troubles.add(String.valueOf(trouble))));
         open.add(connector);
         return connector;
     }
@@ -254,7 +254,7 @@ final class Site implements LocalServer, AutoCloseable {
     Participation unstartedParticipation(String database) {
         Settings settings = new Settings(new ServerId(name), new CommitPolicy.Sync(1), TIMING, isReplica, lazily);
         return new Participation(database, settings, peers,
-                new Participation.Means(timer, own, () -> System.nanoTime() / 1_000_000, System::currentTimeMillis, (roleStatus, why) -> { }));
+                new Participation.Means(PeerClock.of(timer), own, System::currentTimeMillis, (roleStatus, why) -> { }, event -> { }));
     }
 
     @Override
@@ -302,8 +302,8 @@ final class Site implements LocalServer, AutoCloseable {
         return key;
     }
 
-    private void announceSoon() {
-        timer.execute(peers::announce);
+    private void announce() {
+        peers.announce();
     }
 
     @Override

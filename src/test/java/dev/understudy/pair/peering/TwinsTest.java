@@ -92,11 +92,12 @@ class TwinsTest {
     @Test
     void aServerThatWasOnlyPausedGetsItsPlaceBack() throws Exception {
         try (Site a = Site.active(directory, "a"); Site twin = Site.backup(directory, "b"); SocketChannel paused = earlierProcess(a, twin)) {
+            PeerLink first = linkToB(a);
             twin.dial(a);
             Site.await("the twin in sync", () -> a.isActive() && a.hasInSync("b"));
             paused.write(StandardCharsets.UTF_8.encode("{\"id\":\"echo\",\"result\":[],\"error\":null}"));
             awaitRefusal(twin);
-            assertSame(a.accepted.getFirst(), linkToB(a).connection());
+            Site.await("a uses the first connection", () -> linkToB(a) == first);
         }
     }
 

@@ -1,0 +1,140 @@
+package dev.understudy.pair.peering;
+
+import dev.understudy.net.tls.ServerProof;
+import dev.understudy.net.wire.CloseReason;
+import dev.understudy.net.wire.Connection;
+import dev.understudy.net.wire.ConnectionHandler;
+import dev.understudy.net.wire.JsonRpcMessage;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Joins a real connection to its {@link PeerLink}, or to row-by-row replication if the other server offers nothing else. */
+public final class PeerConnection implements PeerChannel, ConnectionHandler {
+    private final Connection connection;
+    /** Null if the other side has dialled. */
+    private final Function<Connection, ConnectionHandler> rowByRow;
+    private PeerLink link;
+    /** Null unless the connection has been handed over. Used on its loop. */
+    private ConnectionHandler plain;
+
+    private PeerConnection(Connection connection, Function<Connection, ConnectionHandler> rowByRow) {
+        this.connection = connection;
+        this.rowByRow = rowByRow;
+    }
+
+    /**
+     * As {@link Peers#greet}. Call on the connection's loop.
+     *
+     * @param rowByRow takes the connection over when the other side only knows the requests of every OVSDB server; called once, on the connection's loop.
+     *     If it returns null, the connection closes
+     */
+    public static ConnectionHandler greet(Peers peers, String database, Connection made, Function<Connection, ConnectionHandler> rowByRow,
+            Consumer<String> trouble) {
+        PeerConnection channel = new PeerConnection(made, rowByRow);
+        channel.link = peers.greet(database, channel, trouble);
+        return channel;
+    }
+
+    /** As {@link Peers#accept}. */
+    public static PeerLink accept(Peers peers, Connection accepted, JsonRpcMessage hello) {
+        return peers.accept(new PeerConnection(accepted, null), hello);
+    }
+
+    @Override
+    public void onMessage(Connection from, JsonRpcMessage message) {
+        if (plain == null || message.kind() == JsonRpcMessage.Kind.NOTIFICATION && message.method().equals(PeerMethod.DATABASES)) {
+            link.deliver(message);
+        } else {
+            plain.onMessage(from, message);
+        }
+    }
+
+    @Override
+    public void onReadBatchEnd(Connection from) {
+        if (plain != null) {
+            plain.onReadBatchEnd(from);
+        }
+    }
+
+    @Override
+    public void onWritable(Connection from) {
+        if (plain != null) {
+            plain.onWritable(from);
+        }
+    }
+
+    @Override
+    public void onClosed(Connection from, CloseReason reason) {
+        if (plain != null) {
+            plain.onClosed(from, reason);
+        }
+        link.closed();
+    }
+
+    @Override
+    public void followRowByRow() {
+        if (!connection.isOnLoop()) {
+            connection.execute(this::followRowByRow);
+        } else if (!connection.isClosed()) {
+            plain = rowByRow.apply(connection);
+            if (plain == null) {
+                connection.close(CloseReason.local("the peer does not support pair replication"));
+            }
+        }
+    }
+
+    @Override
+    public String name() {
+        return connection.name();
+    }
+
+    @Override
+    public ServerProof serverProof() {
+        return connection.serverProof();
+    }
+
+    @Override
+    public Traffic traffic() {
+        return new Traffic(connection.receivedBytes(), connection.sentBytes(), connection.queuedBytes());
+    }
+
+    @Override
+    public boolean isReceiving() {
+        return connection.isReceiving();
+    }
+
+    @Override
+    public void send(byte[] text) {
+        connection.send(text);
+    }
+
+    @Override
+    public void setPaused(boolean isPaused) {
+        if (isPaused) {
+            connection.pause();
+        } else {
+            connection.resume();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Boolean> ping() {
+        return connection.ping();
+    }
+
+    @Override
+    public void ifPortIsClosed(Runnable action) {
+        connection.ifPortIsClosed(action);
+    }
+
+    @Override
+    public void close(CloseReason why) {
+        connection.close(why);
+    }
+
+    @Override
+    public void fail(RuntimeException failure) {
+        connection.fail(failure);
+    }
+}

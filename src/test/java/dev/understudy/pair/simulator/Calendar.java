@@ -2,6 +2,9 @@ package dev.understudy.pair.simulator;
 
 /** What is to happen in a story, by the millisecond, and within one in the order in which it was planned. */
 final class Calendar {
+    /** More actions than this in one millisecond are a livelock. */
+    private static final int ACTIONS_LIMIT = 100_000;
+
     private static final class Entry {
         final Runnable action;
         Entry next;
@@ -42,7 +45,10 @@ final class Calendar {
     /** Has everything happen that is planned for a time up to another, which it is then. */
     void runUntil(int endMs) {
         for (;; nowMs++) {
-            while (first[nowMs] != null) {
+            for (int done = 0; first[nowMs] != null; done++) {
+                if (done == ACTIONS_LIMIT) {
+                    throw new AssertionError("a server is busy without end at " + nowMs + " ms");
+                }
                 Entry entry = first[nowMs];
                 first[nowMs] = entry.next;
                 entry.action.run();

@@ -181,16 +181,59 @@ enum Fault {
         void happen(Story story, SimulatedServer server) {
             server.handle(new Event.Demote());
         }
+    },
+    /** All servers stop within moments, and boot in any order, seconds apart. */
+    BOOT_ORDER(Wiring.PEERING) {
+        @Override
+        void happen(Story story, SimulatedServer server) {
+            story.servers().forEach(one -> story.in(story.random().nextInt(300), () -> {
+                if (!story.isPeace()) {
+                    dieFor(story, one, story.random().nextBoolean());
+                }
+            }));
+        }
+    },
+    /** A copy of a running server's disk is booted beside it. */
+    DISK_CLONED(Wiring.PEERING) {
+        @Override
+        void happen(Story story, SimulatedServer server) {
+            Clone.start(story, server);
+        }
+    },
+    /** An operator replaces a backup's copy. The command often times out, because the server is cut off. */
+    REPLACEMENT(Wiring.PEERING) {
+        @Override
+        void happen(Story story, SimulatedServer server) {
+            if (!story.maySpare(server) || server.isActive()) {
+                return;
+            } else if (story.random().nextBoolean()) {
+                story.servers().stream().filter(other -> other != server).forEach(other -> story.network().cut(server, other, true, CUT_OFF_FOR_COMMAND_MS));
+            }
+            story.replace(server);
+        }
     };
+
+    private static final int CUT_OFF_FOR_COMMAND_MS = 11_000;
+
+    /** The only wiring that has this fault; null if both have it. */
+    private final Wiring only;
+
+    Fault() {
+        this(null);
+    }
+
+    Fault(Wiring only) {
+        this.only = only;
+    }
 
     abstract void happen(Story story, SimulatedServer server);
 
     /** Some of the faults: a story with few of them goes deeper than one with all. */
-    static List<Fault> some(SplittableRandom random) {
+    static List<Fault> some(Wiring wiring, SplittableRandom random) {
         List<Fault> some = new ArrayList<>();
         int share = 1 + random.nextInt(4);
         for (Fault fault : values()) {
-            if (random.nextInt(4) < share) {
+            if ((fault.only == null || fault.only == wiring) && random.nextInt(4) < share) {
                 some.add(fault);
             }
         }

@@ -113,7 +113,7 @@ final class Judge {
         throw new AssertionError(text);
     }
 
-    void exists(SimulatedRecord entry, Position before) {
+    void exists(LogEntry entry, Position before) {
         parents.put(entry.position(), before);
     }
 
@@ -271,9 +271,9 @@ final class Judge {
     }
 
     /** With async, what was not on disk when the power of the active server failed is nobody's fault. */
-    void lostPower(SimulatedServer server, List<SimulatedRecord> gone) {
+    void lostPower(SimulatedServer server, List<LogEntry> gone) {
         if (isManual && policy instanceof CommitPolicy.Async) {
-            Set<Position> positions = gone.stream().map(SimulatedRecord::position).collect(Collectors.toSet());
+            Set<Position> positions = gone.stream().map(LogEntry::position).collect(Collectors.toSet());
             lost += acknowledged.stream().filter(one -> positions.contains(one.position())).count();
             acknowledged.removeIf(one -> positions.contains(one.position()));
         }

@@ -56,6 +56,10 @@ class MutantsTest {
             this(seed, name, List.of(new Edit(file, right, wrong), new Edit(file, otherRight, otherWrong)));
         }
 
+        Wiring wiring() {
+            return edits.getFirst().file().startsWith("../peering/") ? Wiring.PEERING : Wiring.PROTOCOL;
+        }
+
         @Override
         public String toString() {
             return name;
@@ -147,7 +151,19 @@ class MutantsTest {
                 new Mutant(10, "forwarding: a term that is not settled is sent again", "../forward/RequestedTerm", "state == TermState.SETTLED &&", ""),
                 new Mutant(50, "forwarding: an answered write is sent again", "../forward/RequestedTerm", " && answers.isEmpty()", ""),
                 new Mutant(310, "forwarding: a term settles before its answers arrive", "../forward/GrantedTerm", " && incoming.isSettled()", ""),
-                new Mutant(10, "forwarding: a reply comes before its write", "../forward/Forwarder", "term.answers().whenAt(index, action)", "action.run()"));
+                new Mutant(10, "forwarding: a reply comes before its write", "../forward/Forwarder", "term.answers().whenAt(index, action)", "action.run()"),
+                new Mutant(1, "peering: a clone is admitted", "../peering/Twins", "if (isRunning) {", "if (false) {"),
+                new Mutant(1, "peering: a replacement outlives its command", "../peering/Peers", "participation.tell(new Event.Rejoin(false));", ""),
+                new Mutant(130, "peering: a replacement that a promotion has canceled counts as done", "../peering/OperatorRequest",
+                        "} else if (roleStatus.role() == RoleStatus.Role.PROMOTING) {", "} else if (false) {"),
+                new Mutant(1, "peering: a half-open connection brings back the key of a lost disk", "../peering/Peers", "trust.recognize(link);",
+                        "trust.meet(link);"),
+                new Mutant(1, "peering: an announcement during the handshake is lost", "../peering/PeerLink", "toldAnnouncements != peers.announcements() ||",
+                        ""),
+                new Mutant(1, "peering: each server prefers the connection that it has made", "../peering/Routes",
+                        "one.link().dialler().compareTo(other.link().dialler())", "Boolean.compare(other.link().isDialled(), one.link().isDialled())"),
+                new Mutant(1, "peering: a change of connections is not reported", "../peering/Routes",
+                        "sharing.participation().tell(new Event.Disconnected(key.server()));", ""));
     }
 
     @ParameterizedTest
@@ -155,11 +171,13 @@ class MutantsTest {
     void isFound(Mutant mutant) throws IOException, ReflectiveOperationException {
         Path classes = compile(mutant);
         try (URLClassLoader loader = new Own(classes)) {
-            Method play = loader.loadClass(Simulation.class.getName()).getMethod("play", long.class, long.class);
+            Class<?> wirings = loader.loadClass(Wiring.class.getName());
+            Object wiring = wirings.getEnumConstants()[mutant.wiring().ordinal()];
+            Method play = loader.loadClass(Simulation.class.getName()).getMethod("play", wirings, long.class, long.class);
             String found = "";
             try {
-                play.invoke(null, mutant.seed(), 1L);
-                play.invoke(null, 1L, STORIES);
+                play.invoke(null, wiring, mutant.seed(), 1L);
+                play.invoke(null, wiring, 1L, STORIES);
             } catch (InvocationTargetException e) {
                 found = String.valueOf(e.getCause().getMessage());
             }

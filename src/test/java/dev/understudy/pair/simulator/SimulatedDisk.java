@@ -1,36 +1,43 @@
 package dev.understudy.pair.simulator;
 
 import dev.understudy.pair.protocol.PersistentFacts;
+import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 
 /** What a server has on its disk, and the copies of it that people keep for bad times. */
 final class SimulatedDisk {
     /** A copy, or what a new disk holds. */
-    private record State(SimulatedLog log, PersistentFacts facts) {}
+    private record State(SimulatedLog log, PersistentFacts facts, int number, Map<ServerId, String> partners) {}
 
     final SimulatedLog log;
     PersistentFacts facts = PersistentFacts.NONE;
-    private final State blank;
+    /** Identifies the server's key, which is stored with its facts. A new disk has a new one. */
+    int number;
+    /** The fingerprints of the partners' keys. */
+    Map<ServerId, String> partners = Map.of();
+    private int disks;
+    private final SimulatedLog blank;
     private final List<State> copies = new ArrayList<>();
     private boolean isSame = true;
     private long heldBefore;
 
     SimulatedDisk(Position start) {
         log = new SimulatedLog(start);
-        blank = new State(log.copy(), facts);
+        blank = log.copy();
     }
 
     void backUp() {
-        copies.add(new State(log.copy(), facts));
+        copies.add(new State(log.copy(), facts, number, partners));
     }
 
     /** While the server is down, everything is replaced by an empty disk, or the log by an empty one. */
     void lose(SplittableRandom random) {
-        become(blank, random.nextBoolean());
+        become(new State(blank, PersistentFacts.NONE, ++disks, Map.of()), random.nextBoolean());
     }
 
     /**
@@ -56,6 +63,8 @@ final class SimulatedDisk {
         log.become(state.log);
         if (whole) {
             facts = state.facts;
+            number = state.number;
+            partners = state.partners;
         }
     }
 

@@ -110,12 +110,12 @@ final class SimulatedForwarding implements ForwardingCopy {
         SimulatedServer to = story.server(new ServerId(name));
         SimulatedForwarding other = to.forwarding();
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        story.network().deliver(server, to, () -> other.run(() -> {
+        story.messages().deliver(server, to, () -> other.run(() -> {
             JsonReader reader = new JsonReader(message);
             reader.beginObject();
             reader.nextMember();
             byte[] text = other.forwarder.answer(id(), reader.name(), reader);
-            story.network().deliver(to, server, () -> answer.complete(text));
+            story.messages().deliver(to, server, () -> answer.complete(text));
         }));
         story.in(isConnected(name) ? CALL_LIMIT_MS : 0, () -> {
             if (!answer.isDone()) {

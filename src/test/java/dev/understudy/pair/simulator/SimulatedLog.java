@@ -1,6 +1,7 @@
 package dev.understudy.pair.simulator;
 
 import dev.understudy.pair.protocol.RecordLog;
+import dev.understudy.store.record.LogEntry;
 import dev.understudy.store.record.Position;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ final class SimulatedLog implements RecordLog {
     static final int MESSAGE_ENTRIES = 5;
 
     private Position first;
-    private final List<SimulatedRecord> entries = new ArrayList<>();
+    private final List<LogEntry> entries = new ArrayList<>();
     /** Everything up to here survives a power failure. */
     private long synced;
 
@@ -36,7 +37,7 @@ final class SimulatedLog implements RecordLog {
     }
 
     @Override
-    public List<SimulatedRecord> read(long after, long upTo) {
+    public List<LogEntry> read(long after, long upTo) {
         int from = (int) (after - first.index());
         int to = (int) Math.min(upTo - first.index(), from + MESSAGE_ENTRIES);
         return List.copyOf(entries.subList(from, to));
@@ -52,7 +53,7 @@ final class SimulatedLog implements RecordLog {
         return bytes;
     }
 
-    void append(SimulatedRecord entry) {
+    void append(LogEntry entry) {
         if (entry.position().index() != last().index() + 1) {
             throw new IllegalStateException("record " + entry.position() + " does not follow " + last());
         }
@@ -66,18 +67,18 @@ final class SimulatedLog implements RecordLog {
     }
 
     /** Removes what comes after an index; returns it. */
-    List<SimulatedRecord> cut(long end) {
-        List<SimulatedRecord> tail = entries.subList((int) (end - first.index()), entries.size());
-        List<SimulatedRecord> removed = List.copyOf(tail);
+    List<LogEntry> cut(long end) {
+        List<LogEntry> tail = entries.subList((int) (end - first.index()), entries.size());
+        List<LogEntry> removed = List.copyOf(tail);
         tail.clear();
         synced = Math.min(synced, end);
         return removed;
     }
 
     /** Loses some of what was not synced, from the end; returns it. */
-    List<SimulatedRecord> losePower(SplittableRandom random) {
+    List<LogEntry> losePower(SplittableRandom random) {
         long kept = synced + random.nextLong(last().index() - synced + 1);
-        List<SimulatedRecord> gone = cut(kept);
+        List<LogEntry> gone = cut(kept);
         synced = kept;
         return gone;
     }

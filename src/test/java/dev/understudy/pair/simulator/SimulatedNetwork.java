@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** Connections between servers: what is said arrives in order, late or not at all; and each end learns by itself, later, that a connection is gone. */
-final class SimulatedNetwork {
+final class SimulatedNetwork implements Network {
     private static final int DELAY_LIMIT_MS = 20;
     private static final int NOTICE_LIMIT_MS = 3_000;
     private static final int PROBE_LIMIT_MS = 100;
@@ -157,8 +157,8 @@ final class SimulatedNetwork {
         throw new IllegalArgumentException(one.id() + " and " + other.id());
     }
 
-    /** A direction, or both, goes dead for a while; when that is long, the connection ends. */
-    void cut(SimulatedServer from, SimulatedServer to, boolean bothWays, int durationMs) {
+    @Override
+    public void cut(SimulatedServer from, SimulatedServer to, boolean bothWays, int durationMs) {
         Link link = link(from, to);
         kill(link, link.from(from), durationMs);
         if (bothWays) {
@@ -184,12 +184,13 @@ final class SimulatedNetwork {
         late.forEach(Runnable::run);
     }
 
-    void breakConnection(SimulatedServer one, SimulatedServer other) {
+    @Override
+    public void breakConnection(SimulatedServer one, SimulatedServer other) {
         link(one, other).close(5);
     }
 
-    /** A server is gone: its process, which others notice at once, or its host, which they notice when it does not answer. */
-    void lose(SimulatedServer server, boolean host) {
+    @Override
+    public void lose(SimulatedServer server, boolean host) {
         for (Link link : links) {
             if (link.there.from == server || link.there.to == server) {
                 link.from(server).fromKnows = false;
@@ -212,11 +213,13 @@ final class SimulatedNetwork {
         });
     }
 
-    boolean isConnected(SimulatedServer one, SimulatedServer other) {
+    @Override
+    public boolean isConnected(SimulatedServer one, SimulatedServer other) {
         return link(one, other).from(one).fromKnows;
     }
 
-    void heal() {
+    @Override
+    public void heal() {
         links.forEach(link -> {
             revive(link.there);
             revive(link.back);

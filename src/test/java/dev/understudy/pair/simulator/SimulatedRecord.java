@@ -7,13 +7,12 @@ import dev.understudy.store.record.Position;
  * A record of a simulated log.
  *
  * @param position the position after it
- * @param write the number of the client's write that it holds, or 0 for a fork
  * @param size how many bytes it is said to take
  */
-record SimulatedRecord(Position position, long write, int size) implements LogEntry {
-    static SimulatedRecord after(Position before, long write, long content, int size) {
+record SimulatedRecord(Position position, int size) implements LogEntry {
+    static SimulatedRecord after(Position before, long content, int size) {
         long id = mix(before.id().low() ^ mix(content));
-        return new SimulatedRecord(new Position(before.lineage(), before.index() + 1, Story.uuid(id)), write, size);
+        return new SimulatedRecord(new Position(before.lineage(), before.index() + 1, Story.uuid(id)), size);
     }
 
     private static long mix(long value) {

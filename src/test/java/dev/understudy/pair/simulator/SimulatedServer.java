@@ -15,7 +15,6 @@ import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.LogEntry;
 import dev.understudy.store.record.Position;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -27,11 +26,11 @@ import java.util.TreeSet;
 
 /** A server with a log, a memory for facts and a clock of its own, which does what its {@link Participant} says. */
 final class SimulatedServer {
+    static final String DISK_FULL = "no space left on device";
     private static final int SYNC_LIMIT_MS = 15;
     private static final int SLOW_SYNC_LIMIT_MS = 500;
     private static final int DISK_WORK_LIMIT_MS = 40;
     private static final int LOOK_EVERY_MS = 1_000;
-    private static final long FIRST_DATE_MS = Instant.parse("2026-01-02T00:00:00Z").toEpochMilli();
 
     private final Story story;
     private final Judge judge;
@@ -48,6 +47,8 @@ final class SimulatedServer {
     private final SimulatedLog log;
     private final double clockRate;
     private Participant participant;
+    /** Null unless the story has {@link Wiring#PEERING}. */
+    private SimulatedPeering peering;
     private ClientService service;
     /** Null unless the story has forwarding. */
     private SimulatedForwarding forwarding;
@@ -59,7 +60,7 @@ final class SimulatedServer {
     /** Whether the copy is being cut or replaced. */
     private boolean isBusy;
     /** What happened while the process stood still. */
-    private final Deque<Event> inbox = new ArrayDeque<>();
+    private final Deque<Runnable> inbox = new ArrayDeque<>();
     private final SimulatedWriter writer;
     /** The register of a server that asks nobody. */
     private final OwnRegister own = new OwnRegister(() -> participant.register());
@@ -68,6 +69,8 @@ final class SimulatedServer {
     /** What this server knew of the register before it tried to change it itself. */
     private Register known = Register.NONE;
     private long bornMs;
+    /** How many events the participant has taken in this life. */
+    private int steps;
     private long releasedBefore;
     private final Reports reports = new Reports();
     /** Whether somebody has just told this active server to be a backup. */
@@ -140,7 +143,7 @@ final class SimulatedServer {
         boolean isQuiet = isActive() && service instanceof ClientService.Active && !isBusy && !diskFails && writer.isIdle()
                 && participant.released() == log.last().index() && story.nowMs() >= pausedUntilMs && inbox.isEmpty();
         if (!isUp || isQuiet) {
-            SimulatedRecord first = SimulatedRecord.after(log.last(), 0, -1_000_000 - story.random().nextInt(2), 1);
+            LogEntry first = story.record(log.last(), -1_000_000 - story.random().nextInt(2), 1);
             judge.exists(first, log.last());
             judge.converts(first.position());
             log.install(first.position());
@@ -152,6 +155,23 @@ final class SimulatedServer {
 
     SimulatedForwarding forwarding() {
         return forwarding;
+    }
+
+    SimulatedPeering peering() {
+        return peering;
+    }
+
+    SimulatedProcess process() {
+        return peering.process();
+    }
+
+    /** The position of which a full copy is made now. */
+    Position released() {
+        return log.at(Math.max(participant.released(), log.first().index()));
+    }
+
+    void seek(SortedSet<String> remotes) {
+        sought = remotes;
     }
 
     ClientService service() {
@@ -196,11 +216,21 @@ final class SimulatedServer {
         lookedMs = story.nowMs() - story.random().nextInt(LOOK_EVERY_MS);
         isUp = true;
         bornMs = story.nowMs();
+        steps = 0;
         incarnation++;
         isBroken = false;
         isBusy = false;
         pausedUntilMs = 0;
-        participant = new Participant(settings, log, disk.facts, localMs(), FIRST_DATE_MS + story.nowMs());
+        if (story.wiring() == Wiring.PROTOCOL) {
+            begin(new Participant(settings, log, disk.facts, localMs(), story.dateMs()));
+        } else {
+            peering = new SimulatedPeering(story, this, settings);
+            peering.begin(this::begin);
+        }
+    }
+
+    private void begin(Participant started) {
+        participant = started;
         service = new ClientService.Backup("starting");
         forwarding = story.forwards() && !isReplica() ? new SimulatedForwarding(story, this) : null;
         PersistentFacts facts = disk.facts;
@@ -217,7 +247,9 @@ final class SimulatedServer {
 
     private void tick(int of) {
         if (of == incarnation && isUp) {
-            handle(new Event.Tick());
+            if (peering == null) {
+                handle(new Event.Tick());
+            }
             if (options != null && story.nowMs() - lookedMs >= LOOK_EVERY_MS) {
                 lookedMs = story.nowMs();
                 lookForSource();
@@ -280,6 +312,7 @@ final class SimulatedServer {
 
     void pause(int ms) {
         pausedUntilMs = story.nowMs() + ms;
+        story.disturbFor(ms);
         if (story.forwards()) {
             // Not in all stories: a real server overlooks a pause that begins within a step.
             handle(new Event.Paused(ms));
@@ -297,23 +330,26 @@ final class SimulatedServer {
 
     /** Takes an event that is meant for one life of the process. */
     void handleIn(int life, Event event) {
-        if (life == incarnation && isUp) {
-            handle(event);
-        }
+        runIn(life, () -> take(event));
     }
 
     void handle(Event event) {
-        if (!isUp) {
+        handleIn(incarnation, event);
+    }
+
+    /** Runs a task in one life of the process: now, or when its pause ends. */
+    void runIn(int life, Runnable task) {
+        if (life != incarnation || !isUp) {
             return;
         }
         if (isPaused()) {
-            inbox.add(event);
+            inbox.add(task);
             if (inbox.size() == 1) {
                 wakeAt(pausedUntilMs);
             }
             return;
         }
-        take(event);
+        task.run();
     }
 
     private void wakeAt(long ms) {
@@ -327,32 +363,46 @@ final class SimulatedServer {
                 return;
             }
             while (life == incarnation && !inbox.isEmpty()) {
-                take(inbox.poll());
+                inbox.poll().run();
             }
         });
     }
 
     private void take(Event event) {
+        if (peering != null) {
+            peering.tell(event);
+            return;
+        }
         int life = incarnation;
+        note(event);
+        for (Effect effect : participant.step(event, localMs())) {
+            if (life == incarnation) {
+                perform(effect);
+            }
+        }
+    }
+
+    /** The participant is about to take an event. */
+    void note(Event event) {
+        if (steps++ > 0 && participant.role() != RoleStatus.Role.PROMOTING) {
+            order = null;
+        }
         story.trace(id(), " <- ", (Record) event);
         if (event instanceof Event.Received(ServerId from, Message message)) {
             reports.hear(from, message);
         }
         noteOrder(event);
         isResigning |= event instanceof Event.Demote && participant.role() == RoleStatus.Role.ACTIVE;
-        for (Effect effect : participant.step(event, localMs())) {
-            story.trace(id(), "    -> ", (Record) effect);
-            if (story.dies()) {
-                stop(story.random().nextBoolean());
-                Fault.restartLater(story, this);
-            }
-            if (life != incarnation) {
-                return;
-            }
+    }
+
+    /** Carries out an effect, unless the process dies first. */
+    void perform(Effect effect) {
+        story.trace(id(), "    -> ", (Record) effect);
+        if (story.dies()) {
+            stop(story.random().nextBoolean());
+            Fault.restartLater(story, this);
+        } else {
             carryOut(effect);
-        }
-        if (participant.role() != RoleStatus.Role.PROMOTING) {
-            order = null;
         }
     }
 
@@ -380,7 +430,7 @@ final class SimulatedServer {
             return false;
         }
         writer.execute(() -> {
-            SimulatedRecord entry = SimulatedRecord.after(log.last(), number, number, story.recordSize());
+            LogEntry entry = story.record(log.last(), number, story.recordSize());
             judge.exists(entry, log.last());
             log.append(entry);
             writer.pending.put(entry.position().index(), number);
@@ -400,18 +450,17 @@ final class SimulatedServer {
                 if (message instanceof Message.Records records) {
                     judge.sends(this, to, story.recordSize(), log.bytes(reports.held(to), records.before().index() + records.entries().size()));
                 }
-                story.network().send(this, story.server(to), message);
+                story.messages().send(this, story.server(to), message);
             }
             case Effect.SendCopy(ServerId to, var epoch) ->
-                    story.network().send(this, story.server(to),
-                            new Message.Contents(epoch, log.at(Math.max(participant.released(), log.first().index())), "contents"));
+                    story.messages().send(this, story.server(to), new Message.Contents(epoch, released(), "contents"));
             case Effect.Append(List<? extends LogEntry> entries) -> {
                 judge.copies(this, entries);
-                entries.forEach(entry -> log.append((SimulatedRecord) entry));
+                entries.forEach(log::append);
                 sync();
             }
             case Effect.AppendFork(var epoch, Position parent, String reason) -> {
-                SimulatedRecord fork = SimulatedRecord.after(log.last(), 0, -epoch.number() * 100 - id().name().charAt(1), 1);
+                LogEntry fork = story.record(log.last(), -epoch.number() * 100 - id().name().charAt(1), 1);
                 judge.exists(fork, log.last());
                 judge.forks(this, epoch, fork.position());
                 order = null;
@@ -421,7 +470,7 @@ final class SimulatedServer {
             case Effect.Cut(Position end, boolean losesWrites) -> {
                 Epoch under = participant.epoch();
                 later(() -> {
-                    judge.discarded(this, under, log.cut(end.index()).stream().map(SimulatedRecord::position).toList(), losesWrites);
+                    judge.discarded(this, under, log.cut(end.index()).stream().map(LogEntry::position).toList(), losesWrites);
                     releasedBefore = Math.min(releasedBefore, end.index());
                     handle(new Event.Cut(log.last()));
                 });
@@ -433,7 +482,7 @@ final class SimulatedServer {
                 handle(new Event.Installed(at));
             });
             case Effect.Release(long index) -> release(index);
-            case Effect.Seek(SortedSet<String> remotes) -> sought = remotes;
+            case Effect.Seek(SortedSet<String> remotes) -> seek(remotes);
             case Effect.ReadRegister read -> {
                 if (story.isManual()) {
                     own.read(this::answer);
@@ -536,6 +585,6 @@ final class SimulatedServer {
     private void fail() {
         isBroken = true;
         int life = incarnation;
-        story.in(0, () -> handleIn(life, new Event.Failed("no space left on device")));
+        story.in(0, () -> handleIn(life, new Event.Failed(DISK_FULL)));
     }
 }

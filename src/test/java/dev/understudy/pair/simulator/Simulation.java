@@ -9,13 +9,13 @@ public final class Simulation {
     public record Figures(long stories, long acknowledged, long lost, long promotions, long forwarded) {}
 
     /** Plays stories; throws an {@link AssertionError} at the first that fails. */
-    public static Figures play(long firstSeed, long count) {
+    public static Figures play(Wiring wiring, long firstSeed, long count) {
         long acknowledged = 0;
         long lost = 0;
         long promotions = 0;
         long forwarded = 0;
         for (long seed = firstSeed; seed < firstSeed + count; seed++) {
-            Story story = new Story(seed, false);
+            Story story = new Story(wiring, seed, false);
             try {
                 story.play();
             } catch (AssertionError | RuntimeException e) {
@@ -30,16 +30,22 @@ public final class Simulation {
         return new Figures(count, acknowledged, lost, promotions, forwarded);
     }
 
-    /** {@code FIRST COUNT} plays so many stories; {@code SEED} alone plays one and prints all that happens. */
+    /** {@code FIRST COUNT} plays so many stories in each wiring; {@code SEED} alone plays one in each, and prints all that happens in one that ends badly. */
     public static void main(String[] arguments) {
         long seed = Long.parseLong(arguments[0]);
-        if (arguments.length > 1) {
-            long begin = System.nanoTime();
-            Figures figures = play(seed, Long.parseLong(arguments[1]));
-            System.out.println(figures + " in " + (System.nanoTime() - begin) / 1_000_000 + " ms");
-            return;
+        for (Wiring wiring : Wiring.values()) {
+            if (arguments.length > 1) {
+                long begin = System.nanoTime();
+                Figures figures = play(wiring, seed, Long.parseLong(arguments[1]));
+                System.out.println(wiring + ": " + figures + " in " + (System.nanoTime() - begin) / 1_000_000 + " ms");
+            } else {
+                trace(wiring, seed);
+            }
         }
-        Story story = new Story(seed, true);
+    }
+
+    private static void trace(Wiring wiring, long seed) {
+        Story story = new Story(wiring, seed, true);
         try {
             story.play();
             System.out.println("seed " + seed + " (" + story.cast() + ") ends well");

@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.support.Seed;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Thousands of stories, of which none may end badly; and the same seed tells the same story twice. */
 class SimulatorTest {
     private static final long STORIES = 10_000;
     private static final long SHORT_RUN_STORIES = 300;
+    /** Each takes about ten times as long. */
+    private static final long PEERING_STORIES = 2_000;
     private static final long FIRST_SEED = Seed.of(SimulatorTest.class);
 
     @Test
@@ -24,19 +28,27 @@ class SimulatorTest {
         play(FIRST_SEED + SHORT_RUN_STORIES, STORIES - SHORT_RUN_STORIES);
     }
 
+    @Test
+    @Tag("long")
+    void theStoriesWithRealPeeringEndWell() {
+        Simulation.Figures figures = Simulation.play(Wiring.PEERING, FIRST_SEED, PEERING_STORIES);
+        assertTrue(figures.acknowledged() > 100 * PEERING_STORIES && figures.promotions() > PEERING_STORIES, () -> "the stories were too quiet: " + figures);
+    }
+
     private static void play(long firstSeed, long count) {
-        Simulation.Figures figures = Simulation.play(firstSeed, count);
+        Simulation.Figures figures = Simulation.play(Wiring.PROTOCOL, firstSeed, count);
         assertTrue(figures.acknowledged() > 100 * count, () -> "the stories were too quiet: " + figures);
         assertTrue(figures.forwarded() > 5 * count, () -> "too few writes went through backups: " + figures);
         assertTrue(figures.promotions() > count, () -> "the stories were too quiet: " + figures);
     }
 
-    @Test
-    void aSeedAlwaysTellsTheSameStory() {
-        for (long seed = 1; seed <= 50; seed++) {
-            Story one = new Story(seed, true);
+    @ParameterizedTest
+    @CsvSource({"PROTOCOL, 50", "PEERING, 5"})
+    void aSeedAlwaysTellsTheSameStory(Wiring wiring, int seeds) {
+        for (long seed = 1; seed <= seeds; seed++) {
+            Story one = new Story(wiring, seed, true);
             one.play();
-            Story again = new Story(seed, true);
+            Story again = new Story(wiring, seed, true);
             again.play();
             assertEquals(one.trace(), again.trace(), "seed " + seed);
         }

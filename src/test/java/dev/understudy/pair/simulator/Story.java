@@ -1,5 +1,6 @@
 package dev.understudy.pair.simulator;
 
+import dev.understudy.base.vlog.Vlog;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.pair.protocol.Event;
 import dev.understudy.pair.protocol.InitialRole;
@@ -11,11 +12,16 @@ import dev.understudy.serve.role.CommitPolicy;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
+import dev.understudy.store.record.HashChain;
+import dev.understudy.store.record.LogEntry;
 import dev.understudy.store.record.Position;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -23,9 +29,14 @@ import java.util.function.Supplier;
 /** A story that follows from its seed: some seconds of work and faults, then peace, and the judgement. */
 final class Story {
     private static final int FAULTS_MS = 12_000;
+    /** Long enough for an operator's command to time out. */
+    private static final int PEERING_FAULTS_MS = 16_000;
+    private static final long FIRST_DATE_MS = Instant.parse("2026-01-02T00:00:00Z").toEpochMilli();
     /** Within this time after the last fault writes must succeed again. */
     private static final int RECOVERY_LIMIT_MS = 10_000;
     private static final int REST_MS = 5_000;
+    /** The modules in which the real peering logs every fault. */
+    private static final List<String> LOGS = List.of("failover", "replication");
     private static final int CLIENTS = 3;
     private static final int NOTES_ONE_IN = 8;
     private static final int FORWARDS_ONE_IN = 10;
@@ -40,10 +51,12 @@ final class Story {
     private static final int BACKUP_EVERY_LIMIT_MS = 2_000;
 
     private final SplittableRandom random;
-    private final Calendar calendar = new Calendar(FAULTS_MS + RECOVERY_LIMIT_MS + REST_MS);
+    private final Wiring wiring;
+    private final int faultsMs;
+    private final Calendar calendar;
     private final List<SimulatedServer> servers = new ArrayList<>();
     private final SimulatedRegister register;
-    private final SimulatedNetwork network;
+    private final Network network;
     private final Judge judge;
     private final List<String> trace;
     private final String cast;
@@ -62,6 +75,10 @@ final class Story {
     private final boolean hasAgent;
     /** How many servers may be active: the first ones. */
     private final int candidates;
+    /** Whether the servers authenticate each other by a group's secret. */
+    private final boolean hasSecret;
+    /** Until when a process was paused or a link was dead. */
+    private long disturbedUntilMs;
     private int leaderlessLooks;
     private boolean isPeace;
     private boolean isRest;
@@ -71,17 +88,22 @@ final class Story {
     private long acknowledged;
 
     /** @param traced whether to remember everything that happens */
-    Story(long seed, boolean traced) {
+    Story(Wiring wiring, long seed, boolean traced) {
+        this.wiring = wiring;
+        boolean isPeered = wiring == Wiring.PEERING;
+        faultsMs = isPeered ? PEERING_FAULTS_MS : FAULTS_MS;
+        calendar = new Calendar(faultsMs + RECOVERY_LIMIT_MS + REST_MS);
         random = new SplittableRandom(seed);
         trace = traced ? new ArrayList<>() : null;
         int count = 2 + random.nextInt(2);
         candidates = count;
-        forwards = seed % FORWARDS_ONE_IN == 0;
+        forwards = !isPeered && seed % FORWARDS_ONE_IN == 0;
         int replicas = Math.max(0, random.nextInt(6) - 3);
         isManual = random.nextInt(3) == 0;
         isForceUsed = random.nextInt(isManual ? 2 : 8) == 0;
         hasAgent = isManual && random.nextInt(4) == 0;
-        isMeshed = !isManual || !hasAgent && random.nextBoolean();
+        isMeshed = !isManual || !isPeered && !hasAgent && random.nextBoolean();
+        hasSecret = isPeered && (!isManual || random.nextBoolean());
         CommitPolicy policy = switch (random.nextInt(4)) {
             case 0 -> new CommitPolicy.Async(5 + random.nextInt(20));
             case 1 -> new CommitPolicy.SyncStrict(1);
@@ -98,8 +120,9 @@ final class Story {
         cast = count + " servers" + (replicas > 0 ? " and " + replicas + " replicas" : "") + ", " + policy + ", "
                 + (isManual ? "manual" : "lease " + timing.leaseMs() + " ms, " + beginning) + (hasNotes ? ", notes" : "")
                 + (hasAgent ? ", started by an agent" : isMeshed ? "" : ", connected as told") + (isForceUsed ? ", force" : "")
-                + (forwards ? ", forwarding" : "");
-        Position start = new Position(uuid(1), 0, uuid(2));
+                + (forwards ? ", forwarding" : "") + (isPeered ? ", peering" : "") + (hasSecret ? " with a secret" : "");
+        // A real log takes its lineage from its first record, so that one is common to all.
+        Position start = new Position(uuid(1), isPeered ? 1 : 0, uuid(2));
         Register first = new Register(1, new Epoch(1, new ServerId("s0")), new TreeSet<>(List.of(new ServerId("s0"))), null);
         register = new SimulatedRegister(this, judge, first);
         for (int i = 0; i < count + replicas; i++) {
@@ -107,7 +130,7 @@ final class Story {
             Settings settings = new Settings(new ServerId("s" + i), policy, timing, i >= count, isManual ? options.beginning(PersistentFacts.NONE) : beginning);
             servers.add(new SimulatedServer(this, judge, settings, options, start, 0.98 + random.nextDouble() * 0.04));
         }
-        network = new SimulatedNetwork(this, servers, random.nextInt(3) == 0);
+        network = isPeered ? new SimulatedSockets(this) : new SimulatedNetwork(this, servers, random.nextInt(3) == 0);
     }
 
     static UuidAtom uuid(long number) {
@@ -126,8 +149,58 @@ final class Story {
         return calendar.nowMs();
     }
 
-    SimulatedNetwork network() {
+    long dateMs() {
+        return FIRST_DATE_MS + nowMs();
+    }
+
+    Wiring wiring() {
+        return wiring;
+    }
+
+    boolean hasSecret() {
+        return hasSecret;
+    }
+
+    Network network() {
         return network;
+    }
+
+    /** The network of {@link Wiring#PROTOCOL}. */
+    SimulatedNetwork messages() {
+        return (SimulatedNetwork) network;
+    }
+
+    /** The network of {@link Wiring#PEERING}. */
+    SimulatedSockets sockets() {
+        return (SimulatedSockets) network;
+    }
+
+    /** A record after a position. One that travels as JSON needs a real text and hash. */
+    LogEntry record(Position before, long content, int size) {
+        if (wiring == Wiring.PROTOCOL) {
+            return SimulatedRecord.after(before, content, size);
+        }
+        byte[] text = ("{\"_date\":" + content + "}").getBytes(StandardCharsets.UTF_8);
+        return new HashChain(before).next(text, 0, text.length);
+    }
+
+    /** Ends the story badly, also from within code that catches every exception. */
+    void fail(String violation) {
+        in(0, () -> {
+            throw new AssertionError(violation);
+        });
+    }
+
+    void disturbFor(int durationMs) {
+        disturbedUntilMs = Math.max(disturbedUntilMs, nowMs() + durationMs);
+    }
+
+    boolean isCalmSince(long ms) {
+        return disturbedUntilMs < ms;
+    }
+
+    List<SimulatedServer> servers() {
+        return servers;
     }
 
     SimulatedRegister register() {
@@ -218,6 +291,15 @@ final class Story {
 
     /** Plays the story to its end. */
     void play() {
+        LOGS.forEach(module -> Vlog.system().set(module + ":off"));
+        try {
+            playQuietly();
+        } finally {
+            LOGS.forEach(module -> Vlog.system().set(module + ":info"));
+        }
+    }
+
+    private void playQuietly() {
         servers.forEach(SimulatedServer::start);
         servers.forEach(server -> in(random.nextInt(100), () -> suspect(server)));
         in(500, isManual ? this::look : this::lookAfterDisks);
@@ -225,18 +307,19 @@ final class Story {
             in(random.nextInt(200), this::write);
         }
         in(random.nextInt(BACKUP_EVERY_LIMIT_MS), this::backUp);
-        List<Fault> faults = Fault.some(random);
+        List<Fault> faults = Fault.some(wiring, random);
         in(500, () -> disturb(faults));
-        calendar.runUntil(FAULTS_MS);
+        calendar.runUntil(faultsMs);
         makePeace();
-        calendar.runUntil(FAULTS_MS + RECOVERY_LIMIT_MS);
+        calendar.runUntil(faultsMs + RECOVERY_LIMIT_MS);
         if (acknowledgedInPeace == 0) {
             throw new AssertionError("nothing could be written for " + RECOVERY_LIMIT_MS + " ms after the last fault");
         }
         isRest = true;
-        calendar.runUntil(FAULTS_MS + RECOVERY_LIMIT_MS + REST_MS);
+        calendar.runUntil(faultsMs + RECOVERY_LIMIT_MS + REST_MS);
         judge.rests();
         forwardingClients.rests();
+        servers.stream().map(SimulatedServer::peering).filter(Objects::nonNull).forEach(SimulatedPeering::rests);
     }
 
     private void disturb(List<Fault> faults) {
@@ -353,6 +436,9 @@ final class Story {
             }
         } else if (server.isUp() && !server.isActive() && !isManual) {
             SimulatedServer active = server(register.value().epoch().active());
+            if (wiring == Wiring.PEERING && random.nextInt(3) == 0) {
+                server.handle(new Event.Lead(active.id())); // A server dials only the one that its group names.
+            }
             boolean isMissing = active == server || !network.isConnected(server, active) || !active.isActive() && random.nextInt(5) == 0;
             if (isMissing && (isPeace || random.nextInt(3) == 0) || !isPeace && random.nextInt(500) == 0) {
                 server.handle(random.nextBoolean() && !hasNotes ? new Event.Succeed("suspicion") : new Event.Promote(false, "suspicion"));
@@ -397,11 +483,15 @@ final class Story {
     private void choose(SimulatedServer server) {
         judge.asksForChoice(server);
         if (server.isReplica() || random.nextBoolean()) {
-            judge.isToBeReplaced(server);
-            server.handle(new Event.Rejoin(true));
+            replace(server);
         } else {
             server.handle(new Event.Promote(true, "operator"));
         }
+    }
+
+    void replace(SimulatedServer server) {
+        judge.isToBeReplaced(server);
+        server.handle(new Event.Rejoin(true));
     }
 
     /** Has replicas take a copy that wait for what somebody has given up: at rest nothing is under way any more for which they could wait. */
@@ -416,7 +506,13 @@ final class Story {
     private void introduce() {
         SimulatedServer last = server(servers.stream().filter(SimulatedServer::isUp).map(server -> server.participant().epoch())
                 .max(Comparator.naturalOrder()).filter(epoch -> !epoch.equals(Epoch.NONE)).map(Epoch::active).orElse(servers.getFirst().id()));
-        servers.stream().filter(server -> server != last && !isWanted(server, last)).forEach(server -> server.follow(last.id()));
+        servers.stream().filter(server -> server != last && (!isWanted(server, last) || mayNotKnow(server, last)))
+                .forEach(server -> server.follow(last.id()));
+    }
+
+    /** Without a secret, a server that lacks another's key trusts it only at an address that it has dialled. */
+    private boolean mayNotKnow(SimulatedServer server, SimulatedServer other) {
+        return wiring == Wiring.PEERING && !hasSecret && !server.disk().partners.containsKey(other.id());
     }
 
     /** Where servers decide themselves, a person helps when all who may be promoted have lost something: by force, whoever has most. */

@@ -3,6 +3,7 @@ package dev.understudy.pair.peering;
 import dev.understudy.pair.protocol.Participant;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
+import java.util.function.BooleanSupplier;
 
 /** Something that an operator asked for, and how to see what became of it. */
 sealed interface OperatorRequest {
@@ -45,16 +46,20 @@ sealed interface OperatorRequest {
         }
     }
 
-    /** That it follow again. */
-    record Return() implements OperatorRequest {
+    /**
+     * That it follow again.
+     *
+     * @param lacksCopy whether a full copy was asked for and has not been installed
+     */
+    record Return(BooleanSupplier lacksCopy) implements OperatorRequest {
         @Override
         public RequestOutcome outcome(RoleStatus roleStatus, String said) {
             if (roleStatus.isActive()) {
                 return new RequestOutcome(false, "this server is active: there is nothing to rejoin; to make it a backup, switch over or demote it");
-            } else if (roleStatus.role() == RoleStatus.Role.PROMOTING) {
-                return new RequestOutcome(false, "this server is being promoted, which cancels a rejoin; try again");
             } else if (roleStatus.isBroken()) {
                 return new RequestOutcome(false, roleStatus.state());
+            } else if (roleStatus.isFollowing() && lacksCopy.getAsBoolean()) {
+                return new RequestOutcome(false, "an attempt to promote this server has canceled the replacement; run the command again");
             }
             return roleStatus.isFollowing() ? new RequestOutcome(true, roleStatus.state()) : null;
         }

@@ -23,6 +23,7 @@ import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -97,6 +98,8 @@ public final class Participation implements CopyEvents {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean closed;
     private volatile boolean isResuming;
+    /** How many full copies have been installed. */
+    private final AtomicLong installs = new AtomicLong();
     /** What follows is used by what the mailbox does, one thing at a time. */
     private Participant participant;
     private RegisterStore register;
@@ -210,6 +213,7 @@ public final class Participation implements CopyEvents {
     @Override
     public void installed(Position at) {
         disqualification = null;
+        installs.incrementAndGet();
         post(() -> {
             step(new Event.Installed(at));
             watch.look(participant.roleStatus(nowMs())); // Others are told of it next.
@@ -301,7 +305,9 @@ public final class Participation implements CopyEvents {
 
     /** Follows again, whatever was wrong; with a copy of all in the place of what there is here if {@code replace}. */
     CompletableFuture<RequestOutcome> rejoin(boolean replace) {
-        return ask(new Event.Rejoin(replace), new OperatorRequest.Return(), replace ? "replacement by a full copy" : "told to rejoin");
+        long before = installs.get();
+        return ask(new Event.Rejoin(replace), new OperatorRequest.Return(() -> replace && installs.get() == before),
+                replace ? "replacement by a full copy" : "told to rejoin");
     }
 
     private CompletableFuture<RequestOutcome> ask(Event event, OperatorRequest asked, String why) {

@@ -412,7 +412,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
             return outcome;
         }
         withdraw(participation);
-        return status == null || status.isActive() || status.role() == RoleStatus.Role.PROMOTING || status.isBroken() ? outcome
+        return status == null || status.isActive() || status.isFollowing() || status.isBroken() ? outcome
                 : new RequestOutcome(false, "no copy is arriving (" + status.state() + "), so the request is withdrawn; run: understudy status");
     }
 

@@ -34,7 +34,9 @@ final class Divergence {
         } else {
             // Neither list need reach back to the beginning. A branch is apart if the other list would have it, or if its epoch is news.
             Epoch known = self.committedIn();
-            own = here.stream().filter(branch -> branch.parent() >= parent(source)).toList();
+            // A server that is forced just after a full copy does not know whose history it holds, so nothing shows that it contains this one.
+            boolean isUnknown = !source.isEmpty() && source.getFirst().basis() == Basis.LOSSY;
+            own = here.stream().filter(branch -> isUnknown || branch.parent() >= parent(source)).toList();
             foreign = source.stream().filter(branch -> branch.parent() >= parent(here) || !known.equals(Epoch.NONE) && branch.epoch().isAfter(known)).toList();
         }
     }

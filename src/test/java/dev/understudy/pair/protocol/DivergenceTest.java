@@ -59,6 +59,12 @@ class DivergenceTest extends ParticipantStage {
     }
 
     @Test
+    void aServerThatWasForcedJustAfterAFullCopyMayLackWrites() {
+        assertEquals(Verdict.DISCARD_WRITES, new Divergence(returned(true, InitialRole.PARTNER), List.of(new Branch(new Epoch(2, B), 70, 2, Basis.LOSSY)))
+                .onCopy(1_000));
+    }
+
+    @Test
     void aConversionWhileTheServerWasDownIsNoWriteAndHidesNone() {
         returned(true, InitialRole.PARTNER);
         log.begin(position(7, 11));

@@ -2,7 +2,6 @@ package dev.understudy.pair.simulator;
 
 import dev.understudy.net.wire.CloseReason;
 import dev.understudy.pair.peering.PartnerKeys;
-import dev.understudy.serve.role.RoleStatus;
 
 /**
  * A second process with the name and the key of a running backup, which dials that backup's source. It must be refused as long as the backup answers.
@@ -17,11 +16,10 @@ final class Clone {
     }
 
     static void start(Story story, SimulatedServer original) {
-        RoleStatus status = original.participant().roleStatus(original.localMs());
-        if (!original.isUp() || !status.isFollowing() || !story.server(status.source()).isActive()) {
+        SimulatedServer source = original.isFollowing() ? story.server(original.participant().roleStatus(original.localMs()).source()) : null;
+        if (source == null || !source.isActive()) {
             return;
         }
-        SimulatedServer source = story.server(status.source());
         String connection = source.peering().connectionTo(original.id());
         long startMs = story.nowMs();
         SimulatedProcess clone = new SimulatedProcess(story, original, "clone at " + startMs,

@@ -94,6 +94,8 @@ final class Judge {
     private final Map<ServerId, Set<Position>> waived = new HashMap<>();
     /** Whether an operator has told a server not to wait for another. */
     private boolean isAnyForgotten;
+    /** Whether a server was promoted with a file that holds only a snapshot. It cannot show that the file was not rewritten. */
+    private boolean isAnyParentUnsure;
     private long lost;
 
     /** @param isManual whether each server has a register of its own, and people decide who is active */
@@ -182,6 +184,7 @@ final class Judge {
         if (other != null && !other.equals(server.id())) {
             fail(other + " and " + server.id() + " both began epoch " + epoch);
         }
+        isAnyParentUnsure |= !forks.isEmpty() && server.log().first().equals(server.log().last());
         boolean isForced = forced.contains(epoch);
         if (isManual && isForced) {
             checkOvertaking(server, epoch);
@@ -424,9 +427,12 @@ final class Judge {
         return forks.stream().skip(1).noneMatch(Fork::isOverride) && servers.stream().allMatch(one -> one.disk().isSame());
     }
 
-    /** A server keeps its records, and asks a person to choose. With a shared register, only a restore or a force may lead to that. */
+    /**
+     * A server keeps its records, and asks a person to choose. With a shared register, only a restore or a force may lead to that, or a conversion that
+     * leaves two logs without a common record.
+     */
     void asksForChoice(SimulatedServer server) {
-        if (!isManual && isOrdinary() && forced.isEmpty()) {
+        if (!isManual && isOrdinary() && forced.isEmpty() && !(isAnyParentUnsure && !conversions.isEmpty())) {
             fail(server.id() + " needs a person after an ordinary failover");
         }
     }

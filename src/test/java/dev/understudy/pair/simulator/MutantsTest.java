@@ -155,7 +155,7 @@ class MutantsTest {
                 new Mutant(1, "peering: a clone is admitted", "../peering/Twins", "if (isRunning) {", "if (false) {"),
                 new Mutant(1, "peering: a replacement outlives its command", "../peering/Peers", "participation.tell(new Event.Rejoin(false));", ""),
                 new Mutant(130, "peering: a replacement that a promotion has canceled counts as done", "../peering/OperatorRequest",
-                        "} else if (roleStatus.role() == RoleStatus.Role.PROMOTING) {", "} else if (false) {"),
+                        "lacksCopy.getAsBoolean()", "false"),
                 new Mutant(1, "peering: a half-open connection brings back the key of a lost disk", "../peering/Peers", "trust.recognize(link);",
                         "trust.meet(link);"),
                 new Mutant(1, "peering: an announcement during the handshake is lost", "../peering/PeerLink", "toldAnnouncements != peers.announcements() ||",

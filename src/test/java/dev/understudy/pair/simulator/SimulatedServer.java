@@ -117,6 +117,10 @@ final class SimulatedServer {
         return isUp && participant.role() == RoleStatus.Role.ACTIVE;
     }
 
+    boolean isFollowing() {
+        return isUp && participant.roleStatus(localMs()).isFollowing();
+    }
+
     boolean isReplica() {
         return settings.isReplica();
     }

@@ -430,15 +430,15 @@ final class Story {
 
     /** Those who watch a server's neighbours: sometimes they suspect the active server, rightly or not, and sometimes they spread old news. */
     private void suspect(SimulatedServer server) {
+        if (wiring == Wiring.PEERING && !isManual && !server.isReplica() && random.nextInt(3) == 0) {
+            server.handle(new Event.Lead(register.value().epoch().active())); // A server dials only the one that its group names.
+        }
         if (server.isReplica()) {
-            if (server.isUp() && random.nextInt(20) == 0) {
+            if (server.isUp() && random.nextInt(20) == 0 && (wiring == Wiring.PROTOCOL || !isRest || !server.isFollowing())) {
                 server.handle(new Event.Lead(servers.get(random.nextInt(servers.indexOf(server))).id()));
             }
         } else if (server.isUp() && !server.isActive() && !isManual) {
             SimulatedServer active = server(register.value().epoch().active());
-            if (wiring == Wiring.PEERING && random.nextInt(3) == 0) {
-                server.handle(new Event.Lead(active.id())); // A server dials only the one that its group names.
-            }
             boolean isMissing = active == server || !network.isConnected(server, active) || !active.isActive() && random.nextInt(5) == 0;
             if (isMissing && (isPeace || random.nextInt(3) == 0) || !isPeace && random.nextInt(500) == 0) {
                 server.handle(random.nextBoolean() && !hasNotes ? new Event.Succeed("suspicion") : new Event.Promote(false, "suspicion"));
@@ -506,13 +506,13 @@ final class Story {
     private void introduce() {
         SimulatedServer last = server(servers.stream().filter(SimulatedServer::isUp).map(server -> server.participant().epoch())
                 .max(Comparator.naturalOrder()).filter(epoch -> !epoch.equals(Epoch.NONE)).map(Epoch::active).orElse(servers.getFirst().id()));
-        servers.stream().filter(server -> server != last && (!isWanted(server, last) || mayNotKnow(server, last)))
+        servers.stream().filter(server -> server != last && (!isWanted(server, last) || mayLackKey(server)))
                 .forEach(server -> server.follow(last.id()));
     }
 
     /** Without a secret, a server that lacks another's key trusts it only at an address that it has dialled. */
-    private boolean mayNotKnow(SimulatedServer server, SimulatedServer other) {
-        return wiring == Wiring.PEERING && !hasSecret && !server.disk().partners.containsKey(other.id());
+    private boolean mayLackKey(SimulatedServer server) {
+        return wiring == Wiring.PEERING && !hasSecret && isPeace && !server.isFollowing();
     }
 
     /** Where servers decide themselves, a person helps when all who may be promoted have lost something: by force, whoever has most. */

@@ -405,6 +405,11 @@ public final class Connection {
         return closed;
     }
 
+    /** Whether the other side has stopped sending, even if the handler is paused and does not know yet. It has usually exited. Thread-safe. */
+    public boolean hasEnded() {
+        return closed || inbox.hasEnded();
+    }
+
     /** Runs {@code task} on this connection's loop, later. */
     public void execute(Runnable task) {
         loop.execute(task);

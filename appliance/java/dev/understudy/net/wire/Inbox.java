@@ -39,7 +39,7 @@ final class Inbox implements MessageAssembler.Sink {
     private boolean checking;
     private boolean delivering;
     private boolean reading = true;
-    private boolean ended;
+    private volatile boolean ended;
     private boolean toldEnd;
     private boolean closed;
 
@@ -92,6 +92,11 @@ final class Inbox implements MessageAssembler.Sink {
         backlogged = now;
         echoedBytes = 0;
         deliverWaiting();
+    }
+
+    /** Thread-safe. */
+    boolean hasEnded() {
+        return ended;
     }
 
     /** Nothing more comes in. */

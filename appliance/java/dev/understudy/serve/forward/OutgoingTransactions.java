@@ -93,13 +93,23 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
             List<PendingTransaction> others = takeAll();
             first.forEach(this::add);
             others.forEach(this::add);
+            dropAbandoned();
             send();
         }
     }
 
     /** Gives up all transactions, in their order. */
     public List<PendingTransaction> takeAll() {
+        dropAbandoned();
         return pending.takeAll();
+    }
+
+    /** Call before transactions get another chance. Their clients may have given up, and done the work in another way. */
+    private void dropAbandoned() {
+        pending.upTo(lastSerial).stream().filter(transaction -> transaction.client().hasLeft()).forEach(transaction -> {
+            withdraw(transaction);
+            transaction.client().outcomeUnknown(transaction);
+        });
     }
 
     /** Forgets a transaction; returns whether it was here. What the leader makes of it then does not matter. */
@@ -177,7 +187,7 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
         long thisAttempt = ++attempt;
         String leader = route.leader();
         if (leader == null) {
-            self.later(() -> sendAgain(thisAttempt));
+            self.later(() -> retry(thisAttempt));
             return;
         }
         long term = route.term();
@@ -200,9 +210,14 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
                 sent = Math.max(sent, sentNow);
                 sendAgain(thisAttempt);
             } else {
-                self.later(() -> sendAgain(thisAttempt));
+                self.later(() -> retry(thisAttempt));
             }
         }));
+    }
+
+    private void retry(long after) {
+        dropAbandoned();
+        sendAgain(after);
     }
 
     private void sendAgain(long after) {

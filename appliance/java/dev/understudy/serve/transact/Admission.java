@@ -18,6 +18,8 @@ final class Admission {
     private final Map<Object, Integer> counts = new HashMap<>();
     private ClientService service = new ClientService.Active(Epoch.NONE);
     private boolean paused;
+    /** Not null while writers wait for an operator's transaction. */
+    private Object reservation;
 
     Admission(ReleaseGate gate) {
         this.gate = gate;
@@ -31,6 +33,13 @@ final class Admission {
     /** Has writers wait, whatever the service, or not any more. */
     void setPaused(boolean now) {
         paused = now;
+    }
+
+    /** Has writers wait until an operator's transaction comes, or the returned action runs. */
+    Runnable reserve() {
+        Object own = new Object();
+        reservation = own;
+        return () -> reservation = reservation == own ? null : reservation;
     }
 
     /** Whether operations that change something are refused. */
@@ -59,11 +68,14 @@ final class Admission {
     }
 
     private boolean defersWriters() {
-        return paused || service instanceof ClientService.Draining || gate.isFull() && !refusesWriters();
+        return paused || reservation != null || service instanceof ClientService.Draining || gate.isFull() && !refusesWriters();
     }
 
     /** Keeps a transaction for later, if it is not to be executed for the moment. */
     boolean defers(PendingTransaction transaction) {
+        if (reservation != null && transaction.origin().startsWith(PendingTransaction.OPERATOR_ORIGIN)) {
+            reservation = null;
+        }
         boolean defers = !deferred.isEmpty() && counts.containsKey(transaction.client().lane())
                 || defersWriters() && !OperationSurvey.changesNothing(transaction.params());
         if (defers) {

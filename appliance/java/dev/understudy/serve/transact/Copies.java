@@ -25,6 +25,15 @@ public interface Copies {
         return false;
     }
 
+    /**
+     * Completes when this copy shows every write that any server had acknowledged before the call. It may fail, with a reason for operators, or never complete.
+     *
+     * @param reserveMs as for {@link Execution#whenDecided}, on the server that decides on writes
+     */
+    default CompletableFuture<Void> catchUp(ServedDatabase database, long reserveMs) {
+        return database.model().execution().whenDecided(reserveMs);
+    }
+
     /** This copy is wrong. The server stops counting on it, and takes a fresh one if it may. Does not block. */
     void discard(String reason);
 }

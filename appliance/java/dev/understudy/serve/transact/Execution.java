@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -58,7 +59,11 @@ public final class Execution {
     /** What a transaction changed, which may be nothing, and what the journal knows it by. */
     public record Identified(Changes changes, Journal.Entry entry) {}
 
+    /** The longest that writers wait for an operator's transaction. */
+    private static final int RESERVATION_LIMIT_MS = 10_000;
+
     private final Transactor transactor;
+    private final ScheduledExecutorService timer;
     private final Writer writer;
     private final Durations executing;
     /** For the request that is executing. */
@@ -77,6 +82,7 @@ public final class Execution {
         this.executing = listener.timings().execute();
         this.transactor = new Transactor(database, journal, listener, reserved, alwaysDurable, means, elsewhere, this::retry);
         this.writer = means.writer();
+        this.timer = means.timer();
         this.account = means.budget().open();
         writer.endBatches(transactor::isBatchOver, this::endBatch);
     }
@@ -233,6 +239,28 @@ public final class Execution {
         transactor.waiting().cancelAll();
         transactor.admission().takeAll().forEach(next.transactor.admission()::defer);
         next.resume();
+    }
+
+    /**
+     * Completes on the writer when all that was executed here until now is committed or taken back.
+     *
+     * @param reserveMs for how long later writers wait for an operator's transaction, so that it finds the database as it is then; or 0
+     */
+    public CompletableFuture<Void> whenDecided(long reserveMs) {
+        CompletableFuture<Void> decided = new CompletableFuture<>();
+        execute(() -> {
+            Transactor present = present().transactor;
+            if (reserveMs > 0) {
+                Runnable end = present.admission().reserve();
+                timer.schedule(() -> submit(end, null), Math.min(reserveMs, RESERVATION_LIMIT_MS), TimeUnit.MILLISECONDS);
+            }
+            if (present.gate().isEmpty()) {
+                decided.complete(null);
+            } else {
+                present.gate().afterwards(() -> decided.complete(null));
+            }
+        }, null);
+        return decided;
     }
 
     /** Done when the last conversion is committed; fails when it may not last. */

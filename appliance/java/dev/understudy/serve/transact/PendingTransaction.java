@@ -39,6 +39,11 @@ public final class PendingTransaction {
             return false;
         }
 
+        /** Whether it has probably exited. Its transactions are then not kept for another leader, which could commit them over later work. Thread-safe. */
+        default boolean hasLeft() {
+            return isGone();
+        }
+
         /** Counts time that was spent on one of its transactions. Any thread may call. */
         default void addWork(long durationNs) { }
 
@@ -87,6 +92,9 @@ public final class PendingTransaction {
         /** The same at a server that does not know whether it is still the active one. */
         PERHAPS_FOR_ANOTHER_SERVER
     }
+
+    /** How the {@link #origin} of an operator's undo or restore begins. */
+    public static final String OPERATOR_ORIGIN = "socket=control";
 
     /** A request longer than this is not executed on an I/O loop. */
     private static final int LONG_REQUEST_BYTES = 64 << 10;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -155,6 +156,11 @@ public interface ServiceModel {
     default CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema schema, Consumer<ServedDatabase> installed) {
         return CompletableFuture.failedFuture(new OvsdbException(ErrorTag.NOT_ALLOWED,
                 "conversion is not allowed for read-only database " + expected.name()));
+    }
+
+    /** The same for a client. A model that would repeat the conversion for another leader does not, once the client has left. */
+    default CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema schema, BooleanSupplier hasLeft, Consumer<ServedDatabase> installed) {
+        return convert(expected, schema, installed);
     }
 
     /**

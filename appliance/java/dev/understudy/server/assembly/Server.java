@@ -69,6 +69,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -319,9 +320,13 @@ public final class Server implements Administration, Sessions.Converter, Databas
         });
     }
 
-    @Override
     public CompletableFuture<Void> convert(ServedDatabase database, DatabaseSchema schema) {
-        return database.model().convert(database, schema, converted -> {
+        return convert(database, schema, () -> false);
+    }
+
+    @Override
+    public CompletableFuture<Void> convert(ServedDatabase database, DatabaseSchema schema, BooleanSupplier hasLeft) {
+        return database.model().convert(database, schema, hasLeft, converted -> {
             observe(converted);
             if (databases.replace(database, converted)) {
                 sessions.forget(database);

@@ -49,7 +49,7 @@ final class SchemaConversion {
                     + "restart the server with " + MemoryBudget.LARGER_HEAP);
         }
         session.pause();
-        all.means().converter().convert(database, schema).whenComplete((nothing, failure) -> connection.execute(() -> {
+        all.means().converter().convert(database, schema, connection::hasEnded).whenComplete((nothing, failure) -> connection.execute(() -> {
             // Who comes after the reply, perhaps because of it, has seen nothing else.
             Consumer<String> unaware = all.unaware();
             if (failure == null) {

@@ -227,6 +227,11 @@ final class SessionTransactions implements PendingTransaction.Client {
     }
 
     @Override
+    public boolean hasLeft() {
+        return isGone || connection.hasEnded();
+    }
+
+    @Override
     public boolean holdsLock(String lock) {
         return locks.holds(lock);
     }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -54,7 +55,7 @@ public final class Sessions {
          * @return done when sessions see the new schema and it is committed; or fails with an {@link dev.understudy.data.schema.OvsdbException}, also when they
          *     see it but it may not last
          */
-        CompletableFuture<Void> convert(ServedDatabase database, DatabaseSchema schema);
+        CompletableFuture<Void> convert(ServedDatabase database, DatabaseSchema schema, BooleanSupplier hasLeft);
 
         /**
          * Does what follows when a database has another schema now, if it has, after the client that asked for that has its answer.

@@ -69,6 +69,8 @@ public final class TransactRequest {
     private int number;
     private String comment = "";
     private boolean durable;
+    /** As in {@link #screen}. */
+    private boolean isScreening;
 
     private TransactRequest(Database database, TransactionContext context, JsonReader reader, JsonWriter results) {
         this.database = database;
@@ -90,8 +92,22 @@ public final class TransactRequest {
      * @param results where the array of results is written; untouched when the outcome is to try again
      */
     public static TransactOutcome execute(Database database, TransactionContext context, JsonReader reader, JsonWriter results) {
-        int resultsStart = results.length();
+        return run(new TransactRequest(database, context, reader, results), results);
+    }
+
+    /**
+     * Checks the client's rights and locks on a copy that may lag, for a request that another server decides. Changes nothing. The request passes, as
+     * {@link TransactOutcome.Committed}, whatever the copy's rows say about its waits, UUIDs, mutations, references and indexes. The operations after such a
+     * failure are still checked, because the other server may execute them without knowing the client's rights.
+     */
+    public static TransactOutcome screen(Database database, TransactionContext context, JsonReader reader, JsonWriter results) {
         TransactRequest request = new TransactRequest(database, context, reader, results);
+        request.isScreening = true;
+        return run(request, results);
+    }
+
+    private static TransactOutcome run(TransactRequest request, JsonWriter results) {
+        int resultsStart = results.length();
         try {
             return request.execute();
         } catch (Unsatisfied wait) {
@@ -166,6 +182,9 @@ public final class TransactRequest {
                 checkAllowed(operation.kind());
                 operation.leave();
             } catch (OvsdbException e) {
+                if (isScreening && !isRefusal(e)) {
+                    return pass();
+                }
                 transaction.abort();
                 results.truncate(resultStart);
                 e.write(results);
@@ -179,7 +198,18 @@ public final class TransactRequest {
                 return null;
             }
         }
-        return commit();
+        return isScreening ? pass() : commit();
+    }
+
+    /** Whether a screening fails with an error. A restricted client's request must not pass unchecked, since the other server's schema may be newer. */
+    private boolean isRefusal(OvsdbException e) {
+        return e.tag() == ErrorTag.NOT_OWNER || e.tag() != ErrorTag.ABORTED && (context.readOnly() || context.access() != AccessControl.NONE);
+    }
+
+    private TransactOutcome pass() {
+        transaction.abort();
+        results.endArray();
+        return new TransactOutcome.Committed(Changes.NONE, "", false);
     }
 
     private TransactOutcome commit() {
@@ -307,6 +337,9 @@ public final class TransactRequest {
             throw OvsdbException.syntax(reader, start, "bad uuid");
         }
         if (!transaction.isUnused(table, uuid)) {
+            if (isScreening) {
+                return newUuid();
+            }
             throw OvsdbException.about(ErrorTag.DUPLICATE_UUID, reader, start,
                     "This UUID would duplicate a UUID already present within the \"" + table.schema().name()
                             + "\" table or deleted from this table within the same transaction.");
@@ -445,11 +478,22 @@ public final class TransactRequest {
             Datum[] contents = table.row(slot).copyColumns();
             for (Mutation mutation : mutations) {
                 int column = mutation.column().index();
-                contents[column] = mutation.apply(contents[column]);
+                contents[column] = apply(mutation, contents[column]);
             }
             modify(table, slot, contents, columns);
         }
         writeCount(finder.count());
+    }
+
+    private Datum apply(Mutation mutation, Datum value) {
+        try {
+            return mutation.apply(value);
+        } catch (OvsdbException e) {
+            if (isScreening) {
+                return value;
+            }
+            throw e;
+        }
     }
 
     private void delete() {
@@ -491,7 +535,9 @@ public final class TransactRequest {
         for (int i = 0; i < finder.count() && actual.size() <= expected.size(); i++) {
             actual.add(RowReader.valuesOf(table.row(finder.slot(i)), columns));
         }
-        if (actual.equals(expected) != untilEqual) {
+        // A client with a role waits on the copy. Otherwise it could have its request executed later, on rows that its role was not checked against.
+        boolean isJudged = !isScreening || timeoutMillis > 0 && context.access() != AccessControl.NONE;
+        if (isJudged && actual.equals(expected) != untilEqual) {
             if (context.mayWait(timeoutMillis)) {
                 throw new Unsatisfied(timeoutMillis);
             }

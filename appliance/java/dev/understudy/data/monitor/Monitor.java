@@ -250,6 +250,16 @@ public final class Monitor {
         return apart ? place.next() : null;
     }
 
+    /** Moves on to the head of the history without its audience, at a cost that does not depend on the other members. Returns as {@link #flush}. */
+    public Update flushAlone() {
+        Commit head = monitors.history().head();
+        if (isCarried && ready.isEmpty() && audience.place() == head) {
+            return null;
+        }
+        fallBehind();
+        return flush(head);
+    }
+
     private Update advance(Commit head) {
         Commit from = place;
         if (head.sequence() < from.sequence() || head == from && backlog == null) {

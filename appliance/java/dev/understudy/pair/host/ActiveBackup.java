@@ -87,11 +87,6 @@ final class ActiveBackup implements ServiceModel {
         return host.index().value();
     }
 
-    @Override
-    public void refreshIndex() {
-        host.index().refresh();
-    }
-
     private static boolean leads(ClientService service) {
         return !(service instanceof ClientService.Backup) && !mayBeDeposed(service);
     }

@@ -34,7 +34,7 @@ final class HostedIndex {
         this.clockMs = clockMs;
         this.saver = saver;
         this.index = new StateIndex(host.facts(), System::currentTimeMillis);
-        this.publisher = new IndexPublisher(this::value, host.facts()::facts, clockMs, publish);
+        this.publisher = new IndexPublisher(this::value, clockMs, publish);
         this.savedOffset = host.facts().indexOffset();
     }
 
@@ -46,7 +46,7 @@ final class HostedIndex {
     }
 
     void shareThrough(Participation participation, Peers peers) {
-        exchange = new IndexExchange(index, participation, peers, publisher::refresh);
+        exchange = new IndexExchange(index, participation, peers);
     }
 
     /** As {@link dev.understudy.serve.transact.ServiceModel#index}. */
@@ -57,17 +57,10 @@ final class HostedIndex {
     /** Clients see the records up to this one, or are about to. */
     void shown(long record) {
         index.setShownRecord(record);
-        if (isStarted.get()) {
-            publisher.written();
-        }
     }
 
     void serve(ClientService service) {
         index.serve(service, host.position().index());
-    }
-
-    void refresh() {
-        publisher.refresh();
     }
 
     /** As {@link IndexExchange#answer}. */

@@ -25,17 +25,15 @@ final class IndexExchange {
     private final StateIndex index;
     private final Participation participation;
     private final Peers peers;
-    private final Runnable onAdopted;
     private CompletableFuture<Void> asking = CompletableFuture.completedFuture(null);
     private long askedMs;
     /** The epoch in which the source's last answer was final; null if it is to be asked again at once. */
     private volatile Epoch answeredIn;
 
-    IndexExchange(StateIndex index, Participation participation, Peers peers, Runnable onAdopted) {
+    IndexExchange(StateIndex index, Participation participation, Peers peers) {
         this.index = index;
         this.participation = participation;
         this.peers = peers;
-        this.onAdopted = onAdopted;
     }
 
     /** Asks the source, if there is one and it is time. Call on the writer. */
@@ -65,7 +63,6 @@ final class IndexExchange {
             long offset = reader.readLong();
             answeredIn = offset > 0 ? epoch : null;
             index.adopt(source, offset, record);
-            onAdopted.run();
         });
     }
 

@@ -35,13 +35,17 @@ final class ForwardedTransactions {
     private final Map<Long, Long> costsNs = new HashMap<>();
     private long unansweredNs;
     /** Where to send, or null while no source is followed. */
-    private Connection source;
+    private volatile Connection source;
     /** The client that was last named to the source. */
     private String origin = "";
     private Principal principal = Principal.ADMINISTRATOR;
 
     ForwardedTransactions(LongSupplier requestIds) {
         this.requestIds = requestIds;
+    }
+
+    boolean hasSource() {
+        return source != null;
     }
 
     /** Takes a transaction over, and sends it in its turn. */

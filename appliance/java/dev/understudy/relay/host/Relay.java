@@ -18,8 +18,7 @@ import java.util.function.Consumer;
 
 /**
  * A copy of a database that another server has (ovsdb(7), "Relay"). Reads and monitors are served from the copy. A transaction that may change
- * something is executed here too, which tells what is wrong with it without a way to the source; when nothing is, that is undone and the source
- * is asked to execute it.
+ * something is only {@linkplain dev.understudy.data.engine.TransactRequest#screen screened} here, because the copy may lag; the source decides it.
  */
 final class Relay implements ServiceModel {
     private final DatabaseSchema schema;
@@ -63,6 +62,12 @@ final class Relay implements ServiceModel {
     @Override
     public boolean isLeader() {
         return false;
+    }
+
+    /** While the source is unreachable, reads do not wait for the writes before them. */
+    @Override
+    public boolean mayForward() {
+        return forwarding.hasSource();
     }
 
     @Override

@@ -2,7 +2,7 @@
  * Databases that have their contents from another server, and hand them on (ovsdb(7), "Relay").
  *
  * <p>A {@link dev.understudy.relay.host.SourceLink} keeps the connection to the source and does what {@link dev.understudy.relay.replication} says; backups of
- * servers of another kind use it, too. {@link dev.understudy.relay.host.Relays} are the databases. What clients want to change is tried here and then sent to
+ * servers of another kind use it, too. {@link dev.understudy.relay.host.Relays} are the databases. A write is checked against the client's rights, and sent to
  * the source, which decides.
  *
  * <p>Invariants: clients see the contents of the source as it had them at one moment, and then each of its transactions; when it is gone they keep what there

@@ -14,15 +14,13 @@ import dev.understudy.data.value.IntegerAtom;
 import dev.understudy.data.value.StringAtom;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.transact.Databases;
-import dev.understudy.serve.transact.Journal;
-import dev.understudy.serve.transact.MemoryOnlyModel;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.WorkerThreads;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /** The database "_Server", which tells clients what else is served (ovsdb-server(5)). Any thread may call. */
@@ -41,19 +39,23 @@ final class ServerDatabase {
 
     private final Databases databases;
     private final ServedDatabase served;
-    private final MemoryOnlyModel model;
+    private final ServerModel model;
     private final TableSchema table;
+    private final int indexColumn;
     private final UuidSource uuids;
-    private final Map<String, UuidAtom> rows = new HashMap<>();
+    /** By database. An entry is replaced only after its row, so that it can be read without the lock. */
+    private final Map<String, Entry> rows = new ConcurrentHashMap<>();
+
+    private record Entry(UuidAtom uuid, Datum[] columns) {}
 
     ServerDatabase(Databases databases, Tape tape, WorkerThreads threads, LongSupplier clockMs) {
         this.databases = databases;
         uuids = new RandomUuids(tape);
         DatabaseSchema schema = SchemaReader.read(SCHEMA.getBytes(StandardCharsets.UTF_8));
         table = schema.table("Database");
+        indexColumn = table.column("index").index();
         served = new ServedDatabase(schema, new History(UuidAtom.ZERO), threads.budget());
-        model = new MemoryOnlyModel(new Database(schema, new RandomUuids(tape)), new Journal.InMemory(new RandomUuids(tape)), served, true, false,
-                threads.means("server", clockMs));
+        model = new ServerModel(schema, served, this::refreshIndexes, tape, threads.means("server", clockMs));
         served.serve(model);
         add(served);
     }
@@ -65,24 +67,45 @@ final class ServerDatabase {
     /** Tells of a database that is served from now on. */
     synchronized void add(ServedDatabase database) {
         UuidAtom row = UuidAtom.of(uuids.nextHigh(), uuids.nextLow());
-        rows.put(database.name(), row);
         Datum[] columns = columns(database);
         model.change((contents, transaction) -> transaction.insert(table, row, columns), "database added");
+        rows.put(database.name(), new Entry(row, columns));
     }
 
     /** Refreshes a row from the database that sessions use. During a conversion, the caller may hold its predecessor or its successor. */
     synchronized void update(String name) {
-        UuidAtom row = rows.get(name);
+        Entry row = rows.get(name);
         ServedDatabase database = databases.get(name);
         if (row != null && database != null) {
             Datum[] columns = columns(database);
-            model.change((contents, transaction) -> transaction.modify(table, row, columns), "database changed");
+            model.change((contents, transaction) -> transaction.modify(table, row.uuid(), columns), "database changed");
+            rows.put(name, new Entry(row.uuid(), columns));
+        }
+    }
+
+    /** Sessions call this before each update that they send, so it takes the lock only if an index has changed. */
+    private void refreshIndexes() {
+        for (ServedDatabase database : databases.all()) {
+            Entry row = rows.get(database.name());
+            if (row != null && !row.columns()[indexColumn].equals(optional(database.model().index()))) {
+                refreshIndex(database);
+            }
+        }
+    }
+
+    private synchronized void refreshIndex(ServedDatabase database) {
+        Entry row = rows.get(database.name());
+        if (row != null) {
+            Datum[] columns = row.columns().clone();
+            columns[indexColumn] = optional(database.model().index());
+            model.commit((contents, transaction) -> transaction.modify(table, row.uuid(), columns));
+            rows.put(database.name(), new Entry(row.uuid(), columns));
         }
     }
 
     /** Tells that a database is not served any more. */
     synchronized void remove(ServedDatabase database) {
-        UuidAtom row = rows.remove(database.name());
+        UuidAtom row = rows.remove(database.name()).uuid();
         model.change((contents, transaction) -> transaction.delete(table, row), "database removed");
     }
 

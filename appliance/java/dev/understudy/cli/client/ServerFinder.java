@@ -7,6 +7,7 @@ import dev.understudy.net.client.RpcConnection;
 import dev.understudy.net.client.SystemError;
 import dev.understudy.net.socket.MalformedRemoteException;
 import dev.understudy.net.socket.Remote;
+import dev.understudy.net.socket.RemoteList;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;

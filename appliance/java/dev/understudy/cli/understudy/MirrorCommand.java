@@ -4,6 +4,8 @@ import dev.understudy.cli.Command;
 import dev.understudy.cli.FatalException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.net.client.RpcConnection;
@@ -14,8 +16,14 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The command that copies a database into an empty one of another server, and keeps that equal: "mirror FROM TO DATABASE". It is an ordinary client of both,
@@ -24,6 +32,7 @@ import java.util.Map;
 final class MirrorCommand {
     /** For how long changes gather, which then make one transaction. */
     private static final int ROUND_MS = 20;
+    private static final Pattern UUID = Pattern.compile("[0-9a-f-]{36}");
 
     private final ReplayCommand.Connecting connecting;
     private final PrintStream out;
@@ -35,7 +44,9 @@ final class MirrorCommand {
 
     Command command() {
         return new Command("mirror", "FROM TO DATABASE", 3, 3, arguments -> {
-            try (RpcConnection from = connecting.connect(arguments.get(0)); RpcConnection to = connecting.connect(arguments.get(1))) {
+            try (MirrorSource from = new MirrorSource(connecting, arguments.get(0), arguments.get(2));
+                    RpcConnection to = connecting.connect(arguments.get(1))) {
+                from.connect();
                 mirror(from, to, arguments.get(2));
                 return 0;
             } catch (IOException e) {
@@ -47,7 +58,7 @@ final class MirrorCommand {
         });
     }
 
-    private void mirror(RpcConnection from, RpcConnection to, String database) throws IOException, InterruptedException {
+    private void mirror(MirrorSource from, RpcConnection to, String database) throws IOException, InterruptedException {
         Thread input = Thread.ofPlatform().daemon().start(() -> {
             try {
                 System.in.transferTo(OutputStream.nullOutputStream());
@@ -55,7 +66,7 @@ final class MirrorCommand {
                 // That is an end, too.
             }
         });
-        copyAll(from, to, database);
+        copyAll(from, to, database, true);
         copyChanges(from, to, database);
         out.println("copied the database; copying further changes until standard input ends (Ctrl-D)");
         out.flush();
@@ -69,40 +80,63 @@ final class MirrorCommand {
         return new JsonWriter().beginArray().value(database);
     }
 
-    private static void copyAll(RpcConnection from, RpcConnection to, String database) throws IOException {
+    /** @param isFirst whether the target must be empty; otherwise its rows are made equal to the source's */
+    private static void copyAll(MirrorSource from, RpcConnection to, String database, boolean isFirst) throws IOException {
+        DatabaseSchema schema = SchemaReader.read(from.call("get_schema", about(database).endArray(), _ -> { }));
         JsonWriter monitor = about(database).nullValue().beginObject();
         JsonWriter operations = about(database);
-        for (TableSchema table : SchemaReader.read(result(from, from.call("get_schema", about(database).endArray()))).tables()) {
+        Map<String, Set<String>> present = new HashMap<>();
+        for (TableSchema table : schema.tables()) {
             monitor.name(table.name()).beginObject().endObject();
-            operations.beginObject().name("op").value("wait").name("table").value(table.name()).name("timeout").value(0).name("where").beginArray().endArray()
-                    .name("columns").beginArray().value("_uuid").endArray().name("until").value("==").name("rows").beginArray().endArray().endObject();
+            if (isFirst) {
+                everyUuid("wait", table, operations).name("timeout").value(0).name("until").value("==").name("rows").beginArray().endArray().endObject();
+            } else {
+                present.put(table.name(), uuids(to, database, table));
+            }
         }
-        translate(result(from, from.call("monitor", monitor.endObject().endArray())), operations);
-        transact(to, operations, "is empty, with the same schema");
+        forEachRow(from.call("monitor", monitor.endObject().endArray(), _ -> { }), (table, uuid, _, row) -> {
+            boolean exists = !isFirst && present.get(table).remove(uuid);
+            write(table, uuid, exists ? mutableColumns(schema.table(table)) : null, row, operations);
+        });
+        present.forEach((table, gone) -> gone.forEach(uuid -> write(table, uuid, Set.of(), null, operations)));
+        transact(to, operations, isFirst ? "is empty, with the same schema" : "has no other writer");
+    }
+
+    private static JsonWriter everyUuid(String operation, TableSchema table, JsonWriter out) {
+        return out.beginObject().name("op").value(operation).name("table").value(table.name()).name("where").beginArray().endArray()
+                .name("columns").beginArray().value("_uuid").endArray();
+    }
+
+    private static Set<String> uuids(RpcConnection server, String database, TableSchema table) throws IOException {
+        JsonRpcMessage answer = server.call("transact", everyUuid("select", table, about(database)).endObject().endArray());
+        TransactResults.missingRows(answer, "; check that the database at " + server.name() + " has the same schema");
+        return UUID.matcher(TransactResults.text(answer.result())).results().map(MatchResult::group).collect(Collectors.toCollection(HashSet::new));
+    }
+
+    private static Set<String> mutableColumns(TableSchema table) {
+        return table.columns().stream().filter(ColumnSchema::isMutable).map(ColumnSchema::name).collect(Collectors.toSet());
     }
 
     /** A server answers a transaction after the updates of all that it has committed before. */
-    private static void copyChanges(RpcConnection from, RpcConnection to, String database) throws IOException {
+    private static void copyChanges(MirrorSource from, RpcConnection to, String database) throws IOException, InterruptedException {
         JsonWriter operations = about(database);
-        long mark = from.send("transact", about(database).endArray());
-        JsonRpcMessage message = from.receive();
-        while (!RpcConnection.answers(message, mark)) {
-            if (!from.echo(message) && "update".equals(message.method())) {
-                JsonReader params = message.params();
-                params.beginArray();
-                params.nextElement();
-                params.skipValue();
-                params.nextElement();
-                translate(params, operations);
-            }
-            message = from.receive();
+        try {
+            from.call("transact", about(database).endArray(), updates -> forEachRow(updates,
+                    (table, uuid, before, after) -> write(table, uuid, before == null ? null : members(new JsonReader(before)).keySet(), after, operations)));
+        } catch (MirrorSource.LostException loss) {
+            from.replace(loss);
+            copyAll(from, to, database, false);
+            return;
         }
-        result(from, message);
         transact(to, operations, "has no other writer");
     }
 
-    /** Writes the operations that do what the updates of a monitor tell. */
-    private static void translate(JsonReader updates, JsonWriter operations) {
+    /** Takes a row of a monitor's update. {@code before} is null for a new row, and {@code after} for a deleted one. */
+    private interface RowUpdate {
+        void accept(String table, String uuid, byte[] before, byte[] after);
+    }
+
+    private static void forEachRow(JsonReader updates, RowUpdate action) {
         updates.beginObject();
         while (updates.nextMember()) {
             String table = updates.name();
@@ -110,29 +144,36 @@ final class MirrorCommand {
             while (updates.nextMember()) {
                 String uuid = updates.name();
                 Map<String, byte[]> update = members(updates);
-                byte[] before = update.get("old");
-                byte[] after = update.get("new");
-                operations.beginObject().name("op").value(before == null ? "insert" : after == null ? "delete" : "update").name("table").value(table);
-                if (before == null) {
-                    operations.name("uuid").value(uuid);
-                } else {
-                    operations.name("where").beginArray().beginArray().value("_uuid").value("==").beginArray().value("uuid").value(uuid).endArray().endArray()
-                            .endArray();
-                }
-                if (after != null) {
-                    writeRow(before, after, operations.name("row"));
-                }
-                operations.endObject();
+                action.accept(table, uuid, update.get("old"), update.get("new"));
             }
         }
     }
 
-    /** @param before has the columns that changed; null for a new row */
-    private static void writeRow(byte[] before, byte[] after, JsonWriter out) {
+    /**
+     * Writes the operation for one row.
+     *
+     * @param changed the columns to update; null for a new row
+     * @param after null for a deleted row
+     */
+    private static void write(String table, String uuid, Set<String> changed, byte[] after, JsonWriter operations) {
+        operations.beginObject().name("op").value(changed == null ? "insert" : after == null ? "delete" : "update").name("table").value(table);
+        if (changed == null) {
+            operations.name("uuid").value(uuid);
+        } else {
+            operations.name("where").beginArray().beginArray().value("_uuid").value("==").beginArray().value("uuid").value(uuid).endArray().endArray()
+                    .endArray();
+        }
+        if (after != null) {
+            writeRow(changed, after, operations.name("row"));
+        }
+        operations.endObject();
+    }
+
+    private static void writeRow(Set<String> changed, byte[] after, JsonWriter out) {
         Map<String, byte[]> row = members(new JsonReader(after));
         row.remove("_version");
-        if (before != null) {
-            row.keySet().retainAll(members(new JsonReader(before)).keySet());
+        if (changed != null) {
+            row.keySet().retainAll(changed);
         }
         out.beginObject();
         row.forEach((column, value) -> out.name(column).raw(value));
@@ -149,13 +190,6 @@ final class MirrorCommand {
             members.put(name, Arrays.copyOfRange(object.text(), start, object.position()));
         }
         return members;
-    }
-
-    private static JsonReader result(RpcConnection server, JsonRpcMessage answer) {
-        if (answer.kind() == JsonRpcMessage.Kind.ERROR) {
-            throw new FatalException(server.name() + ": " + TransactResults.text(answer.error()));
-        }
-        return answer.result();
     }
 
     private static void transact(RpcConnection to, JsonWriter operations, String demand) throws IOException {

@@ -19,6 +19,7 @@ import dev.understudy.net.rpc.Caller;
 import dev.understudy.net.rpc.Credentials;
 import dev.understudy.net.rpc.Port;
 import dev.understudy.net.rpc.SecretKeys;
+import dev.understudy.net.socket.RemoteList;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.pair.host.PairProbes;
 import dev.understudy.serve.configuration.FailoverSettings;
@@ -137,7 +138,7 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
         if (failover.group() != null) {
             plan(Group.outside(failover.group(), server.tls().forGroup(tls)), failover.voters());
         } else if (sync.source() != null && !sync.replica()) {
-            Stream.of(sync.source().split(",")).map(String::strip).forEach(remote -> probe(remote, () -> RemoteProbe.inquire("the partner", remote, tls)));
+            RemoteList.of(sync.source()).remotes().forEach(remote -> probe(remote, () -> RemoteProbe.inquire("the partner", remote, tls)));
         }
         for (Path database : instance.databases().stream().filter(Files::exists).toList()) {
             probes.add(HostProbes.disk(database.toString(), database.toAbsolutePath().getParent(), database.toFile()::length));

@@ -7,6 +7,7 @@ import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.group.DatabaseReport;
 import dev.understudy.net.group.Group;
 import dev.understudy.net.group.MemberAddress;
+import dev.understudy.net.socket.RemoteList;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
@@ -264,7 +265,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
 
     /** The remotes at which the source of a database may be. */
     static List<String> remotes(PairSettings pair) {
-        return pair.source() == null ? List.of() : Stream.of(pair.source().target().split(",")).map(String::strip).toList();
+        return pair.source() == null ? List.of() : RemoteList.of(pair.source().target()).remotes();
     }
 
     /** Looks whether others have fallen silent, and tells where those were found that databases are to follow. */

@@ -2,6 +2,7 @@ package dev.understudy.relay.host;
 
 import dev.understudy.net.socket.MalformedRemoteException;
 import dev.understudy.net.socket.Remote;
+import dev.understudy.net.socket.RemoteList;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
@@ -164,7 +165,7 @@ public final class SourceLink {
     /**
      * Follows this source from now on. A connection stays when only how it is kept is another.
      *
-     * @param remotes separated by commas, any of which will do
+     * @param remotes a {@link RemoteList}
      */
     public synchronized void follow(String remotes, RemoteOptions how) {
         boolean isKept = contact != null && source.equals(remotes) && options.dscp() == how.dscp();
@@ -179,7 +180,9 @@ public final class SourceLink {
 
     private void connect() {
         disconnect();
-        List<Remote> remotes = remotes(source);
+        RemoteList list = RemoteList.of(source);
+        follower.requireCluster(list.clusterId());
+        List<Remote> remotes = remotes(list);
         if (!remotes.isEmpty()) {
             Handler mine = new Handler();
             handler = mine;
@@ -197,11 +200,11 @@ public final class SourceLink {
     }
 
     /** The remotes that can be used, in a random order. */
-    private List<Remote> remotes(String texts) {
+    private List<Remote> remotes(RemoteList list) {
         List<Remote> remotes = new ArrayList<>();
-        for (String text : texts.split(",")) {
+        for (String text : list.remotes()) {
             try {
-                remotes.add(Remote.parse(text.strip(), network.runDirectory()));
+                remotes.add(Remote.parse(text, network.runDirectory()));
             } catch (MalformedRemoteException e) {
                 LOG.error("{}: ignoring an invalid {} source: {}; nothing is replicated from it; use a remote such as tcp:HOST:PORT",
                         database, kind, e.getMessage());

@@ -47,11 +47,11 @@ public final class Follower {
     private final CopyTerms terms;
     private final byte[] monitorId;
     private final LongSupplier requestIds;
+    private final SourceCheck check;
     private List<Effect> effects = new ArrayList<>();
 
     private Phase phase = Phase.APART;
     private String source;
-    private SourceRows rows;
     private long awaitedId;
     private MonitorMethod method;
     private boolean toldChangeAware;
@@ -70,7 +70,6 @@ public final class Follower {
     private UuidAtom nextId = UuidAtom.ZERO;
     /** What is being installed, or null. */
     private Effect.Install installing;
-    private long leastIndex;
 
     private final ConnectionGrace grace = new ConnectionGrace();
 
@@ -84,6 +83,12 @@ public final class Follower {
         this.terms = terms;
         this.monitorId = SourceRequests.monitorId(database);
         this.requestIds = requestIds;
+        this.check = new SourceCheck(database);
+    }
+
+    /** As {@link SourceCheck#requireCluster}. Call between connections. */
+    public void requireCluster(String id) {
+        check.requireCluster(id);
     }
 
     /** Takes note of what happened, and says what is to be done. */
@@ -126,7 +131,7 @@ public final class Follower {
 
     private void connected(String name) {
         source = name;
-        rows = new SourceRows();
+        check.reset();
         toldSchema = null;
         toldChangeAware = false;
         monitored = false;
@@ -134,10 +139,7 @@ public final class Follower {
             effects.add(new Effect.Pause());
         }
         switch (terms) {
-            case CopyTerms.Relay() -> {
-                enter(Phase.SERVER_REQUESTED);
-                ask(SourceRequests::monitorServer);
-            }
+            case CopyTerms.Relay() -> askForServer();
             case CopyTerms.Backup backup -> {
                 enter(Phase.IDENTITY_REQUESTED);
                 ask(SourceRequests::getServerId);
@@ -212,15 +214,14 @@ public final class Follower {
                 if (refused || !SourceMessages.names(message.result()).contains(database)) {
                     giveUp("the source does not have the database");
                 } else {
-                    askForSchema();
+                    askForServer();
                 }
             }
             case SERVER_REQUESTED -> {
-                if (refused) {
+                if (!refused) {
+                    checkSource(message.result());
+                } else if (accepts(check.withoutMonitor())) {
                     askForSchema();
-                } else {
-                    rows.update(message.result());
-                    checkSource();
                 }
             }
             case SCHEMA_REQUESTED -> {
@@ -248,19 +249,25 @@ public final class Follower {
     }
 
     /** Goes on to the schema if the source may be followed and was not asked yet, or has another now. */
-    private void checkSource() {
-        SourceRow row = rows.find(database);
-        String obstacle = row == null ? "server does not have " + database + " database" : row.obstacle(leastIndex);
+    private void checkSource(JsonReader updates) {
+        if (accepts(check.update(updates)) && !check.schema().equals(toldSchema)) {
+            toldSchema = check.schema();
+            askForSchema();
+        }
+    }
+
+    /** Leaves the source unless the obstacle is null. */
+    private boolean accepts(String obstacle) {
         if (obstacle != null) {
             LOG.info("{}: {}", source, obstacle);
             giveUp(obstacle);
-            return;
         }
-        leastIndex = row.index() == null ? leastIndex : Math.max(leastIndex, row.index());
-        if (!row.schema().equals(toldSchema)) {
-            toldSchema = row.schema();
-            askForSchema();
-        }
+        return obstacle == null;
+    }
+
+    private void askForServer() {
+        enter(Phase.SERVER_REQUESTED);
+        ask(SourceRequests::monitorServer);
     }
 
     private void askForSchema() {
@@ -281,7 +288,7 @@ public final class Follower {
         if (!toldChangeAware) {
             toldChangeAware = true;
             tell(SourceRequests::setDatabaseChangeAware);
-            if (toldSchema != null) {
+            if (toldSchema != null && terms instanceof CopyTerms.Relay) {
                 effects.add(new Effect.Send(SourceRequests.notification(EACH_TRANSACTION)));
             }
         }
@@ -397,18 +404,15 @@ public final class Follower {
             case "update", "update2", "update3" -> {
                 if (ours && phase == Phase.FOLLOWING && message.method().equals(SourceMessages.updateMethod(method))) {
                     updated(params, message);
-                } else if (servers && params.nextElement()) {
-                    rows.update(params);
-                    if (phase != Phase.SERVER_REQUESTED && terms instanceof CopyTerms.Relay) {
-                        checkSource();
-                    }
+                } else if (servers && phase != Phase.SERVER_REQUESTED && params.nextElement()) {
+                    checkSource(params);
                 }
             }
             case "monitor_canceled" -> {
                 if (ours && phase == Phase.FOLLOWING) {
                     monitored = false;
                     askForSchema();
-                } else if (servers) {
+                } else if (servers && terms instanceof CopyTerms.Relay) { // The source is shutting down, which a backup must not report as a failure.
                     giveUp("the source canceled the monitor of its _Server database");
                 }
             }

@@ -7,13 +7,10 @@ import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.wire.JsonRpcWriter;
-import java.nio.charset.StandardCharsets;
 
 /** The texts of what a source is asked. Monitors have the names that the peer gives them, which scripts look for in logs. */
 final class SourceRequests {
-    private static final String SERVER = "_Server";
-    private static final byte[] SERVER_TABLES =
-            "{\"Database\":[{\"columns\":[\"name\",\"model\",\"connected\",\"schema\",\"index\"]}]}".getBytes(StandardCharsets.US_ASCII);
+    static final String SERVER = "_Server";
 
     private SourceRequests() {}
 
@@ -27,7 +24,7 @@ final class SourceRequests {
     }
 
     static byte[] monitorServer(long id) {
-        return request(id, MonitorMethod.MONITOR_COND.word(), writer -> writer.value(SERVER).raw(serverMonitorId()).raw(SERVER_TABLES));
+        return request(id, MonitorMethod.MONITOR_COND.word(), SourceCheck::writeMonitor);
     }
 
     static byte[] getServerId(long id) {

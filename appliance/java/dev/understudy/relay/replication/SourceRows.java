@@ -57,6 +57,7 @@ final class SourceRows {
         String model = before.model();
         boolean connected = before.connected();
         String schema = before.schema();
+        String clusterId = before.clusterId();
         Long index = before.index();
         reader.beginObject();
         while (reader.nextMember()) {
@@ -65,11 +66,23 @@ final class SourceRows {
                 case "model" -> model = reader.readString();
                 case "connected" -> connected = reader.readBoolean();
                 case "schema" -> schema = readOptional(reader, JsonReader::readString);
+                case "cid" -> clusterId = readOptionalUuid(reader);
                 case "index" -> index = readOptional(reader, JsonReader::readLong);
                 default -> reader.skipValue();
             }
         }
-        return new SourceRow(name, model, connected, schema, index);
+        return new SourceRow(name, model, connected, schema, clusterId, index);
+    }
+
+    /** Reads ["uuid", UUID], or the empty set. */
+    private static String readOptionalUuid(JsonReader reader) {
+        reader.beginArray();
+        reader.nextElement();
+        reader.skipValue();
+        reader.nextElement();
+        String uuid = readOptional(reader, JsonReader::readString);
+        reader.nextElement();
+        return uuid;
     }
 
     /** Reads an optional column: an atom, or the empty set, as nobody writes a set of one. */

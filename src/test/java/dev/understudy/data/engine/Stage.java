@@ -22,6 +22,7 @@ final class Stage {
     TransactOutcome outcome;
     boolean readOnly;
     boolean reserved;
+    boolean screens;
     String lock = "";
     long elapsedMillis;
     EffortLimit effort = EffortLimit.UNLIMITED;
@@ -84,7 +85,8 @@ final class Stage {
         byte[] request = bytes(json("['D'" + (operations.length == 0 ? "" : ",") + String.join(",", operations) + "]"));
         JsonWriter results = new JsonWriter();
         TransactionContext context = new TransactionContext(readOnly, reserved, lock::equals, access, elapsedMillis, effort);
-        outcome = TransactRequest.execute(database, context, new JsonReader(request), results);
+        JsonReader reader = new JsonReader(request);
+        outcome = screens ? TransactRequest.screen(database, context, reader, results) : TransactRequest.execute(database, context, reader, results);
         Invariants.check(database);
         return results.toString();
     }

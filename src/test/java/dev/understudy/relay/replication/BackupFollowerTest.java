@@ -59,7 +59,23 @@ class BackupFollowerTest {
     private void reach(String schema) {
         reply("'other'");
         reply("['D','_Server']");
+        reply(row("'model':'standalone'"));
         reply(schema);
+    }
+
+    private static String row(String columns) {
+        return "{'Database':{'r':{'initial':{'name':'D','schema':'{}'," + columns + "}}}}";
+    }
+
+    private void meetMember(String cluster, int index) {
+        connect();
+        reply("'other'");
+        reply("['D','_Server']");
+        reply(row("'model':'clustered','connected':true,'cid':['uuid','" + cluster + "'],'index':" + index));
+    }
+
+    private void modifyRow(String columns) {
+        receive("{'id':null,'method':'update2','params':[['monid','_Server'],{'Database':{'r':{'modify':{" + columns + "}}}}]}");
     }
 
     private String reason() {
@@ -72,9 +88,10 @@ class BackupFollowerTest {
         reply("'other'");
         assertEquals(List.of("{'id':2,'method':'list_dbs','params':[]}"), sent);
         reply("['_Server','D']");
-        assertEquals(List.of("{'id':3,'method':'get_schema','params':['D']}"), sent);
+        reply(row("'model':'standalone'"));
+        assertEquals(List.of("{'id':4,'method':'get_schema','params':['D']}"), sent);
         reply(SCHEMA);
-        assertEquals("{'id':5,'method':'monitor_cond','params':['D',['monid','D'],{'T':[{'columns':['n']}]}]}", sent.getLast());
+        assertEquals("{'id':6,'method':'monitor_cond','params':['D',['monid','D'],{'T':[{'columns':['n']}]}]}", sent.getLast());
         reply("{}");
         Effect.Install install = (Effect.Install) done.getLast();
         assertSame(OURS, install.schema());
@@ -89,6 +106,7 @@ class BackupFollowerTest {
         refuse();
         assertTrue(sent.getFirst().contains("list_dbs"), sent::toString);
         reply("['D']");
+        refuse();
         reply(SCHEMA);
         refuse();
         assertTrue(sent.getFirst().contains("'method':'monitor','params':['D'"), sent::toString);
@@ -118,6 +136,32 @@ class BackupFollowerTest {
         connect();
         reply("5");
         assertEquals("unexpected message", reason());
+    }
+
+    @Test
+    void aMemberIsLeftWhenItIsCutOffAndOneWithALowerIndexIsRefused() {
+        meetMember("a", 7);
+        modifyRow("'index':9");
+        modifyRow("'connected':false");
+        assertTrue(reason().contains("disconnected from cluster"), this::reason);
+        meetMember("a", 8);
+        assertTrue(reason().contains("stale data"), this::reason);
+        meetMember("a", 9);
+        assertTrue(sent.getFirst().contains("get_schema"), sent::toString);
+    }
+
+    @Test
+    void aServerOutsideTheRequiredClusterIsRefusedAndItsIndexIgnored() {
+        follower.requireCluster("a");
+        meetMember("b", 100);
+        assertTrue(reason().contains("not in cluster a"), this::reason);
+        connect();
+        reply("'other'");
+        reply("['D']");
+        refuse();
+        assertTrue(reason().contains("not in cluster a"), this::reason);
+        meetMember("A", 1);
+        assertTrue(sent.getFirst().contains("get_schema"), sent::toString);
     }
 
     @Test

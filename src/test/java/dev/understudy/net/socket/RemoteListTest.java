@@ -1,4 +1,4 @@
-package dev.understudy.cli.client;
+package dev.understudy.net.socket;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -24,6 +24,11 @@ class RemoteListTest {
         assertEquals(new RemoteList(List.of("unix:/a,b"), null), RemoteList.of("unix:/a,b"));
         assertEquals(new RemoteList(List.of("unix:/a,"), null), RemoteList.of("unix:/a,"));
         assertEquals(new RemoteList(List.of("unix:/a", "tcp:[::1]:1", "ssl:h:2"), null), RemoteList.of("unix:/a,tcp:[::1]:1, ssl:h:2"));
+    }
+
+    @Test
+    void spacesAroundARemoteDoNotCount() {
+        assertEquals(new RemoteList(List.of("unix:/a b", "tcp:h"), "1"), RemoteList.of(" unix:/a b ,\tcid:1, tcp:h "));
     }
 
     @Test

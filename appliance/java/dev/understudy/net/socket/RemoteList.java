@@ -1,31 +1,31 @@
-package dev.understudy.cli.client;
+package dev.understudy.net.socket;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A SERVER argument: one remote, or several separated by commas.
+ * One remote, or several separated by commas, with an optional {@code cid:UUID} among them (ovsdb(7), "Connection Methods").
  *
  * @param remotes the connection methods
  * @param clusterId the cluster that the servers must belong to, or null for any
  */
-record RemoteList(List<String> remotes, String clusterId) {
+public record RemoteList(List<String> remotes, String clusterId) {
     private static final String CLUSTER_ID = "cid:";
 
     /** Cuts an argument at the commas behind which a connection method begins: other commas belong to names of files. */
-    static RemoteList of(String text) {
+    public static RemoteList of(String text) {
         List<String> remotes = new ArrayList<>();
         String clusterId = null;
         int from = 0;
         while (from >= 0) {
             int comma = nextDelimiter(text, from);
-            String element = comma < 0 ? text.substring(from) : text.substring(from, comma);
+            String element = text.substring(from, comma < 0 ? text.length() : comma).strip();
             if (element.startsWith(CLUSTER_ID)) {
                 clusterId = element.substring(CLUSTER_ID.length());
             } else {
                 remotes.add(element);
             }
-            from = comma < 0 ? -1 : afterSpaces(text, comma + 1);
+            from = comma < 0 ? -1 : comma + 1;
         }
         return new RemoteList(remotes, clusterId);
     }
@@ -53,7 +53,7 @@ record RemoteList(List<String> remotes, String clusterId) {
     }
 
     /** Whether an argument is a SERVER: it begins with a letter and holds a colon. */
-    static boolean looksLikeServer(String argument) {
+    public static boolean looksLikeServer(String argument) {
         if (argument.isEmpty()) {
             return false;
         }

@@ -1,0 +1,68 @@
+package dev.understudy.relay.replication;
+
+import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonWriter;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Decides from a server's {@code _Server} whether its database may be followed, by the rules of Open vSwitch's clients. The server must belong to the
+ * required cluster, be connected, and have at least the highest index that was seen on any server before. Not thread-safe.
+ */
+public final class SourceCheck {
+    private static final byte[] TABLES =
+            "{\"Database\":[{\"columns\":[\"name\",\"model\",\"connected\",\"schema\",\"cid\",\"index\"]}]}".getBytes(StandardCharsets.US_ASCII);
+
+    private final String database;
+    private String clusterId;
+    private SourceRows rows = new SourceRows();
+    private long leastIndex;
+
+    public SourceCheck(String database) {
+        this.database = database;
+    }
+
+    /** Writes the parameters of the "monitor_cond" request whose reply and updates {@link #update} takes. */
+    public static JsonWriter writeMonitor(JsonWriter params) {
+        return params.value(SourceRequests.SERVER).raw(SourceRequests.serverMonitorId()).raw(TABLES);
+    }
+
+    /** @param id from {@code cid:UUID}; null accepts any server */
+    public void requireCluster(String id) {
+        clusterId = id;
+    }
+
+    /** Starts on a new connection. */
+    public void reset() {
+        rows = new SourceRows();
+    }
+
+    /** Takes a &lt;table-updates2&gt;. Returns why the server must be left, or null. */
+    public String update(JsonReader updates) {
+        rows.update(updates);
+        SourceRow row = rows.find(database);
+        if (row == null) {
+            return "server does not have " + database + " database";
+        } else if (clusterId != null && !clusterId.equalsIgnoreCase(row.clusterId())) {
+            return otherCluster();
+        }
+        String obstacle = row.obstacle(leastIndex);
+        if (obstacle == null && row.index() != null) {
+            leastIndex = Math.max(leastIndex, row.index());
+        }
+        return obstacle;
+    }
+
+    /** Returns why a server that refuses the monitor must be left, or null. */
+    public String withoutMonitor() {
+        return clusterId == null ? null : otherCluster();
+    }
+
+    private String otherCluster() {
+        return "database server is not in cluster " + clusterId + "; trying another server";
+    }
+
+    /** The schema that the server reports. Call only if it may be followed. */
+    String schema() {
+        return rows.find(database).schema();
+    }
+}

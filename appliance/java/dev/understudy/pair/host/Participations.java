@@ -465,7 +465,12 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
 
     /** The forwarding database whose name sorts first. */
     public Optional<SharedLocks.Decider> lockDecider() {
-        return forwardings.values().stream().filter(PairForwarding::decidesLocks).findFirst().map(SharedLocks.Decider.class::cast);
+        return lockDeciders().findFirst();
+    }
+
+    /** The forwarding databases, in the order of their names. */
+    public Stream<SharedLocks.Decider> lockDeciders() {
+        return forwardings.values().stream().filter(PairForwarding::decidesLocks).map(SharedLocks.Decider.class::cast);
     }
 
     public Stream<Siblings> siblings() {

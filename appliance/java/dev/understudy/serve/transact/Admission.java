@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * Which transactions are executed for the moment: what clients may do, and which transactions wait until they may, with those that came behind them from the
@@ -20,6 +21,7 @@ final class Admission {
     private boolean paused;
     /** Not null while writers wait for an operator's transaction. */
     private Object reservation;
+    private long reservedUntilMs = Long.MIN_VALUE;
 
     Admission(ReleaseGate gate) {
         this.gate = gate;
@@ -35,11 +37,17 @@ final class Admission {
         paused = now;
     }
 
-    /** Has writers wait until an operator's transaction comes, or the returned action runs. */
-    Runnable reserve() {
+    /** Admits an operator's transaction until a time. Other writers wait until it comes, or the returned action runs. */
+    Runnable reserve(long untilMs) {
+        reservedUntilMs = untilMs;
         Object own = new Object();
         reservation = own;
         return () -> reservation = reservation == own ? null : reservation;
+    }
+
+    /** Whether an operator's transaction comes too late, or was meant for another leader. Its command may have been abandoned by now. */
+    boolean isExpired(PendingTransaction transaction, LongSupplier clockMs) {
+        return transaction.needsReservation() && clockMs.getAsLong() >= reservedUntilMs;
     }
 
     /** Whether operations that change something are refused. */
@@ -73,7 +81,7 @@ final class Admission {
 
     /** Keeps a transaction for later, if it is not to be executed for the moment. */
     boolean defers(PendingTransaction transaction) {
-        if (reservation != null && transaction.origin().startsWith(PendingTransaction.OPERATOR_ORIGIN)) {
+        if (reservation != null && transaction.needsReservation()) {
             reservation = null;
         }
         boolean defers = !deferred.isEmpty() && counts.containsKey(transaction.client().lane())

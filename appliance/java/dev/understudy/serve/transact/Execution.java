@@ -63,7 +63,7 @@ public final class Execution {
     private static final int RESERVATION_LIMIT_MS = 10_000;
 
     private final Transactor transactor;
-    private final ScheduledExecutorService timer;
+    private final Means means;
     private final Writer writer;
     private final Durations executing;
     /** For the request that is executing. */
@@ -82,7 +82,7 @@ public final class Execution {
         this.executing = listener.timings().execute();
         this.transactor = new Transactor(database, journal, listener, reserved, alwaysDurable, means, elsewhere, this::retry);
         this.writer = means.writer();
-        this.timer = means.timer();
+        this.means = means;
         this.account = means.budget().open();
         writer.endBatches(transactor::isBatchOver, this::endBatch);
     }
@@ -244,15 +244,15 @@ public final class Execution {
     /**
      * Completes on the writer when all that was executed here until now is committed or taken back.
      *
-     * @param reserveMs for how long later writers wait for an operator's transaction, so that it finds the database as it is then; or 0
+     * @param reserveMs for how long an operator's transaction is admitted; or 0. Later writers wait for it, so that it finds the database as it is then
      */
     public CompletableFuture<Void> whenDecided(long reserveMs) {
         CompletableFuture<Void> decided = new CompletableFuture<>();
         execute(() -> {
             Transactor present = present().transactor;
             if (reserveMs > 0) {
-                Runnable end = present.admission().reserve();
-                timer.schedule(() -> submit(end, null), Math.min(reserveMs, RESERVATION_LIMIT_MS), TimeUnit.MILLISECONDS);
+                Runnable end = present.admission().reserve(means.nowMs() + reserveMs);
+                means.timer().schedule(() -> submit(end, null), Math.min(reserveMs, RESERVATION_LIMIT_MS), TimeUnit.MILLISECONDS);
             }
             if (present.gate().isEmpty()) {
                 decided.complete(null);

@@ -95,6 +95,8 @@ public final class PendingTransaction {
 
     /** How the {@link #origin} of an operator's undo or restore begins. */
     public static final String OPERATOR_ORIGIN = "socket=control";
+    /** Its request id, which reaches the leader unchanged. Release 1.0.0, which makes no reservations, uses 0. */
+    public static final int OPERATOR_ID = -1;
 
     /** A request longer than this is not executed on an I/O loop. */
     private static final int LONG_REQUEST_BYTES = 64 << 10;
@@ -139,6 +141,11 @@ public final class PendingTransaction {
     /** Who has requested this, for its record. */
     public String origin() {
         return origin == null ? client.origin() : origin;
+    }
+
+    /** Whether it may only run within a reservation; see {@link Execution#whenDecided}. */
+    boolean needsReservation() {
+        return request.text()[request.idFrom()] == '-' && origin().startsWith(OPERATOR_ORIGIN);
     }
 
     /** For a transaction that another server has forwarded. Call before submitting it. */

@@ -154,6 +154,9 @@ public final class Transactor {
             waiting.remove(transaction);
             transaction.letOthersPass();
             return true;
+        } else if (admission.isExpired(transaction, means.clockMs())) {
+            afterBatch(() -> transaction.refuse(new OvsdbException(ErrorTag.TIMED_OUT, "the reservation for this change has ended")));
+            return true;
         } else if (!gate.isEmpty() && admission.readsPast(transaction, means.nowMs())) {
             endBatchWith(() -> read(transaction));
             return true;

@@ -172,7 +172,7 @@ public final class DatabaseHost implements AutoCloseable {
         model = new ActiveBackup(file.database(), this, journal, served, options.durability() == Durability.ALWAYS, means);
         served.serve(model);
         index.shown(file.applied().index());
-        served.observe(_ -> index.shown(shownRecord()));
+        served.beforeCommit(() -> index.shown(shownRecord()));
         intake = new SourceIntake(file, journal, model.execution().transactor(), served);
     }
 

@@ -46,7 +46,7 @@ public final class Execution {
             return false;
         }
 
-        /** Takes over a transaction that could be committed here or was not executed, on the writer, after everything that came before is published. */
+        /** Takes over a transaction that has passed its screening here or was not executed, on the writer, after everything that came before is published. */
         void forward(PendingTransaction transaction);
     }
 

@@ -35,6 +35,7 @@ public final class ServedDatabase implements CommitListener {
     private final Account account;
     private volatile long dataBytes;
     private volatile ServiceModel model;
+    private volatile Runnable beforeCommit = () -> { };
     private volatile Copies.Channel verifier = question -> CompletableFuture.completedFuture(new byte[] {'{', '}'});
 
     /** @param history the transactions of the recent past */
@@ -135,6 +136,11 @@ public final class ServedDatabase implements CommitListener {
         observers.add(observer);
     }
 
+    /** Sets a short action that runs on the writer before clients can see a commit. */
+    public void beforeCommit(Runnable action) {
+        beforeCommit = action;
+    }
+
     /** Calls on the database's writer with its contents and its place in its history, which belong together. */
     public void withMoment(Consumer<HistorySnapshot> reader, Executor loop) {
         model.withSnapshot(snapshot -> reader.accept(new HistorySnapshot(snapshot, history().head())), loop);
@@ -181,6 +187,7 @@ public final class ServedDatabase implements CommitListener {
 
     @Override
     public void committed(Journal.Entry entry, Changes changes) {
+        beforeCommit.run();
         history().append(entry.id(), changes, entry.persistent(), entry.provenance());
         tell(changes);
     }
@@ -194,6 +201,7 @@ public final class ServedDatabase implements CommitListener {
      * @param provenance of a rollback; null if the changes stand for transactions that this server has missed
      */
     public void replaced(UuidAtom id, Changes changes, ChangeDigest digest, boolean persistent, boolean exact, Provenance provenance) {
+        beforeCommit.run();
         history().append(id, digest, persistent, exact, provenance);
         tell(changes);
         batchEnded();

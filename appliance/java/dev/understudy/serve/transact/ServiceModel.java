@@ -73,12 +73,12 @@ public interface ServiceModel {
         return null;
     }
 
-    /** How far this server has come in the history of its cluster or pair. Clients refuse a server that is behind one that they have used. */
+    /** How far this server has come in the history of its cluster or pair. It must cover a transaction before clients can see that. */
     default OptionalLong index() {
         return OptionalLong.empty();
     }
 
-    /** A client is about to read {@code _Server}: brings the index there up to date, if it is published late. */
+    /** For {@code _Server}: brings its indexes up to date before returning, without waking its other clients. */
     default void refreshIndex() {}
 
     /** How many entries of a cluster's log are committed, as far as known here, and not shown yet; -1 when there is none. */
@@ -96,7 +96,7 @@ public interface ServiceModel {
         return true;
     }
 
-    /** Whether this server of a pair forwards writes, or may be about to. */
+    /** Whether this server forwards writes, or may be about to. A client's reads then wait for its earlier writes. */
     default boolean mayForward() {
         return false;
     }

@@ -185,7 +185,9 @@ public final class Transactor {
         // A short request starts with the small limit on any thread, so that a large read leaves the writer.
         EffortLimit effort = mayTakeLong && transaction.isLong() ? EffortLimit.ofMemory(Math.max(means.budget().freeBytes(), ON_LOOP.memoryBytes())) : ON_LOOP;
         TransactionContext context = context(transaction, effort);
-        TransactOutcome outcome = TransactRequest.execute(database, context, transaction.params(), batch.answers());
+        boolean forwards = elsewhere != null && !OperationSurvey.changesNothing(transaction.params());
+        TransactOutcome outcome = forwards ? TransactRequest.screen(database, context, transaction.params(), batch.answers())
+                : TransactRequest.execute(database, context, transaction.params(), batch.answers());
         switch (outcome) {
             case TransactOutcome.TooLong() -> {
                 batch.answers().truncate(answerFrom);
@@ -215,11 +217,12 @@ public final class Transactor {
                 if (excess != null) {
                     undo(changes, new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, excess + ", or give the server a larger heap (-Xmx)"));
                     finish(transaction, new TransactOutcome.Failed(), null, answerFrom);
-                } else if (elsewhere == null || OperationSurvey.changesNothing(transaction.params())) {
+                } else if (!forwards) {
                     String client = journal.namesClients() && !changes.isEmpty() ? transaction.origin() : "";
                     finish(transaction, outcome, changes.isEmpty() ? null : append(changes, comment, client), answerFrom);
                 } else {
-                    forward(transaction, changes, answerFrom);
+                    batch.answers().truncate(answerFrom);
+                    forward(transaction, elsewhere);
                 }
             }
         }
@@ -293,12 +296,6 @@ public final class Transactor {
     /** The contents as everybody may see them; with nothing half done. */
     public DatabaseSnapshot releasedContents() {
         return gate.releasedContents(database);
-    }
-
-    private void forward(PendingTransaction transaction, Changes changes, int answerFrom) {
-        database.revert(changes);
-        batch.answers().truncate(answerFrom);
-        forward(transaction, elsewhere);
     }
 
     private void forward(PendingTransaction transaction, Execution.Elsewhere others) {

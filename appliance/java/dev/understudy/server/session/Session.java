@@ -383,9 +383,6 @@ final class Session implements ConnectionHandler, Watcher {
             throw new OvsdbException(ErrorTag.DATABASE_NOT_AVAILABLE, method + " request specifies database " + database.name()
                     + " which is not yet available because it has not completed joining its cluster");
         }
-        if (database.isReserved()) {
-            all.means().databases().all().forEach(other -> other.model().refreshIndex());
-        }
         return database;
     }
 

@@ -273,6 +273,7 @@ final class SessionMonitors {
 
     /** @param next an update that must follow the reply at once, or null */
     private void reply(JsonRpcMessage request, Watch watch, boolean found, Update rows, Update next) {
+        sendIndex();
         if (closed) {
             abandon(watch);
             return;
@@ -481,6 +482,7 @@ final class SessionMonitors {
 
     /** Sends what is new, also to a client that has much to read already: what is sent next must not come before. */
     void flushAll() {
+        sendIndex();
         flush(true);
     }
 
@@ -495,7 +497,7 @@ final class SessionMonitors {
     }
 
     private void flush(Watch watch, boolean always) {
-        if (watch.audience == null || watch.isEnded || connection.account().isClosed()) {
+        if (!isLive(watch) || always && watch.database.isReserved()) {
             return;
         }
         Commit head = always ? watch.audience.advance() : watch.audience.place();
@@ -506,6 +508,24 @@ final class SessionMonitors {
             output.recharge();
         }
         charge(watch);
+    }
+
+    private boolean isLive(Watch watch) {
+        return watch.audience != null && !watch.isEnded && !connection.account().isClosed();
+    }
+
+    /**
+     * Brings the client's monitors of {@code _Server} up to date. This precedes all data, or the client might accept a server that lacks the data when it
+     * reconnects.
+     */
+    private void sendIndex() {
+        for (Iterator<Watch> all = watches.values().iterator(); !closed && all.hasNext(); ) {
+            Watch watch = all.next();
+            if (watch.database.isReserved() && isLive(watch)) {
+                watch.database.model().refreshIndex();
+                send(watch, watch.monitor.flushAlone());
+            }
+        }
     }
 
     /** Sends what a monitor has not told yet, up to a commit. */
@@ -528,6 +548,8 @@ final class SessionMonitors {
     private void send(Watch watch, Update update) {
         if (update == null) {
             return;
+        } else if (!watch.database.isReserved()) {
+            sendIndex();
         }
         UPDATES.increment();
         if (update.isEncoded() && update.sizeBytes() <= COPIED_UPDATE_BYTES) {

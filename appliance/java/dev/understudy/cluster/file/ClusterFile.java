@@ -63,7 +63,7 @@ public final class ClusterFile implements AutoCloseable {
         this.name = given.toString();
         this.path = FilePaths.followLinks(given);
         this.lock = locks.lock(path, name);
-        this.hint = new MemberHint(path);
+        this.hint = new MemberHint(path, disk);
         try {
             identify();
         } catch (RuntimeException e) {
@@ -96,6 +96,10 @@ public final class ClusterFile implements AutoCloseable {
         }
         identity = summary.identity();
         form = summary.form();
+        // The other forms have no hint: a joining server has promised nothing yet, and the rest come from programs that keep none.
+        if (form != MemberSummary.Form.OWN || hint.vouchesFor(header())) {
+            hint.setProven();
+        }
     }
 
     /** Whether a file that cannot be used is missing or damaged. A wrong permission is neither. */
@@ -218,6 +222,19 @@ public final class ClusterFile implements AutoCloseable {
                 + "; recent writes may be missing, so check the data or restore a backup", path, loss);
     }
 
+    /** False while the file may be an old copy, because its hint was missing or is a copy itself. */
+    public boolean isProven() {
+        return hint.isProven();
+    }
+
+    /** The log holds all that this member may have promised. */
+    public synchronized void saveProven() {
+        if (log != null) {
+            hint.setProven();
+            saveHint();
+        }
+    }
+
     /** Whether a server with this file's id is known to have stored entries. */
     public synchronized boolean wasUsed() {
         return hint.identity() != null && hint.identity().header().serverId().equals(header().serverId());
@@ -302,6 +319,9 @@ public final class ClusterFile implements AutoCloseable {
         MemberIdentity before = identity;
         try {
             requirePromises(!isRenumbered ? next.lastIndex() : next.snapshot().term() > hint.term(header()) ? Long.MAX_VALUE : NO_INDEX, nextVote, false);
+            if (isRenumbered) {
+                hint.setProven();
+            }
             identity = member;
             vote = nextVote;
             replace(old, next, false);
@@ -374,7 +394,7 @@ public final class ClusterFile implements AutoCloseable {
     }
 
     private MemberIdentity with(SortedMap<UuidAtom, String> servers) {
-        return new MemberIdentity(header().with(new ClusterHeader.Member(servers, null)), electionTimerMs());
+        return new MemberIdentity(header().with(new ClusterHeader.Member(servers, null)), electionTimerMs(), identity.hasMoved());
     }
 
     /** A server that joins has found its cluster. That is saved with the first snapshot. */
@@ -387,8 +407,13 @@ public final class ClusterFile implements AutoCloseable {
     /** Does nothing for a server that has no snapshot yet. */
     public synchronized void saveElectionTimer(long timerMs) {
         if (log != null) {
-            save(new MemberIdentity(header(), timerMs));
+            save(new MemberIdentity(header(), timerMs, identity.hasMoved()));
         }
+    }
+
+    /** See {@link MemberIdentity#hasMoved}. */
+    public synchronized void saveMoved(boolean hasMoved) {
+        save(new MemberIdentity(header(), electionTimerMs(), hasMoved));
     }
 
     private void save(MemberIdentity next) {
@@ -421,19 +446,21 @@ public final class ClusterFile implements AutoCloseable {
      * Quarantines the damaged state, and names a new server from now on, which has the same address and is to join through the given addresses.
      *
      * @param dateMs the time, in ms since 1970
+     * @param isLost whether the state holds committed entries that the cluster lacks
      * @return where the damaged state is now; null when it was missing
      */
-    public synchronized Path rejoin(UuidAtom clusterId, UuidAtom serverId, List<String> remoteAddresses, long dateMs) throws IOException {
+    public synchronized Path rejoin(UuidAtom clusterId, UuidAtom serverId, List<String> remoteAddresses, long dateMs, boolean isLost) throws IOException {
         closeLog();
         ClusterHeader next = new ClusterHeader(clusterId, serverId, header().name(), header().localAddress(), new ClusterHeader.Joining(remoteAddresses));
         AppendBuffer record = new AppendBuffer(FileKind.CLUSTERED);
         record.add(MemberIdentity.writeHeader(new JsonWriter(), next).toByteArray());
         // A crash after this step leaves a member whose state is missing, which is repaired in the same way.
         Path kept = Quarantine.keep(form == MemberSummary.Form.DIRECTORY || form == MemberSummary.Form.JOINING ? MemberDirectory.of(path, header().serverId())
-                : path, dateMs);
+                : path, dateMs, isLost);
         replace(path, Arrays.copyOf(record.bytes(), record.length()), disk);
         identity = new MemberIdentity(next, electionTimerMs());
         form = MemberSummary.Form.JOINING;
+        hint.setProven();
         namedServers = null;
         vote = Vote.NONE;
         return kept;

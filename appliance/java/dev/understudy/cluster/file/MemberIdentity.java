@@ -14,9 +14,14 @@ import java.util.SortedMap;
  *
  * @param header its origin is {@link ClusterHeader.Joining}, or {@link ClusterHeader.Member} with the last known servers and without a snapshot
  * @param electionTimerMs the election timer, in ms
+ * @param hasMoved whether an operator has given the member its address, and no leader has confirmed it yet
  */
-public record MemberIdentity(ClusterHeader header, long electionTimerMs) {
+public record MemberIdentity(ClusterHeader header, long electionTimerMs, boolean hasMoved) {
     public static final int ELECTION_TIMER_DEFAULT_MS = 1_000;
+
+    public MemberIdentity(ClusterHeader header, long electionTimerMs) {
+        this(header, electionTimerMs, false);
+    }
 
     /** Whether the server is the only member of its cluster. */
     public boolean isAlone() {
@@ -34,13 +39,17 @@ public record MemberIdentity(ClusterHeader header, long electionTimerMs) {
         JsonMembers members = new JsonMembers(reader, "cluster member identity");
         members.require("election_timer", JsonToken.NUMBER);
         long timerMs = reader.readLong();
+        boolean hasMoved = members.find("moved", JsonToken.BOOLEAN) && reader.readBoolean();
         members.require("member", JsonToken.OBJECT);
-        return new MemberIdentity(ClusterReader.header(reader), timerMs);
+        return new MemberIdentity(ClusterReader.header(reader), timerMs, hasMoved);
     }
 
     String text() {
-        JsonWriter text = new JsonWriter().beginObject().name("election_timer").value(electionTimerMs).name("member");
-        return writeHeader(text, header).endObject().toString();
+        JsonWriter text = new JsonWriter().beginObject().name("election_timer").value(electionTimerMs);
+        if (hasMoved) {
+            text.name("moved").value(true);
+        }
+        return writeHeader(text.name("member"), header).endObject().toString();
     }
 
     /** Writes a header that has no snapshot. */

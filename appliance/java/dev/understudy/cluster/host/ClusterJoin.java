@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +69,8 @@ final class ClusterJoin {
                 }
                 obstacles.failed(SUBJECT, self.database() + ": cannot join the cluster: no leader with a majority has answered"
                         + "; retrying; check that its members are running and reachable");
+            } catch (MemberRepair.MovedException e) {
+                obstacles.failed(SUBJECT, self.database() + ": cannot join the cluster: " + e.getMessage());
             } catch (IOException e) {
                 obstacles.failed(SUBJECT, self.database() + ": cannot save a new server id for joining the cluster: " + Member.rootMessage(e)
                         + "; retrying; check the disk and its free space");
@@ -75,10 +79,16 @@ final class ClusterJoin {
         }
     }
 
-    /** Asks to be added, until this server is a member. */
-    void request(MemberClient members, Supplier<List<String>> addresses, BooleanSupplier hasJoined) throws InterruptedException {
+    /**
+     * Asks to be added, until this server is a member.
+     *
+     * @param predecessor as in {@link MemberChange}
+     */
+    void request(MemberClient members, Supplier<List<String>> addresses, String predecessor, BooleanSupplier hasJoined) throws InterruptedException {
+        byte[] request = ClusterMessage.JOIN.with(Stream.of(self.id(), self.address(), self.database(), predecessor).filter(Objects::nonNull)
+                .toArray(String[]::new));
         while (!hasJoined.getAsBoolean()) {
-            String obstacle = request(members, addresses.get());
+            String obstacle = request(members, addresses.get(), request);
             if (obstacle == null) {
                 obstacles.clear(SUBJECT);
             } else {
@@ -90,11 +100,11 @@ final class ClusterJoin {
     }
 
     /** Returns null when the leader has accepted. */
-    private String request(MemberClient members, List<String> addresses) {
+    private String request(MemberClient members, List<String> addresses, byte[] request) {
         List<String> reasons = new ArrayList<>();
         for (String address : addresses) {
             try {
-                byte[] answer = members.ask(address, ClusterMessage.JOIN.with(self.id(), self.address(), self.database()));
+                byte[] answer = members.ask(address, request);
                 String refusal = ClusterMessage.refusal(answer);
                 if (Arrays.equals(answer, ClusterMessage.YES)) {
                     return null;

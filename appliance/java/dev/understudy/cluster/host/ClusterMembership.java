@@ -96,7 +96,7 @@ final class ClusterMembership implements AutoCloseable {
         this.changes = new MemberChanges(self.database(), new Leadership(), task -> Thread.ofPlatform().daemon().name("raft-members").start(task));
         this.join = new ClusterJoin(self);
         this.repair = new MemberRepair(new RepairOwner(), self, supervisor, new StandingInquiry(self, () -> settings(clusterId)), means.repairsItself());
-        this.move = new MemberMove(self, supervisor, means.runDirectory());
+        this.move = new MemberMove(self, supervisor, means.runDirectory(), means.background());
         this.clusterId = file.header().clusterId();
         this.hasJoined = !(file.header().origin() instanceof ClusterHeader.Joining);
     }
@@ -203,20 +203,8 @@ final class ClusterMembership implements AutoCloseable {
         move.move(address, owner::handOver);
     }
 
-    /** Asks the leader to record a move. A copy of the file from before a move agrees with its own list, so it never draws the cluster back. */
     void announceAddress(Member member) throws IOException {
-        MemberSet listed = member.members();
-        if (listed.address(self.id()) == null || listed.isAt(self.id(), self.address()) && !move.isAwaited()) {
-            return;
-        }
-        byte[] request = ClusterMessage.MOVE.with(self.id(), self.address());
-        if (listed.addresses().size() == 1) {
-            pass(new MemberChange(ClusterMessage.MOVE, self.id(), self.address()), request);
-        } else {
-            // The others know the present leader. If that is this server, a request that comes back shows that they reach it.
-            Stream.concat(listed.voters().keySet().stream(), listed.listeners().keySet().stream()).filter(other -> !other.equals(self.id()))
-                    .forEach(other -> member.query(other, request));
-        }
+        move.announce(member, request -> pass(new MemberChange(ClusterMessage.MOVE, self.id(), self.address()), request));
     }
 
     /** Starts the member again, and repairs it if it is damaged. Waits until the others could connect. */
@@ -262,7 +250,7 @@ final class ClusterMembership implements AutoCloseable {
         supervisor.restartSoon();
         supervisor.awaitMember();
         try (MemberClient cluster = new MemberClient(settings(clusterId))) {
-            join.request(cluster, this::knownAddresses, this::hasJoined);
+            join.request(cluster, this::knownAddresses, repair.predecessor(), this::hasJoined);
         }
     }
 
@@ -374,7 +362,7 @@ final class ClusterMembership implements AutoCloseable {
         } else if (message == ClusterMessage.MOVE) {
             Optional.ofNullable(supervisor.member()).ifPresent(member -> member.tryAddress(words.getFirst(), words.get(1)));
         }
-        return pass(new MemberChange(message, UuidAtom.parse(words.getFirst()).toString(), words.get(1)), text);
+        return pass(new MemberChange(message, UuidAtom.parse(words.getFirst()).toString(), words.get(1), words.size() > 3 ? words.get(3) : null), text);
     }
 
     /** Another server asks for its {@link Standing}. */
@@ -451,6 +439,11 @@ final class ClusterMembership implements AutoCloseable {
         @Override
         public Set<String> confirm(Predicate<Set<String>> isEnough) throws IOException {
             return member().confirm(Entry.barrier().encode(), isEnough, MemberChanges.CONFIRM_LIMIT_MS);
+        }
+
+        @Override
+        public boolean reaches(String server, String address) throws IOException {
+            return member().isAt(server, address);
         }
 
         @Override

@@ -10,8 +10,13 @@ import java.util.stream.Collectors;
  * A change of members that a server has requested, and the rules for it. A pure function of the members and of who can commit.
  *
  * @param message {@link ClusterMessage#JOIN}, {@link ClusterMessage#REMOVE}, {@link ClusterMessage#LISTEN} or {@link ClusterMessage#MOVE}
+ * @param predecessor the id that a joining server has given up in a repair; or null
  */
-record MemberChange(ClusterMessage message, String server, String address) {
+record MemberChange(ClusterMessage message, String server, String address, String predecessor) {
+
+    MemberChange(ClusterMessage message, String server, String address) {
+        this(message, server, address, null);
+    }
     /** The members afterwards. A server that joins at the address of a listener takes its place as a listener. */
     MemberSet applyTo(MemberSet present) {
         if (message == ClusterMessage.REMOVE) {
@@ -45,7 +50,9 @@ record MemberChange(ClusterMessage message, String server, String address) {
 
     /** Why the change is refused; null when it is safe. */
     String refusal(MemberSet present, Set<String> confirmed) {
-        if (canCommit(present, confirmed)) {
+        if (predecessor != null && present.address(predecessor) != null && !present.isAt(predecessor, address)) {
+            return "the member that it would replace has moved to " + present.address(predecessor) + "; stop this server and remove its database file";
+        } else if (canCommit(present, confirmed)) {
             return null;
         } else if (message == ClusterMessage.MOVE) {
             return "the leader cannot reach " + address + ", or has no majority; check that the other members are running and can connect to that address";

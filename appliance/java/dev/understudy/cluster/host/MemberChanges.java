@@ -4,10 +4,12 @@ import dev.understudy.cluster.raft.FailureTest;
 import dev.understudy.cluster.raft.MemberSet;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -29,6 +31,9 @@ final class MemberChanges {
 
         /** Appends an entry, and returns who has it on disk once they are enough, or the time is up. */
         Set<String> confirm(Predicate<Set<String>> isEnough) throws IOException;
+
+        /** Whether a member answers at an address right now. */
+        boolean reaches(String server, String address) throws IOException;
 
         /** Returns when the change is committed. */
         void change(MemberSet next) throws IOException;
@@ -55,17 +60,25 @@ final class MemberChanges {
         this.threads = threads;
     }
 
-    /** Begins a change, and answers as {@link ClusterMessage#JOIN} says. */
+    /**
+     * Begins a change, and answers as {@link ClusterMessage#JOIN} says. A move gets {@link ClusterMessage#YES} only when it has had its turn and the address
+     * is committed, so that no earlier move can overtake it.
+     */
     CompletableFuture<byte[]> take(MemberChange change) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        boolean isMove = change.message() == ClusterMessage.MOVE;
+        if (isMove) {
+            answer.completeOnTimeout(ClusterMessage.NO, CONFIRM_LIMIT_MS, TimeUnit.MILLISECONDS);
+        }
         threads.execute(() -> {
             try {
                 String refusal = open.contains(change) ? leader.obstacle(change.server()) : refusal(change);
                 boolean isNew = refusal == null && open.add(change);
-                answer.complete(refusal == null ? ClusterMessage.YES : refusal.getBytes(StandardCharsets.UTF_8));
-                if (isNew) {
-                    carryOutInTurn(change);
+                if (refusal != null || !isMove) {
+                    answer.complete(refusal == null ? ClusterMessage.YES : refusal.getBytes(StandardCharsets.UTF_8));
                 }
+                boolean isRecorded = isNew && carryOutInTurn(change);
+                answer.complete(isRecorded ? ClusterMessage.YES : ClusterMessage.NO);
             } catch (IOException | IllegalStateException e) {
                 String action = switch (change.message()) {
                     case JOIN -> "add the member";
@@ -87,7 +100,8 @@ final class MemberChanges {
         return open.stream().anyMatch(kind);
     }
 
-    private void carryOutInTurn(MemberChange change) throws IOException {
+    /** Returns true for a move whose address is committed afterwards. */
+    private boolean carryOutInTurn(MemberChange change) throws IOException {
         turn.lock();
         try {
             // The changes before it may have left fewer members.
@@ -103,6 +117,7 @@ final class MemberChanges {
                 }
                 leader.change(next);
             }
+            return refusal == null && change.message() == ClusterMessage.MOVE && leader.members().isAt(change.server(), change.address());
         } finally {
             open.remove(change);
             turn.unlock();
@@ -112,12 +127,19 @@ final class MemberChanges {
     private String refusal(MemberChange change) throws IOException {
         MemberSet present = leader.members();
         MemberSet next = change.applyTo(present);
-        if (next.equals(present)) {
+        boolean isMove = change.message() == ClusterMessage.MOVE && next.isAt(change.server(), change.address());
+        // A move to the listed address changes nothing, but only a leader with a majority may confirm it.
+        if (next.equals(present) && !isMove) {
             return null;
         } else if (change.message() != ClusterMessage.REMOVE && !next.voters().containsKey(leader.self())) {
             return change.address() + " is the leader; first run on it: understudy appctl -t INSTANCE cluster/transfer-leadership " + database;
         }
-        String refusal = change.refusal(present, leader.confirm(confirmed -> next.voters().isEmpty() || change.canCommit(present, confirmed)));
+        Set<String> confirmed = new HashSet<>(leader.confirm(holders -> next.voters().isEmpty() || change.canCommit(present, holders)));
+        if (isMove && confirmed.contains(change.server()) && !leader.reaches(change.server(), change.address())) {
+            // It has stored the entry at another address, as after a move back.
+            confirmed.remove(change.server());
+        }
+        String refusal = change.refusal(present, confirmed);
         // An earlier change may have ended meanwhile. A member that it removed confirms nothing, and no longer counts.
         return refusal == null || leader.members().equals(present) ? refusal : refusal(change);
     }

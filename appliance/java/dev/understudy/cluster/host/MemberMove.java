@@ -3,6 +3,7 @@ package dev.understudy.cluster.host;
 import dev.understudy.cluster.raft.AddressChange;
 import dev.understudy.cluster.raft.FileConversion;
 import dev.understudy.cluster.raft.Member;
+import dev.understudy.cluster.raft.MemberSet;
 import dev.understudy.cluster.raft.MemberSupervisor;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.rpc.Port;
@@ -16,10 +17,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Moves a running member to another address. A member's own file says where it listens, and it announces that to all others. So a move needs no majority,
@@ -38,16 +42,17 @@ final class MemberMove {
     private final ClusterIdentity self;
     private final MemberSupervisor supervisor;
     private final Path runDirectory;
+    private final Executor background;
     private final AtomicReference<Request> pending = new AtomicReference<>();
-    private volatile boolean isAwaited;
     private volatile boolean isMoving;
 
     private record Request(String address, CompletableFuture<Void> written) {}
 
-    MemberMove(ClusterIdentity self, MemberSupervisor supervisor, Path runDirectory) {
+    MemberMove(ClusterIdentity self, MemberSupervisor supervisor, Path runDirectory, Executor background) {
         this.self = self;
         this.supervisor = supervisor;
         this.runDirectory = runDirectory;
+        this.background = background;
     }
 
     /** Where the member listens after its next start. */
@@ -65,6 +70,8 @@ final class MemberMove {
                 check(address); // Another member may have moved there meanwhile.
                 handOver.run();
                 restartAt(address);
+            } else {
+                announceAgain();
             }
             awaitCommit(address);
         } finally {
@@ -114,12 +121,19 @@ final class MemberMove {
         }
     }
 
+    /** The leader may list an address that this member's own list never had. */
+    private void announceAgain() {
+        try {
+            self.file().saveMoved(true);
+        } catch (OvsdbException e) {
+            throw new AdministrationException(e.getMessage(), e);
+        }
+    }
+
     private void awaitCommit(String address) {
-        isAwaited = true;
         for (int waitedMs = 0; waitedMs < CONFIRM_LIMIT_MS && !isCommitted(); waitedMs += LOOK_MS) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MS));
         }
-        isAwaited = false;
         if (!isCommitted()) {
             throw new AdministrationException("this server has moved to " + address + ", but the cluster has not reached it there; check the network and "
                     + "that all members run this release, or change the address back"
@@ -127,9 +141,33 @@ final class MemberMove {
         }
     }
 
-    /** Whether a command waits for the cluster. After a move back, the leader may list an address that this member's own list never had. */
-    boolean isAwaited() {
-        return isAwaited;
+    /**
+     * Asks the leader to record this member's address, until one has confirmed it. The member's own list proves nothing: it may lag, or the offline command
+     * has rewritten it. A copy of the file from before a move announces nothing, so it never draws the cluster back. Does not block.
+     *
+     * @param leader passes a request to the leader
+     */
+    void announce(Member member, Function<byte[], CompletableFuture<byte[]>> leader) throws IOException {
+        MemberSet listed = member.members();
+        if (listed.address(self.id()) == null || listed.isAt(self.id(), self.address()) && !self.file().identity().hasMoved()) {
+            return;
+        }
+        byte[] request = ClusterMessage.MOVE.with(self.id(), self.address());
+        // The others know the present leader. If that is this server, a request that comes back shows that they reach it.
+        Stream<CompletableFuture<byte[]>> answers = listed.addresses().size() == 1 ? Stream.of(leader.apply(request))
+                : Stream.concat(listed.voters().keySet().stream(), listed.listeners().keySet().stream()).filter(other -> !other.equals(self.id()))
+                        .map(other -> member.query(other, request));
+        answers.forEach(answer -> answer.thenAcceptAsync(text -> answered(member, text), background));
+    }
+
+    /** A failure to save is harmless, since the member then announces again. */
+    private void answered(Member announcer, byte[] answer) {
+        // The file's lock keeps the next move from coming between the check and the save.
+        synchronized (self.file()) {
+            if (Arrays.equals(answer, ClusterMessage.YES) && supervisor.member() == announcer) {
+                self.file().saveMoved(false);
+            }
+        }
     }
 
     private void check(String address) {
@@ -177,7 +215,7 @@ final class MemberMove {
     private boolean isCommitted() {
         Member member = supervisor.member();
         try {
-            return member != null && member.leader() != null && member.members().isAt(self.id(), self.address())
+            return member != null && !self.file().identity().hasMoved() && member.members().isAt(self.id(), self.address())
                     && member.newestMembers() <= member.committedIndex();
         } catch (IOException restarting) {
             return false;

@@ -9,6 +9,7 @@ import dev.understudy.cluster.raft.MemberSupervisor;
 import dev.understudy.cluster.raft.Obstacles;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.net.rpc.Address;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.Quarantine;
@@ -51,6 +52,17 @@ final class MemberRepair {
     private final AtomicBoolean isReviewing = new AtomicBoolean();
     /** Why the member must not run on its file, although that can be read; or null. */
     private volatile Condemnation condemnation;
+    /** The id that the last repair has given up; or null. */
+    private volatile String predecessor;
+
+    /** The cluster lists this server's id at another address. A repair would add a member, where it should replace one. */
+    static final class MovedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        MovedException(String message) {
+            super(message);
+        }
+    }
 
     /** @param isLogIntact whether the member may resume if the cluster turns out to need its vote */
     private record Condemnation(DamagedFileException damage, boolean isLogIntact) {}
@@ -68,6 +80,10 @@ final class MemberRepair {
     /** What a person has to decide; or null. */
     String obstacle() {
         return obstacles.all();
+    }
+
+    String predecessor() {
+        return predecessor;
     }
 
     /** The server at an address does not list this one, or has another history. Does not block. */
@@ -116,10 +132,9 @@ final class MemberRepair {
             condemnation = new Condemnation(damage, !isContradicted);
             supervisor.failed(damage.getMessage() + (isAllowed ? "; this server will try to repair itself from the other members" : ""), true);
         } else if (standing.listing() == Standing.Listing.UNLISTED && hasJoined) {
-            // One old file makes a majority of one, so a sole voter must show that its log continues this one, unless the removal is known here too.
-            boolean isCredible = standing.history() == Standing.History.CONTAINED || standing.history() == Standing.History.UNKNOWN && standing.voters() > 1
-                    || owner.isLeaving() || member.members().address(id) == null;
-            if (isCredible && !isContradicted) {
+            // One old file can start a cluster of its own, so the leader's word is not enough, unless the removal is known here too.
+            if (!isContradicted && (standing.history() == Standing.History.CONTAINED || owner.isLeaving() || member.members().address(id) == null
+                    || inquiry.isRemovalWitnessed(standing))) {
                 owner.removed();
             } else {
                 obstacles.failed(SUBJECT, self.database() + ": " + doubt(standing));
@@ -161,17 +176,19 @@ final class MemberRepair {
             throw new IOException(damage.withAdvice(), damage);
         }
         Standing standing = inquiry.ask(null);
+        boolean isContradicted = condemnation != null && !condemnation.isLogIntact;
+        // A member with an intact log resumes if this attempt fails.
+        condemnation = isContradicted ? condemnation : null;
         if (standing.listing() == Standing.Listing.UNCONFIRMED) {
             inquiry.listenForSuggestion();
-            condemnation = condemnation == null || condemnation.isLogIntact ? null : condemnation;
             throw new IOException(isPossible() ? awaiting(damage) : damage.withAdvice(), damage);
         } else if (standing.listing() == Standing.Listing.UNLISTED && hasJoined()) {
-            if (standing.voters() == 1) {
+            if (!inquiry.isRemovalWitnessed(standing)) {
                 throw new IOException(damage.getMessage() + "; " + doubt(standing), damage);
             }
             owner.removed();
         } else {
-            renew(standing, damage.getMessage());
+            renew(standing, damage.getMessage(), isContradicted);
             condemnation = null;
             owner.replaced();
         }
@@ -190,16 +207,22 @@ final class MemberRepair {
         if (standing.listing() == Standing.Listing.UNCONFIRMED) {
             return false;
         } else if (standing.listing() == Standing.Listing.LISTED || file.wasUsed()) {
-            renew(standing, file.path() + ": has no data, but its server id has already been used in the cluster");
+            renew(standing, file.path() + ": has no data, but its server id has already been used in the cluster", false);
         }
         return true;
     }
 
-    private void renew(Standing standing, String damage) throws IOException {
+    private void renew(Standing standing, String damage, boolean isLost) throws IOException {
         String old = self.id();
+        String own = new Address(self.address()).target();
+        if (standing.listing() == Standing.Listing.LISTED && standing.addresses().stream().noneMatch(address -> new Address(address).target().equals(own))) {
+            throw new MovedException(damage + "; server " + Member.shortName(old) + " is a member at another address, so it is not repaired at "
+                    + self.address() + "; if it has moved, stop this server; if it is gone, kick it, and join this server again with a new file");
+        }
         UuidSource uuids = new RandomUuids();
         List<String> others = standing.addresses().stream().filter(address -> !address.equals(self.address())).toList();
-        Path kept = file.rejoin(file.header().clusterId(), UuidAtom.of(uuids.nextHigh(), uuids.nextLow()), others, System.currentTimeMillis());
+        Path kept = file.rejoin(file.header().clusterId(), UuidAtom.of(uuids.nextHigh(), uuids.nextLow()), others, System.currentTimeMillis(), isLost);
+        predecessor = old;
         Quarantine.report(self.database(), damage, kept, "joining the cluster as server " + self.id() + " in place of " + old);
     }
 }

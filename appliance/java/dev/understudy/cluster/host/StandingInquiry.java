@@ -1,12 +1,15 @@
 package dev.understudy.cluster.host;
 
+import dev.understudy.cluster.file.ClusterHeader;
 import dev.understudy.cluster.file.LogMark;
 import dev.understudy.cluster.raft.CallerWatch;
 import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.cluster.raft.MemberSettings;
 import dev.understudy.data.json.JsonException;
+import dev.understudy.data.value.UuidAtom;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Optional;
@@ -19,6 +22,7 @@ import org.slf4j.LoggerFactory;
 final class StandingInquiry {
 
     private static final int LIMIT_ADDRESSES = 64;
+    private static final int WITNESSES = 2;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final ClusterIdentity self;
@@ -69,6 +73,27 @@ final class StandingInquiry {
             }
         }
         return found;
+    }
+
+    /**
+     * Whether two members that this server remembers by id belong to the leader's cluster, and have committed a list without this server. A cluster that has
+     * grown from one old file has only one such member. Blocks.
+     */
+    boolean isRemovalWitnessed(Standing standing) {
+        Set<UuidAtom> remembered = self.file().header().origin() instanceof ClusterHeader.Member member ? member.servers().keySet() : Set.of();
+        try (MemberClient members = new MemberClient(settings.get())) {
+            return remembered.stream().map(UuidAtom::toString).filter(id -> !id.equals(self.id()))
+                    .filter(id -> standing.addresses().stream().anyMatch(address -> hasRemoved(members, id, address))).limit(WITNESSES).count() == WITNESSES;
+        }
+    }
+
+    private boolean hasRemoved(MemberClient members, String id, String address) {
+        try {
+            return Arrays.equals(members.ask(id, address, ClusterMessage.greeting(self.id(), 0)), ClusterMessage.NO);
+        } catch (IOException e) {
+            LOG.debug("{}: server {} does not answer at {}: {}", self.database(), id, address, e.getMessage());
+            return false;
+        }
     }
 
     private Standing ask(MemberClient members, String address, LogMark committed) {

@@ -74,7 +74,7 @@ public final class AddressChange {
             }
         }
         return new MemberIdentity(new ClusterHeader(header.clusterId(), header.serverId(), header.name(), own, new ClusterHeader.Member(servers, null)),
-                member.electionTimerMs());
+                member.electionTimerMs(), member.hasMoved() || !own.equals(header.localAddress()));
     }
 
     /** Replaces the file in one step. */

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 final class DirectoryStorage implements MemberStorage {
     private final Path directory;
     private final LogOutline outline = new LogOutline();
+    private final DirectoryProof proof;
     private final LogFiles log;
     private final VoteFile votes;
     private final SnapshotStore snapshots;
@@ -18,7 +19,9 @@ final class DirectoryStorage implements MemberStorage {
     DirectoryStorage(MemberSettings settings) throws IOException {
         this.directory = settings.directory();
         PrivateDirectory.make(directory);
+        this.proof = new DirectoryProof(settings);
         this.log = MemberFiles.open(settings.groupDirectory(), settings, outline);
+        proof.opened();
         this.votes = new VoteFile(settings.groupDirectory(), settings.kind());
         this.snapshots = new SnapshotStore(settings.groupDirectory());
         this.mark = FileIdentity.of(settings.groupDirectory().resolve(SyncedMark.FILE));
@@ -52,6 +55,16 @@ final class DirectoryStorage implements MemberStorage {
     @Override
     public void started() {
         // The directory stays.
+    }
+
+    @Override
+    public boolean isProven() {
+        return proof.isProven();
+    }
+
+    @Override
+    public void saveProven() {
+        proof.saveProven();
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.apache.ratis.proto.RaftProtos.GroupInfoReplyProto;
 import org.apache.ratis.proto.RaftProtos.GroupListReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -35,6 +36,7 @@ public final class EmptyMember implements AutoCloseable {
                         yield GroupListReplyProto.newBuilder().setRpcReply(MemberResponder.success(header)).build();
                     }
                     case INFO -> GroupInfoReplyProto.newBuilder().setGroup(group).setRpcReply(MemberResponder.success(header)).build();
+                    case VOTE -> UnprovenVotes.abstention(RequestVoteRequestProto.parseFrom(request));
                     default -> throw new IOException("that voter has no log, and has not joined the failover group yet");
                 });
             }

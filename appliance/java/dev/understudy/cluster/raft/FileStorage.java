@@ -67,6 +67,16 @@ final class FileStorage implements MemberStorage {
     }
 
     @Override
+    public boolean isProven() {
+        return file.isProven();
+    }
+
+    @Override
+    public void saveProven() {
+        file.saveProven();
+    }
+
+    @Override
     public boolean isInPlace() {
         return file.isInPlace();
     }

@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +49,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.ProtoUtils;
@@ -89,6 +91,7 @@ public final class Member implements AutoCloseable {
     private final RatisInternals internals;
     private final Proposer proposer;
     private final Ballots ballots;
+    private final UnprovenVotes unproven;
     private final RatisLeader asLeader;
     private final MemberMessages messages;
     private volatile long electionTimerMs;
@@ -116,13 +119,14 @@ public final class Member implements AutoCloseable {
         DeserializationGuard.enforce();
         Map<RatisAccess, AccessibleObject> accesses = RatisAccess.resolveAll(Member.class.getClassLoader());
         this.storage = MemberStorage.open(settings, listener);
+        this.unproven = new UnprovenVotes(this, storage);
         this.elections = new ElectionHistory(RaftGroupMemberId.valueOf(self, group), storage.votes(), settings.kind());
         // A member that cannot go on ends, and not the process.
         ExitUtils.disableSystemExit();
         RaftProperties properties = RatisSettings.properties(settings, storage.ratisDirectory());
         this.log = new MemberLog(RaftGroupMemberId.valueOf(self, group), properties, storage.outline(), storage.log(),
                 new ElectionBackoff(storage.votes(), self, this), listener::failed, listener::violated);
-        this.delivery = new LogDelivery(settings.kind(), log, listener, told, first -> asLeader().leadsFrom(first));
+        this.delivery = new LogDelivery(settings.kind(), log, listener, told, this::leadsFrom);
         this.snapshots = storage.snapshots();
         RatisStateMachine machine = new RatisStateMachine(settings, listener, delivery, snapshots, elections);
         this.transport = new RatisTransport(settings, this, new MessageGate(this, listener, new MemberResponder(this, listener)));
@@ -155,6 +159,14 @@ public final class Member implements AutoCloseable {
         } finally {
             storage.started();
         }
+    }
+
+    private boolean leadsFrom(LogEntryProto first) {
+        boolean leads = asLeader.leadsFrom(first);
+        if (leads) {
+            unproven.leads();
+        }
+        return leads;
     }
 
     private void stopUnlessElected(LogEntryProto entry, RaftServer.Division leader) {
@@ -221,6 +233,10 @@ public final class Member implements AutoCloseable {
 
     Ballots ballots() {
         return ballots;
+    }
+
+    UnprovenVotes unproven() {
+        return unproven;
     }
 
     RatisInternals internals() {
@@ -388,6 +404,13 @@ public final class Member implements AutoCloseable {
         return log.getLastCommittedIndex();
     }
 
+    /** The end of the log or of the snapshot; null if there is neither. */
+    TermIndex lastEntry() {
+        TermIndex logged = log.getLastEntryTermIndex();
+        SnapshotInfo snapshot = snapshots.latest();
+        return logged != null || snapshot == null ? logged : snapshot.getTermIndex();
+    }
+
     /** The stored entry nearest to an index; null for a voter, and before the first snapshot. */
     public LogMark mark(long index) {
         MemberLogFile stored = settings.file() == null ? null : settings.file().log();
@@ -430,6 +453,16 @@ public final class Member implements AutoCloseable {
     /** Calls another member at an address that the list does not have yet, for as long as that works. */
     public void tryAddress(String member, String address) {
         transport.moved(member, address);
+    }
+
+    /** Whether a member, which may be this one, listens at an address right now. Blocks. */
+    public boolean isAt(String member, String address) {
+        if (member.equals(settings.self())) {
+            return address.equals(settings.address());
+        }
+        try (MemberClient others = new MemberClient(settings)) {
+            return others.answers(member, address);
+        }
     }
 
     /** Clients of another member wait for what is committed next, so it is to hear of that at once. */
@@ -491,7 +524,7 @@ public final class Member implements AutoCloseable {
 
     /** Why the log makes no progress to this member, or from it to others; or null. */
     public String obstacle() {
-        return obstacles.all();
+        return Optional.ofNullable(obstacles.all()).orElseGet(unproven::obstacle);
     }
 
     /** Why the log makes no progress from this member to one other; or null. */

@@ -83,6 +83,16 @@ public final class MemberClient implements AutoCloseable {
         return found == null ? null : UuidAtom.of(found.getMostSignificantBits(), found.getLeastSignificantBits());
     }
 
+    /** Whether one particular member answers at an address. */
+    boolean answers(String id, String address) {
+        try {
+            return settings.cluster().equals(cluster(id, address, header(address)));
+        } catch (IOException e) {
+            LOG.debug("server {} does not answer at {}: {}", Member.shortName(id), address, e.getMessage());
+            return false;
+        }
+    }
+
     /** Whether a member of this cluster answers at an address, and passes a probe of its disk. */
     boolean isHealthy(String id, String address) {
         try {

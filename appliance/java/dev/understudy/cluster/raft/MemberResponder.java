@@ -59,7 +59,7 @@ final class MemberResponder implements Responder {
         RaftServer.Division division = member.division();
         RaftServerProtocol ratis = (RaftServerProtocol) division;
         return switch (call) {
-            case APPEND -> append(division, AppendEntriesRequestProto.parseFrom(request)).thenApply(AppendEntriesReplyProto::toByteArray);
+            case APPEND -> follow(division, AppendEntriesRequestProto.parseFrom(request));
             case SNAPSHOT -> now(install(ratis, InstallSnapshotRequestProto.parseFrom(request)));
             case VOTE -> now(vote(division, RequestVoteRequestProto.parseFrom(request)));
             case ELECTION -> now(takeOver(division, StartLeaderElectionRequestProto.parseFrom(request)));
@@ -73,6 +73,15 @@ final class MemberResponder implements Responder {
 
     static CompletableFuture<byte[]> now(MessageLite answer) {
         return CompletableFuture.completedFuture(answer.toByteArray());
+    }
+
+    private CompletableFuture<byte[]> follow(RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
+        return append(division, request).thenApply(reply -> {
+            if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+                member.unproven().accepted(request);
+            }
+            return reply.toByteArray();
+        });
     }
 
     private CompletableFuture<AppendEntriesReplyProto> append(RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
@@ -139,7 +148,7 @@ final class MemberResponder implements Responder {
             throw new IOException("this server cannot vote until it has received the database from the leader");
         }
         Optional<RequestVoteReplyProto> reply = new OutsiderVote(member, division, request).decide();
-        return reply.isPresent() ? reply.get() : ((RaftServerProtocol) division).requestVote(request);
+        return member.unproven().qualify(reply.isPresent() ? reply.get() : ((RaftServerProtocol) division).requestVote(request));
     }
 
     private static Set<RaftPeerId> ids(Collection<RaftPeer> peers) {

@@ -21,6 +21,12 @@ interface MemberStorage {
     /** Ratis has started, or has failed to. */
     void started();
 
+    /** False while the storage may be an old copy, which lacks votes or entries that the member has promised. See {@link UnprovenVotes}. */
+    boolean isProven();
+
+    /** The log holds all that the member may have promised. Waits for the disk. */
+    void saveProven();
+
     /** Whether the storage is still where its name says. Waits for the disk. */
     boolean isInPlace();
 

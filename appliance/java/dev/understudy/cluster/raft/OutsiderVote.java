@@ -10,7 +10,6 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
-import org.apache.ratis.statemachine.SnapshotInfo;
 
 /**
  * A vote that Ratis would refuse because this member's list does not name both servers as voters. Raft requires it (Ongaro's thesis, section 4.1): the list may
@@ -23,7 +22,7 @@ record OutsiderVote(Member member, RaftServer.Division division, RequestVoteRequ
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         synchronized (division) {
             DivisionInfo info = division.getInfo();
-            TermIndex last = lastEntry();
+            TermIndex last = member.lastEntry();
             boolean isOrdinary = info.getLifeCycleState().isRunning() && !info.isListener()
                     && member.members().voters().keySet().containsAll(List.of(candidate.toString(), member.settings().self()));
             if (isOrdinary || info.isLeader() || !info.isAlive() || last == null || !member.hasAllPromises()) {
@@ -34,12 +33,6 @@ record OutsiderVote(Member member, RaftServer.Division division, RequestVoteRequ
             return Optional.of(RequestVoteReplyProto.newBuilder().setServerReply(MemberResponder.success(request.getServerRequest()).setSuccess(isGranted))
                     .setTerm(info.getCurrentTerm()).build());
         }
-    }
-
-    private TermIndex lastEntry() {
-        TermIndex logged = member.log().getLastEntryTermIndex();
-        SnapshotInfo snapshot = member.snapshots().latest();
-        return logged != null || snapshot == null ? logged : snapshot.getTermIndex();
     }
 
     /** A removed server must not disturb a working leader. Ratis does not time the leader while a member joins. */

@@ -208,9 +208,11 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         LogMark last = member.mark(Long.MAX_VALUE);
-        CompletableFuture<byte[]> answer = CompletableFuture.supplyAsync(() -> JavaUtils.callAsUnchecked(
-                () -> call(Call.VOTE, request.getServerRequest(), request.getCandidateTerm(), last, request), CompletionException::new), threads);
-        RequestVoteReplyProto reply = RequestVoteReplyProto.parseFrom(IOUtils.getFromFuture(answer, () -> Call.VOTE));
+        RequestVoteReplyProto reply = member.unproven().ask(request, () -> {
+            CompletableFuture<byte[]> answer = CompletableFuture.supplyAsync(() -> JavaUtils.callAsUnchecked(
+                    () -> call(Call.VOTE, request.getServerRequest(), request.getCandidateTerm(), last, request), CompletionException::new), threads);
+            return RequestVoteReplyProto.parseFrom(IOUtils.getFromFuture(answer, () -> Call.VOTE));
+        });
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
             member.ballots().granted(request.getCandidateTerm(), RaftPeerId.valueOf(request.getServerRequest().getReplyId()));
         }

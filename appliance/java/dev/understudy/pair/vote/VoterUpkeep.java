@@ -1,10 +1,12 @@
 package dev.understudy.pair.vote;
 
+import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.role.Remedy;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.CompletionException;
@@ -58,6 +60,10 @@ public final class VoterUpkeep {
     }
 
     private void explain(VoteStatus.State state) throws IOException {
+        String obstacle = Optional.ofNullable(registers.voter()).map(RegisterVoter::member).map(Member::obstacle).orElse(null);
+        if (obstacle != null && state == VoteStatus.State.SEEKING) {
+            throw new IOException("the voters have no leader: " + obstacle);
+        }
         VoterCensus.Result found = census().take();
         if (!found.stranded().isEmpty()) {
             throw new Probe.Failure("most voters have lost their votes (their copies of the failover register), so no server can become or stay active",

@@ -15,6 +15,7 @@ import dev.understudy.serve.verify.Verifier;
 import dev.understudy.store.archive.Window;
 import dev.understudy.store.disk.CutTail;
 import dev.understudy.store.disk.FilePaths;
+import dev.understudy.store.disk.Quarantine;
 import dev.understudy.store.storage.KeptFiles;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -152,8 +153,15 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 // Else a disk whose every sync takes seconds would look healthy at the start of each.
                 add(FindingCode.DISK_STALLED, Health.DEGRADED, "the disk was stalled a moment ago", CHECK_DISK);
             }
-            if (!disk.quarantined().isEmpty()) {
-                Stream<String> files = disk.quarantined().stream().map(Path::toString);
+            List<Path> lost = disk.quarantined().stream().filter(Quarantine::isLost).toList();
+            if (!lost.isEmpty()) {
+                add(FindingCode.WRITES_DISCARDED, Health.DEGRADED,
+                        "this server had committed a log that the cluster lacks, so acknowledged writes may be lost; the log is saved in " + files(lost),
+                        Remedy.of("review the writes", "understudy", "tool", "show-log", "-mm", lost.getLast().toString())
+                                .then("repeat those that you need, then remove the file", "rm", lost.getLast().toString()));
+            }
+            if (disk.quarantined().size() > lost.size()) {
+                Stream<String> files = disk.quarantined().stream().filter(file -> !lost.contains(file)).map(Path::toString);
                 add(FindingCode.SELF_REPAIRED, Health.GOOD, "this server has repaired itself, and has kept its damaged files",
                         Remedy.of("find the cause in the server's log, then remove the files", words(Stream.of("rm", "-r"), files)));
             }

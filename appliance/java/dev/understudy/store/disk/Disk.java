@@ -29,6 +29,9 @@ public interface Disk {
         syncDirectory(FilePaths.directory(file));
     }
 
+    /** A word that a file keeps through writes, renames and reboots, and that no copy of the file has. A snapshot of the whole disk preserves it. */
+    String birthmark(Path file) throws IOException;
+
     /** Deletes a file if it is there. */
     void delete(Path path) throws IOException;
 

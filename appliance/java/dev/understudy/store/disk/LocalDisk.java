@@ -10,7 +10,9 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileTime;
 import java.util.Set;
 
 /** The file system of this machine. {@link DiskWatch} tracks its operations. */
@@ -50,6 +52,18 @@ public final class LocalDisk implements Disk {
         try (FileChannel channel = channel(name, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
+    }
+
+    /** The time of creation, because a restored file often gets the inode of the deleted one. The inode if the file system records no such time. */
+    @Override
+    public String birthmark(Path file) throws IOException {
+        BasicFileAttributes times = Files.readAttributes(file, BasicFileAttributes.class);
+        if (times.creationTime().equals(times.lastModifiedTime())) {
+            // Either the file is new, or Java has substituted the time of the last write.
+            Files.setLastModifiedTime(file, FileTime.from(times.lastModifiedTime().toInstant().plusSeconds(1)));
+            times = Files.readAttributes(file, BasicFileAttributes.class);
+        }
+        return (times.creationTime().equals(times.lastModifiedTime()) ? Files.getAttribute(file, "unix:ino") : times.creationTime()).toString();
     }
 
     @Override

@@ -14,6 +14,8 @@ import org.slf4j.LoggerFactory;
 /** Keeps damaged files and directories under another name beside their place, for a person to inspect and remove. */
 public final class Quarantine {
     private static final String MARK = ".damaged-";
+    /** Part of the name, so that no crash can leave the file without it. */
+    private static final String LOST = "-lost";
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
 
     private Quarantine() {}
@@ -25,14 +27,24 @@ public final class Quarantine {
      * @return its new name; null when it does not exist
      */
     public static Path keep(Path damaged, long dateMs) throws IOException {
+        return keep(damaged, dateMs, false);
+    }
+
+    /** @param isLost whether it holds committed entries that the other servers lack */
+    public static Path keep(Path damaged, long dateMs, boolean isLost) throws IOException {
         if (!Files.exists(damaged)) {
             return null;
         }
-        Path kept = damaged.resolveSibling(damaged.getFileName() + MARK + TIME.format(Instant.ofEpochMilli(dateMs)));
+        Path kept = damaged.resolveSibling(damaged.getFileName() + MARK + TIME.format(Instant.ofEpochMilli(dateMs)) + (isLost ? LOST : ""));
         Disk disk = new LocalDisk();
         disk.rename(damaged, kept);
         disk.syncDirectory(FilePaths.directory(damaged));
         return kept;
+    }
+
+    /** Whether a quarantined file may hold acknowledged writes that exist nowhere else. */
+    public static boolean isLost(Path kept) {
+        return kept.toString().endsWith(LOST);
     }
 
     /** The quarantined files in a directory whose names begin with a prefix, sorted. Empty when the directory cannot be read. */

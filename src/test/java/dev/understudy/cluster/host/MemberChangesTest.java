@@ -46,6 +46,11 @@ class MemberChangesTest {
         }
 
         @Override
+        public boolean reaches(String server, String address) {
+            return members.isAt(server, address);
+        }
+
+        @Override
         public void change(MemberSet next) {
             assertTrue(next.voters().containsKey(self), "the leader removes itself");
             assertTrue(next.equals(members) || members.isMajority(up) && next.isMajority(up), () -> members + " to " + next + " cannot be committed by " + up);

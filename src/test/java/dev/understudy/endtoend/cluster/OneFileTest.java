@@ -110,9 +110,12 @@ class OneFileTest {
             cluster.join();
             String id = cluster.control(1, "cluster/sid", "Ledger");
             cluster.server(1).kill();
-            cluster.server(2).stop();
             Path moved = Files.move(cluster.member(1).file(), Files.createDirectory(directory.resolve("elsewhere")).resolve("other.db"));
             try (ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).name("moved").database(moved).start()) {
+                // Without its hint, the member's vote counts only once a leader has refilled it.
+                Waiting.until(Cluster.LIMIT, () -> Program.of(ServerKind.PEER.appctl(), "-t", server.control().toString(), "cluster/status", "Ledger").output()
+                        .contains("Status: cluster member"), server::tail);
+                cluster.server(2).stop();
                 cluster.awaitConnected(0);
                 cluster.write(0, 1, 3);
                 assertEquals(id, Program.of(ServerKind.PEER.appctl(), "-t", server.control().toString(), "cluster/sid", "Ledger").output());

@@ -17,6 +17,8 @@ import java.util.Set;
  * nothing any more.
  */
 public final class FaultyDisk implements Disk {
+    public static final String BIRTHMARK = "simulated";
+
     private final Disk disk = new LocalDisk();
     private final Fault fault;
 
@@ -93,6 +95,12 @@ public final class FaultyDisk implements Disk {
     public void link(Path existing, Path name) throws IOException {
         step();
         disk.link(existing, name);
+    }
+
+    /** A test simulates a restart with copies of the files, which must pass for the originals. */
+    @Override
+    public String birthmark(Path file) {
+        return BIRTHMARK;
     }
 
     @Override

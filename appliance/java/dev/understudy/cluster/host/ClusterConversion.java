@@ -22,6 +22,7 @@ import dev.understudy.store.storage.LoggedDatabase;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -57,8 +58,9 @@ final class ClusterConversion {
      * @param isPassedOn whether another member asked for a client of its own
      * @param seenIndex the position that the other member had reached; a conversion after it makes the request stale
      * @param deadlineMs when it is given up if it has not begun
+     * @param term in which it was requested
      */
-    private record Wish(ServedDatabase before, DatabaseSchema schema, boolean isPassedOn, long seenIndex, long deadlineMs,
+    private record Wish(ServedDatabase before, DatabaseSchema schema, boolean isPassedOn, long seenIndex, long deadlineMs, long term, BooleanSupplier hasLeft,
             CompletableFuture<ServedDatabase> done) {
         boolean isFor(DatabaseSchema other) {
             return Arrays.equals(schema.text(), other.text());
@@ -82,18 +84,19 @@ final class ClusterConversion {
      * @param installed gets what serves it then, on the writer; unless another request has brought the same schema meanwhile
      * @return done after that; or fails with an {@link OvsdbException}
      */
-    CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema schema, Consumer<ServedDatabase> installed) {
-        return begin(expected, schema, false, Long.MAX_VALUE, installed);
+    CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema schema, BooleanSupplier hasLeft, Consumer<ServedDatabase> installed) {
+        return begin(expected, schema, false, Long.MAX_VALUE, hasLeft, installed);
     }
 
     /** The same for another member, which has tried it; returns what is to be said to that. */
     CompletableFuture<byte[]> convert(DatabaseSchema schema, long seenIndex) {
-        return begin(writer.served(), schema, true, seenIndex, _ -> { }).handle((_, failure) -> failure == null ? ClusterMessage.YES : ClusterMessage.NO);
+        return begin(writer.served(), schema, true, seenIndex, () -> false, _ -> { })
+                .handle((_, failure) -> failure == null ? ClusterMessage.YES : ClusterMessage.NO);
     }
 
-    private CompletableFuture<Void> begin(ServedDatabase expected, DatabaseSchema schema, boolean isPassedOn, long seenIndex,
+    private CompletableFuture<Void> begin(ServedDatabase expected, DatabaseSchema schema, boolean isPassedOn, long seenIndex, BooleanSupplier hasLeft,
             Consumer<ServedDatabase> installed) {
-        Wish wish = new Wish(expected, schema, isPassedOn, seenIndex, writer.nowMs() + WAIT_LIMIT_MS, new CompletableFuture<>());
+        Wish wish = new Wish(expected, schema, isPassedOn, seenIndex, writer.nowMs() + WAIT_LIMIT_MS, progress.term(), hasLeft, new CompletableFuture<>());
         // Attached before the writer starts: otherwise it could run on the caller's thread, after the next conversion.
         CompletableFuture<Void> result = wish.done.thenAccept(converted -> Optional.ofNullable(converted).ifPresent(installed));
         writer.execution().executeLong(() -> attempt(wish));
@@ -109,6 +112,8 @@ final class ClusterConversion {
                 wish.done.complete(null);
             } else if (isClosed || isOvertaken) {
                 throw overtaken(wish);
+            } else if (wish.term != progress.term() && wish.hasLeft.getAsBoolean()) {
+                throw abandoned();
             } else if (wish.isPassedOn && progress.leading() == 0) {
                 throw new OvsdbException(ErrorTag.NOT_ALLOWED, "cannot convert database " + wish.before.name() + ": this server is not the leader; try again");
             } else if (asked != null || !copy.isSettled()) {
@@ -147,6 +152,11 @@ final class ClusterConversion {
                 + "; check its schema version before you retry");
     }
 
+    private static OvsdbException abandoned() {
+        return new OvsdbException(ErrorTag.ABORTED, "the client closed its connection before a cluster leader confirmed the conversion"
+                + "; check the schema version before you retry");
+    }
+
     private boolean propose(Entry entry) {
         Member member = supervisor.member();
         return member != null && member.propose(entry.term(), entry.encode()) != Member.NOT_TAKEN;
@@ -171,9 +181,17 @@ final class ClusterConversion {
             if (failure == null && Arrays.equals(said, ClusterMessage.NO) && asked == wish && writer.nowMs() >= wish.deadlineMs) {
                 fail(new OvsdbException(ErrorTag.TIMED_OUT, "no cluster leader confirmed the conversion; check \"understudy status\" and try again"));
             } else if (failure != null || !Arrays.equals(said, ClusterMessage.YES)) {
-                writer.later(() -> passOn(wish));
+                writer.later(() -> passOnAgain(wish));
             }
         }));
+    }
+
+    private void passOnAgain(Wish wish) {
+        if (asked == wish && wish.hasLeft.getAsBoolean()) {
+            fail(abandoned());
+        } else {
+            passOn(wish);
+        }
     }
 
     /** As Open vSwitch does: what is ephemeral on one server is not so on the others. */

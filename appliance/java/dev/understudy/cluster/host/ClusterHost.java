@@ -192,6 +192,10 @@ final class ClusterHost implements LogListener, AutoCloseable {
         return availability.leads();
     }
 
+    LeaderPosition leaderPosition() {
+        return new LeaderPosition(writer, progress, supervisor, availability);
+    }
+
     SharedLocks.Decider lockDecider() {
         return forwarding;
     }
@@ -395,8 +399,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
                 incoming.cancel(reader);
                 return ClusterMessage.YES;
             });
-            case POSITION -> onWriter(() -> !progress.leads() || !availability.isAvailable() ? ClusterMessage.NO
-                    : Long.toString(progress.committed().index()).getBytes(StandardCharsets.US_ASCII));
+            case POSITION -> leaderPosition().answer(reader);
             case CONVERT -> conversion.convert(SchemaReader.read(reader), ForwardMessage.extra(text, ClusterConversion.TRIED_AT));
             case GREETING -> CompletableFuture.completedFuture(contacts.answer(reader));
             case LOCKS -> CompletableFuture.completedFuture(locks.take(forwarding, reader));

@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -127,7 +128,12 @@ final class ClusteredModel implements ServiceModel {
 
     @Override
     public CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema next, Consumer<ServedDatabase> installed) {
-        return parts.conversion().convert(expected, next, installed);
+        return convert(expected, next, () -> false, installed);
+    }
+
+    @Override
+    public CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema next, BooleanSupplier hasLeft, Consumer<ServedDatabase> installed) {
+        return parts.conversion().convert(expected, next, hasLeft, installed);
     }
 
     @Override

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * @param status returns null when this server is no member
  */
 record ClusterForwarding(ClusterIdentity self, ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor, SharedLocks locks,
-        BooleanSupplier servesAsLeader, Supplier<MemberStatus> status)
+        LeaderPosition position, BooleanSupplier servesAsLeader, Supplier<MemberStatus> status)
         implements SharedLocks.Decider, OutgoingTransactions.Route, IncomingTransactions.Leadership {
     @Override
     public String id() {

@@ -114,7 +114,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         this.membership = new ClusterMembership(new MembershipOwner(), self, supervisor, means, execution.timer());
         this.availability = new ClusterAvailability(self, writer, progress, supervisor, membership::hasJoined, locks, electionTimer, owner, execution.timer());
         this.contacts = new ClusterContacts(self, supervisor, membership, electionTimer, availability::leads, execution.clockMs(), execution.timer());
-        this.forwarding = new ClusterForwarding(self, writer, progress, supervisor, locks, availability::leads, contacts::status);
+        this.forwarding = new ClusterForwarding(self, writer, progress, supervisor, locks, leaderPosition(), availability::leads, contacts::status);
         this.outgoing = new OutgoingTransactions(forwarding, forwarding);
         this.incoming = new IncomingTransactions(forwarding, forwarding);
         this.compaction = new ClusterCompaction(writer, supervisor, availability::isAvailable, means.onCompacted());

@@ -82,6 +82,11 @@ final class ClusteredModel implements ServiceModel {
     }
 
     @Override
+    public boolean mayForward() {
+        return !isLeader();
+    }
+
+    @Override
     public boolean isLeader() {
         return parts.availability().leads();
     }

@@ -7,7 +7,7 @@ import dev.understudy.serve.transact.PendingTransaction;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Keeps a session's reads and unlocks, which a backup serves itself, from overtaking the writes that it forwards. Used on the session's loop. */
+/** Keeps a session's reads and unlocks, which a backup or follower serves itself, from overtaking the writes that it forwards. Used on the session's loop. */
 final class ForwardedWrites {
     /** A longer request is not surveyed on the I/O loop. It counts as both a read and a write. */
     private static final int SURVEY_LIMIT_BYTES = 64 << 10;

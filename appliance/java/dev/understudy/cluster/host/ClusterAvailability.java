@@ -215,7 +215,7 @@ final class ClusterAvailability implements AutoCloseable {
         }
     }
 
-    /** This server's copy has come to an entry of the log. Clients are told soon, and of several entries at once. */
+    /** This server's copy has come to an entry of the log. Clients that get no data are told soon, and of several entries at once. */
     void passed(long entry) {
         index = entry;
         if (isTelling.compareAndSet(false, true)) {

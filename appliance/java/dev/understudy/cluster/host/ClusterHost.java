@@ -291,11 +291,18 @@ final class ClusterHost implements LogListener, AutoCloseable {
             served().model().withSnapshot(present::complete, null);
             Changes changes = DatabaseReplacement.ready(present.join(), next.database());
             ChangeDigest digest = ChangeDigest.of(changes);
-            writer.run(() -> copy.replace(next, term, index, () -> copy.show(changes, digest)));
+            replace(next, term, index, () -> copy.show(changes, digest));
         } else {
-            writer.run(() -> copy.replace(next, term, index, () -> serve(next)));
+            replace(next, term, index, () -> serve(next));
         }
         writer.run(() -> termPassed(index));
+    }
+
+    private void replace(LoggedDatabase next, long term, long index, Runnable show) {
+        writer.run(() -> {
+            availability.passed(index); // Before clients can see the snapshot.
+            copy.replace(next, term, index, show);
+        });
     }
 
     /** What was proposed before and is not in the log now will never be. */
@@ -318,8 +325,8 @@ final class ClusterHost implements LogListener, AutoCloseable {
         boolean isLong = text.length > LONG_ENTRY_BYTES || entry instanceof Entry.Conversion || entry instanceof Entry.Imported;
         writer.execution().executeInOrderHere(isLong, () -> {
             waiting.release(size);
+            availability.passed(index); // Before clients can see the entry.
             guarded(() -> copy.committed(term, index, entry));
-            availability.passed(index);
         });
     }
 

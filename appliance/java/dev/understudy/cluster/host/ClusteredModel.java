@@ -81,9 +81,10 @@ final class ClusteredModel implements ServiceModel {
         return !isLeader() && member != null && member.hasUndelivered();
     }
 
+    /** Without a leader, reads do not wait for the writes before them. */
     @Override
     public boolean mayForward() {
-        return !isLeader();
+        return !isLeader() && isConnected();
     }
 
     @Override

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * @param secret what only members of the group know; whoever knows it may change the registers
  * @param repairsItself whether a voter whose log is damaged quarantines it and joins again
  */
-public record VoteSettings(Electorate electorate, Path directory, Supplier<List<byte[]>> secret, boolean repairsItself) {
+public record VoteSettings(Electorate electorate, Path directory, Supplier<List<byte[]>> secret, boolean repairsItself, Network network) {
     /** A voter listens on the port that is higher by this than its port in its group. */
     public static final int PORT_OFFSET = 1;
 
@@ -32,6 +32,10 @@ public record VoteSettings(Electorate electorate, Path directory, Supplier<List<
     static final UUID REGISTERS = UUID.nameUUIDFromBytes("understudy registers".getBytes(StandardCharsets.UTF_8));
     /** An election comes after 0.4 to 0.7 times this without a word from the leader. On a busy machine one must be over before the next begins. */
     private static final int ELECTION_TIMER_MS = 1_500;
+
+    public VoteSettings(Electorate electorate, Path directory, Supplier<List<byte[]>> secret, boolean repairsItself) {
+        this(electorate, directory, secret, repairsItself, Network.SOCKETS);
+    }
 
     /** Where Ratis keeps all that it has of this voter. */
     Path logDirectory() {
@@ -59,6 +63,6 @@ public record VoteSettings(Electorate electorate, Path directory, Supplier<List<
     MemberSettings member(Credentials credentials, boolean wasMember, boolean founds) {
         return new MemberSettings(LogKind.REGISTERS, UuidAtom.of(REGISTERS.getMostSignificantBits(), REGISTERS.getLeastSignificantBits()), electorate.self(),
                 Objects.requireNonNullElse(address(), addresses().firstEntry().getValue()), directory, directory, null, wasMember,
-                founds ? addresses() : Map.of(), ELECTION_TIMER_MS, credentials, Network.SOCKETS);
+                founds ? addresses() : Map.of(), ELECTION_TIMER_MS, credentials, network);
     }
 }

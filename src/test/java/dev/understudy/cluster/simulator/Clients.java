@@ -12,6 +12,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -36,7 +38,7 @@ final class Clients {
     enum Outcome { ACKNOWLEDGED, REFUSED, UNKNOWN }
 
     /** What one connection does. It ends with an exception if the connection does. */
-    private interface Script {
+    interface Script {
         Outcome play(JsonRpcClient client) throws IOException;
     }
 
@@ -47,8 +49,13 @@ final class Clients {
         this.trace = trace;
     }
 
+    /** The table {@code section} is for {@link Contenders}, and {@code setting} for the {@link Operator}. Its number is optional in every other version. */
     static String schema(String database, int version) {
-        return Json.of("{'name':'%s','version':'1.0.%d','tables':{'t':{'columns':{'k':{'type':'string'}}}}}".formatted(database, version)).toString();
+        return Json.of("""
+                {'name':'%s','version':'1.0.%d','tables':{'t':{'columns':{'k':{'type':'string'}}},'section':{'columns':{'lock':{'type':'string'}}},
+                'named':{'indexes':[['name']],'columns':{'name':{'type':'string'},'ref':{'type':{'key':{'type':'uuid','refTable':'named'},'min':0}}}},
+                'setting':{'columns':{'name':{'type':'string'},'n':{'type':{'key':'integer','min':%d}}}}}}
+                """.formatted(database, version, 1 - version % 2)).toString();
     }
 
     /** An operation that blocks until a gate is {@linkplain #openGate open}; or that fails if it is not. */
@@ -64,7 +71,7 @@ final class Clients {
         return "{'op':'select','table':'t','where':[['k','==','" + key + "']],'columns':['k']}";
     }
 
-    private CompletableFuture<Outcome> play(Node node, Script script) {
+    CompletableFuture<Outcome> play(Node node, Script script) {
         CompletableFuture<Outcome> outcome = CompletableFuture.supplyAsync(() -> {
             try (JsonRpcClient client = node.connect()) {
                 return script.play(client);
@@ -83,7 +90,7 @@ final class Clients {
         return open.contains(node);
     }
 
-    private static JsonRpcClient.Reply reply(JsonRpcClient client, JsonNode id) throws IOException {
+    static JsonRpcClient.Reply reply(JsonRpcClient client, JsonNode id) throws IOException {
         while (!client.closedWithin(Duration.ZERO)) {
             JsonRpcClient.Reply reply = client.replyUnlessClosed(id);
             if (reply != null) {
@@ -93,8 +100,16 @@ final class Clients {
         throw new EOFException();
     }
 
-    private static JsonRpcClient.Reply call(JsonRpcClient client, String method, String parameters) throws IOException {
+    static JsonRpcClient.Reply call(JsonRpcClient client, String method, String parameters) throws IOException {
         return reply(client, client.request(method, Json.of("[" + parameters + "]")));
+    }
+
+    /** The result of a request that a fault may keep from succeeding. */
+    static JsonNode result(JsonRpcClient.Reply reply) throws IOException {
+        if (reply.result() == null) {
+            throw new IOException(reply.toString());
+        }
+        return reply.result();
     }
 
     private Write send(JsonRpcClient client, String... operations) {
@@ -125,6 +140,30 @@ final class Clients {
 
     CompletableFuture<Outcome> openGate(Node node, String gate) {
         return write(node, insert(gate));
+    }
+
+    /** Sends two writes at once, of which the second is valid only after the first. */
+    CompletableFuture<Outcome> pipeline(Node node, Random random) {
+        UUID row = new UUID(random.nextLong(), keys.incrementAndGet());
+        String insert = "{'op':'insert','table':'named','uuid':'%1$s','row':{'name':'%1$s'}}".formatted(row);
+        String where = "'table':'named','where':[['name','==','%s']]".formatted(row);
+        List<String> writes = switch (random.nextInt(3)) {
+            case 0 -> List.of(insert, "{'op':'insert','table':'named','row':{'name':'to %1$s','ref':['uuid','%1$s']}}".formatted(row));
+            case 1 -> List.of(insert, "{'op':'wait','timeout':0," + where + ",'columns':['name'],'until':'!=','rows':[]}");
+            default -> List.of(insert, "{'op':'delete'," + where + "}", "{'op':'insert','table':'named','row':{'name':'%s'}}".formatted(row));
+        };
+        return play(node, client -> {
+            for (String earlier : writes.subList(0, writes.size() - 2)) {
+                if (await(client, send(client, earlier)) != Outcome.ACKNOWLEDGED) {
+                    return Outcome.UNKNOWN;
+                }
+            }
+            Write first = send(client, writes.get(writes.size() - 2));
+            Write second = send(client, writes.getLast());
+            Outcome outcome = await(client, first) == Outcome.ACKNOWLEDGED ? await(client, second) : Outcome.UNKNOWN;
+            trace.require(outcome != Outcome.REFUSED, () -> "PIPELINE: " + node + " refuses " + second.key + ", which is valid after " + first.key);
+            return outcome;
+        });
     }
 
     /** A holder's assert succeeds. One that has blocked fails once the holder has been told that the lock is stolen. */

@@ -25,6 +25,7 @@ public final class ClusterSimulation {
     private static final Path FAILURES = Path.of("target/simulate-cluster");
     private static final int ELECTION_TIMER_MS = 600;
     private static final int ROUNDS_PER_CORE = 4;
+    private static final int ROUNDS_PER_VOTER_ROUND = 8;
 
     private final AtomicLong nextSeed;
     private final AtomicInteger rounds = new AtomicInteger();
@@ -64,9 +65,10 @@ public final class ClusterSimulation {
     private void play(long seed) {
         // Consecutive seeds would give Random nearly the same first numbers.
         Random random = new Random(new SplittableRandom(seed).nextLong());
-        try (SimulatedCluster cluster = new SimulatedCluster(random.nextInt(4) == 0 ? List.of("x", "y") : List.of("x"), ELECTION_TIMER_MS)) {
+        List<String> databases = random.nextInt(ROUNDS_PER_VOTER_ROUND) == 0 ? List.of() : random.nextInt(4) == 0 ? List.of("x", "y") : List.of("x");
+        try (SimulatedCluster cluster = new SimulatedCluster(databases, ELECTION_TIMER_MS)) {
             try {
-                new Round(cluster).play(random);
+                play(cluster, random);
                 rounds.incrementAndGet();
             } catch (IOException | RuntimeException | AssertionError e) {
                 cluster.save(FAILURES.resolve(Long.toString(seed)));
@@ -76,6 +78,18 @@ public final class ClusterSimulation {
             report(seed, e.getMessage());
         } catch (IOException | RuntimeException | Error e) {
             report(seed, e + " at " + Arrays.toString(e.getStackTrace()));
+        }
+    }
+
+    private static void play(SimulatedCluster cluster, Random random) throws IOException {
+        if (cluster.databases.isEmpty()) {
+            try (VoterRound round = new VoterRound(cluster)) {
+                round.play(random);
+            }
+        } else {
+            try (SimulatedRelay relay = new SimulatedRelay(cluster)) {
+                new Round(cluster, relay).play(random);
+            }
         }
     }
 

@@ -4,18 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.understudy.cluster.file.ClusterFile;
-import dev.understudy.cluster.raft.AddressChange;
-import dev.understudy.cluster.raft.FileConversion;
 import dev.understudy.cluster.raft.MemberStatus;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.configuration.AdministrationException;
-import dev.understudy.serve.transact.RandomUuids;
-import dev.understudy.store.disk.FaultyDisk;
-import dev.understudy.store.disk.FileLocks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +25,7 @@ class MovedMembersTest extends Scenario {
         for (Node node : moved) {
             addresses.put(UuidAtom.parse(node.stored(X).id()), "unix:x-" + node + "2");
         }
-        SimulatedDisk disk = new SimulatedDisk(Files.createTempDirectory(cluster.directory, "tool"), Map.of(X, image), () -> { });
-        try (ClusterFile file = ClusterFile.open(disk.file(X), new FileLocks(), new FaultyDisk(disk))) {
-            new FileConversion(file, new RandomUuids(), 0).open();
-            new AddressChange(file, addresses).write();
-        }
-        return disk.image(X, 1);
+        return Moves.readdressed(cluster, image, X, addresses);
     }
 
     private List<String> listedBy(Node node) {

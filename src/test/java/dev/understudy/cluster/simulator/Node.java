@@ -1,11 +1,19 @@
 package dev.understudy.cluster.simulator;
 
+import dev.understudy.base.replay.Tape;
 import dev.understudy.cluster.host.ClusterState;
 import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.configuration.ArchiveSettings;
 import dev.understudy.serve.configuration.Durability;
+import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.configuration.ServerOptions;
+import dev.understudy.serve.configuration.SourceSettings;
 import dev.understudy.serve.configuration.TlsNames;
 import dev.understudy.server.assembly.Server;
+import dev.understudy.server.control.AuditCommands;
+import dev.understudy.server.control.CommandTable;
+import dev.understudy.server.control.ControlServer;
+import dev.understudy.store.archive.ArchiveLimits;
 import dev.understudy.store.disk.FaultyDisk;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
@@ -25,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * A host that runs a whole server. Each start gets a new directory with what the last run has left, so that the threads of a crashed server can end at leisure.
@@ -33,6 +42,7 @@ import java.util.function.Consumer;
 final class Node {
 
     private static final int CONNECT_LIMIT_ATTEMPTS = 3;
+    private static final String CONTROL = "control";
 
     final String name;
 
@@ -42,11 +52,14 @@ final class Node {
     private final ExecutorService threads;
     /** By database, while the node is down. */
     private final Map<String, SimulatedDisk.Image> images = new TreeMap<>();
+    /** The sources of the databases that it relays. */
+    private final Map<String, SourceSettings> sources = new TreeMap<>();
     private final Set<Thread> closing = ConcurrentHashMap.newKeySet();
+    private boolean keepsArchive;
     private int starts;
     private volatile Run run;
 
-    private record Run(Server server, SimulatedDisk disk, Path socket, Queue<JsonRpcClient> clients, CompletableFuture<Void> started) {}
+    private record Run(Server server, SimulatedDisk disk, Path socket, ControlServer control, Queue<JsonRpcClient> clients, CompletableFuture<Void> started) {}
 
     Node(String name, Path directory, SimulatedNetwork network, Trace trace, ExecutorService threads) {
         this.name = name;
@@ -54,6 +67,16 @@ final class Node {
         this.network = network;
         this.trace = trace;
         this.threads = threads;
+    }
+
+    /** Takes effect at the next start. */
+    void keepArchive() {
+        keepsArchive = true;
+    }
+
+    /** Takes effect at the next start. */
+    void relay(String database, SourceSettings source) {
+        sources.put(database, source);
     }
 
     boolean isUp() {
@@ -67,7 +90,7 @@ final class Node {
 
     /** Returns at once. Does nothing if the node is up, or has no database. */
     void start() throws IOException {
-        if (isUp() || images.isEmpty()) {
+        if (isUp() || images.isEmpty() && sources.isEmpty()) {
             return;
         }
         kill(1);
@@ -78,11 +101,15 @@ final class Node {
             host.kill();
             trace.add("-- " + name + " is down");
         });
-        Server server = new Server(new ServerOptions(home, Durability.PEER, TlsNames.NONE, true, 1), host, new FaultyDisk(disk));
+        Server server = new Server(new ServerOptions(home, Durability.PEER, TlsNames.NONE, true, 1, Tape.NONE, FailoverSettings.DEFAULT, null, true,
+                keepsArchive ? new ArchiveSettings(null, ArchiveLimits.DEFAULT) : null), host, new FaultyDisk(disk));
         server.setMemoryTrim(false);
         server.addRemote("punix:" + home.resolve("socket"));
+        sources.forEach(server::addRelay);
+        CommandTable commands = new CommandTable();
+        AuditCommands.register(commands, server::audits);
         List<Path> files = images.keySet().stream().map(disk::file).toList();
-        run = new Run(server, disk, home.resolve("socket"), new ConcurrentLinkedQueue<>(),
+        run = new Run(server, disk, home.resolve("socket"), ControlServer.listen(home.resolve(CONTROL), commands), new ConcurrentLinkedQueue<>(),
                 CompletableFuture.runAsync(() -> files.forEach(file -> serve(server, file)), threads));
     }
 
@@ -107,6 +134,7 @@ final class Node {
             threads.execute(() -> {
                 closing.add(Thread.currentThread());
                 last.started.join();
+                last.control.close();
                 last.server.close();
                 closing.remove(Thread.currentThread());
             });
@@ -173,7 +201,7 @@ final class Node {
     /** Any thread may call. A conversion closes a connection that is not aware of such changes yet, so that is tried again. */
     JsonRpcClient connect() throws IOException {
         for (int attempt = 0; attempt < CONNECT_LIMIT_ATTEMPTS; attempt++) {
-            JsonRpcClient client = open();
+            JsonRpcClient client = open(UnaryOperator.identity());
             try {
                 if (client.replyUnlessClosed(client.request("set_db_change_aware", Json.of("[true]"))) != null) {
                     return client;
@@ -186,12 +214,23 @@ final class Node {
         throw new ConnectException(name + " closes its connections");
     }
 
-    private JsonRpcClient open() throws IOException {
+    /** Connects to the control socket, which has the commands about the archive. */
+    JsonRpcClient control() throws IOException {
+        return open(socket -> socket.resolveSibling(CONTROL));
+    }
+
+    /** Where the present run takes clients; null if the node is down. Any thread may call. */
+    Path socket() {
+        Run now = run;
+        return now == null || now.disk.hasCrashed() ? null : now.socket;
+    }
+
+    private JsonRpcClient open(UnaryOperator<Path> socket) throws IOException {
         Run now = run;
         if (now == null) {
             throw new ConnectException(name + " is down");
         }
-        JsonRpcClient client = JsonRpcClient.connect(now.socket);
+        JsonRpcClient client = JsonRpcClient.connect(socket.apply(now.socket));
         now.clients.add(client);
         if (run != now) {
             client.close();

@@ -1,12 +1,15 @@
 package dev.understudy.cluster.simulator;
 
+import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 
 /** Keeps versions of the members' files, and puts them back. One file at a time is old. */
 final class OldFiles {
@@ -32,6 +35,10 @@ final class OldFiles {
         if (image.file() != null && isIntact(node) && !StoredMember.of(image.file()).hasLeft()) {
             versions(node, database).add(image);
         }
+    }
+
+    void forget(Node node, String database) {
+        versions(node, database).clear();
     }
 
     boolean isIntact(Node node) throws IOException {
@@ -90,6 +97,31 @@ final class OldFiles {
             }
             node.start();
         }
+    }
+
+    /**
+     * Two of three members commit a write. One of them is then restored from a backup of its directory, and can reach only the third. The cluster must have
+     * settled, and must settle again.
+     */
+    void voteWithOldCopy(String database, Random random) throws IOException {
+        List<Node> members = new ArrayList<>(cluster.members(database));
+        Collections.shuffle(members, random);
+        if (members.size() != 3 || !cluster.isMajority(database, members.subList(0, 2)) || cluster.isMajority(database, members.subList(0, 1))) {
+            return;
+        }
+        Node holder = members.get(0);
+        Node reverted = members.get(1);
+        Node lagging = members.get(2);
+        lagging.kill(1);
+        SimulatedDisk.Image backup = reverted.image(database).copy();
+        cluster.clients(database).write(holder).completeOnTimeout(null, 2 * Round.IDLE_MS, TimeUnit.MILLISECONDS).join();
+        cluster.network.isolate(holder.name);
+        cluster.harmed.add(reverted.stored(database).id());
+        cluster.network.forgetVotes(reverted.stored(database).id());
+        cluster.put(reverted, database, backup);
+        reverted.start();
+        lagging.start();
+        Waiting.pause(2 * Round.IDLE_MS);
     }
 
     /** Puts back a follower's file together with its hint. No member can notice that by itself, so the cluster must have settled, and must settle again. */

@@ -37,6 +37,10 @@ final class RaftChecker {
         facts.clear();
     }
 
+    void forgetVotes(String member) {
+        facts.keySet().removeIf(fact -> fact.contains(member));
+    }
+
     private void fix(Object value, Object... fact) {
         Object before = facts.putIfAbsent(List.of(fact), value);
         trace.require(before == null || before.equals(value), () -> "RAFT: " + List.of(fact) + " was " + before + " and is " + value);

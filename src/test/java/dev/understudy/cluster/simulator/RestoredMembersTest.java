@@ -8,7 +8,6 @@ import dev.understudy.cluster.host.ClusterState;
 import dev.understudy.net.group.Health;
 import dev.understudy.serve.health.FindingCode;
 import dev.understudy.serve.role.MemberCondition;
-import dev.understudy.store.disk.FaultyDisk;
 import dev.understudy.store.disk.Quarantine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,12 +25,6 @@ class RestoredMembersTest extends Scenario {
 
     private static SimulatedDisk.Image withoutHint(SimulatedDisk.Image image) {
         return new SimulatedDisk.Image(image.file(), null);
-    }
-
-    /** As after a restore of the whole directory from a backup. */
-    private static SimulatedDisk.Image copied(SimulatedDisk.Image image) {
-        String hint = new String(image.hint(), StandardCharsets.UTF_8).replace(FaultyDisk.BIRTHMARK, "another");
-        return new SimulatedDisk.Image(image.file(), hint.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Stops all three members. Only a and b have the last write. Returns b's files from before it. */
@@ -61,7 +54,7 @@ class RestoredMembersTest extends Scenario {
     @ValueSource(booleans = {false, true})
     void aRestoredMemberWaitsForTheOnlyHolderOfAWrite(boolean hasHint) throws IOException {
         SimulatedDisk.Image old = writeWithoutC();
-        cluster.put(b, X, hasHint ? copied(old) : withoutHint(old));
+        cluster.put(b, X, hasHint ? old.copy() : withoutHint(old));
         b.start();
         await("b has started", b::hasStarted);
         // The hint that b has written meanwhile must not vouch for the file.

@@ -8,13 +8,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.ratis.util.function.CheckedRunnable;
 
 /**
  * The life of one cluster under a random schedule. Faults accumulate until a step or the end of the round heals them. Each round draws its own weights for the
@@ -25,15 +28,15 @@ final class Round {
     static final int STEPS = 80;
 
     private static final int PAUSE_LIMIT_MS = 160;
-    private static final int IDLE_MS = 1_200;
+    static final int IDLE_MS = 1_200;
     private static final List<String> MESSAGES = List.of("", "APPEND.*entries", "APPEND.*members", "SNAPSHOT", "VOTE", "ELECTION", "MESSAGE", "\"transactions",
             "\"answers", "\"convert", "\"locks", "\"(join|remove|listen|move|standing)");
 
     private enum Step {
         WRITE(8), WAIT(5), OPEN_GATE(2), LOCK(2), CONVERT(2), IDLE(1), COMPACT(3), TRANSFER(2), JOIN(5), KICK(2), LEAVE(1), LISTEN(1), MOVE(1), OUTVOTE(1),
-        START(6), RESTART(3), KILL(2), CRASH_AT_WRITE(2), CRASH_AT_LIST(2), OLD_FILE(2), REVERT_DISK(1),
+        START(6), RESTART(3), KILL(2), CRASH_AT_WRITE(2), CRASH_AT_LIST(2), OLD_FILE(2), REVERT_DISK(1), STALE_VOTE(1),
         MESSAGE_FAULT(5), DUPLICATE_RARE(2), RELEASE(4), PARTITION(1), CUT_LINK(1), MISROUTE(1), HEAL_NETWORK(2), BARE_MAJORITY(2), ABSENCE(1),
-        CRASH_LOOP(1);
+        CRASH_LOOP(1), CONTEND(2), PIPELINE(2), ROAM(3), SWITCH_SOURCE(1), OPERATE(1), READDRESS(1);
 
         private final int weight;
 
@@ -46,17 +49,24 @@ final class Round {
     private final SimulatedNetwork network;
     private final OldFiles oldFiles;
     private final List<CompletableFuture<?>> conversions = new ArrayList<>();
+    private final SimulatedRelay relay;
+    private final Moves moves;
+    private final Map<String, Views> views = new HashMap<>();
+    private int names;
     private int gate;
     private int version;
-    private boolean hasMoved;
+    private boolean hasOwnDatabase;
 
-    Round(SimulatedCluster cluster) {
+    Round(SimulatedCluster cluster, SimulatedRelay relay) {
         this.cluster = cluster;
         this.network = cluster.network;
         this.oldFiles = new OldFiles(cluster);
+        this.relay = relay;
+        this.moves = new Moves(cluster, oldFiles);
+        cluster.databases.forEach(database -> views.put(database, new Views(cluster, relay, database)));
     }
 
-    private static <T> T pick(List<T> all, Random random) {
+    static <T> T pick(List<T> all, Random random) {
         return all.get(random.nextInt(all.size()));
     }
 
@@ -65,7 +75,14 @@ final class Round {
                 .flatMap(step -> Collections.nCopies(step.weight * pick(List.of(step.weight > 5 ? 1 : 0, 1, 3), schedule), step).stream()).toList();
         oldFiles.copy(cluster.nodes.getFirst(), cluster.databases.getFirst());
         network.inject(SimulatedNetwork.Fault.DUPLICATE, "SNAPSHOT", schedule.nextInt(STEPS));
+        cluster.nodes.forEach(Node::keepArchive);
+        hasOwnDatabase = schedule.nextInt(8) == 0;
+        if (hasOwnDatabase) {
+            cluster.found(cluster.nodes.getFirst(), "w");
+        }
         cluster.grow(pick(List.of(1, 1, 2, 3, 3, 3, 4, 5), schedule));
+        relay.node.start();
+        tryService(new Random(schedule.nextLong()));
         Clients last = cluster.clients(cluster.databases.getLast());
         // Faults often end a trial of locks before it can conclude anything.
         cluster.nodes.stream().map(node -> last.assertLock(node, cluster.nodes.getFirst())).toList().forEach(trial -> trial
@@ -85,6 +102,23 @@ final class Round {
             cluster.check();
         }
         finish();
+    }
+
+    /** Comes before any other client, because a restore of all tables would take back their writes. */
+    private void tryService(Random random) throws IOException {
+        String database = pick(cluster.databases, random);
+        switch (random.nextInt(4)) {
+            case 0 -> views.get(database).switchSource(pickNode(random, true));
+            case 1 -> moves.play(database, random);
+            default -> new Operator(this, cluster, database, newName()).play(pickNode(random, true), true, random);
+        }
+        heal();
+        contend(database, pickNode(random, true), random).join();
+        heal();
+    }
+
+    private String newName() {
+        return "n" + ++names + "_";
     }
 
     /** Starts with one of the steps that mostly have no effect on a cluster which other faults have already reduced. */
@@ -118,8 +152,8 @@ final class Round {
         Clients clients = cluster.clients(database);
         String address = other.address(database);
         switch (step) {
-            case WRITE -> cluster.nodes.forEach(clients::write);
-            case WAIT -> cluster.nodes.forEach(each -> clients.write(each, Clients.waitFor("gate" + gate, random.nextInt(3) > 0),
+            case WRITE -> servers().forEach(clients::write);
+            case WAIT -> servers().forEach(each -> clients.write(each, Clients.waitFor("gate" + gate, random.nextInt(3) > 0),
                     random.nextBoolean() ? "{'op':'abort'}" : "{'op':'comment','comment':''}"));
             case OPEN_GATE -> clients.openGate(node, "gate" + gate++);
             case LOCK -> assertLock(clients, node, pickNode(random, true));
@@ -131,7 +165,7 @@ final class Round {
             case KICK -> dismiss(node, other);
             case LEAVE -> dismiss(node, node);
             case LISTEN -> cluster.command(node, server -> server.clustering().addListener(database, address));
-            case MOVE -> move(node, database);
+            case MOVE -> moves.begin(node, database);
             case OUTVOTE -> outvote(node, database);
             case START, RESTART -> {
                 node.kill(random.nextBoolean() ? 1 : random.nextDouble());
@@ -142,13 +176,10 @@ final class Round {
             case CRASH_AT_LIST -> crashAtList(random);
             case OLD_FILE -> oldFiles.putBack(node, database, random);
             case REVERT_DISK -> revertDisk(node, database, random);
+            case STALE_VOTE -> whileHealthy(() -> oldFiles.voteWithOldCopy(database, random));
             case MESSAGE_FAULT -> network.inject(pick(List.of(SimulatedNetwork.Fault.values()), random), pick(MESSAGES, random), 1 << random.nextInt(5));
             case DUPLICATE_RARE -> network.inject(SimulatedNetwork.Fault.DUPLICATE, "SNAPSHOT|ELECTION|members|\"(convert|answers)", STEPS);
-            case RELEASE -> {
-                for (int left = random.nextInt(network.heldCount() / 2 + 1); left > 0; left--) {
-                    network.release(random.nextInt(network.heldCount()));
-                }
-            }
+            case RELEASE -> network.releaseSome(random);
             case PARTITION -> network.isolate(node.name + other.name);
             case CUT_LINK -> network.inject(SimulatedNetwork.Fault.DROP, "^" + node + ">.-" + other, Integer.MAX_VALUE);
             case MISROUTE -> network.misroute(address, node.address(database));
@@ -156,21 +187,50 @@ final class Round {
             case HEAL_NETWORK -> network.heal();
             case ABSENCE -> changeMembersWithout(node, database, random);
             case BARE_MAJORITY -> electByBareMajority(database, random);
+            case CONTEND -> contend(database, node, random);
+            case PIPELINE -> servers().forEach(each -> clients.pipeline(each, random));
+            case ROAM -> views.get(database).roam(node, other);
+            case SWITCH_SOURCE -> views.get(database).switchSource(node);
+            case OPERATE -> whileHealthy(() -> new Operator(this, cluster, database, newName()).play(node, false, random));
+            case READDRESS -> whileHealthy(() -> moves.play(database, random));
         }
     }
 
+    private void whileHealthy(CheckedRunnable<IOException> procedure) throws IOException {
+        heal();
+        procedure.run();
+        heal();
+    }
+
+    private Stream<Node> servers() {
+        return Stream.concat(cluster.nodes.stream(), Stream.of(relay.node));
+    }
+
+    private CompletableFuture<Void> contend(String database, Node lagging, Random random) throws IOException {
+        if (!agreesOnLocks()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        network.lag(SimulatedNetwork.Fault.DELAY, lagging.address(database));
+        return new Contenders(cluster, database, newName()).compete(random).completeOnTimeout(null, 4 * IDLE_MS, TimeUnit.MILLISECONDS);
+    }
+
     /** Servers agree on locks only while they have the same first database. */
+    private boolean agreesOnLocks() {
+        return cluster.databases.size() == 1 && !hasOwnDatabase || cluster.dismissed.isEmpty() && cluster.harmed.isEmpty();
+    }
+
     private void assertLock(Clients clients, Node holder, Node thief) {
-        if (cluster.databases.size() == 1 || cluster.dismissed.isEmpty() && cluster.harmed.isEmpty()) {
+        if (agreesOnLocks()) {
             clients.assertLock(holder, thief);
         }
     }
 
-    private void convert(Clients clients) {
+    CompletableFuture<Void> convert(Clients clients) {
         if (conversions.stream().allMatch(CompletableFuture::isDone)) {
             version++;
             cluster.nodes.forEach(node -> conversions.add(clients.convert(node, version)));
         }
+        return CompletableFuture.allOf(conversions.toArray(CompletableFuture[]::new));
     }
 
     private void dismiss(Node asked, Node leaving) throws IOException {
@@ -180,15 +240,6 @@ final class Round {
                 cluster.dismissed.add(stored.id());
                 cluster.command(asked, server -> server.clustering().remove(database, stored.id()));
             }
-        }
-    }
-
-    /** Only once, because two members that move without a leader may never find each other. */
-    private void move(Node node, String database) throws IOException {
-        String address = node.address(database) + "2";
-        if (!hasMoved) {
-            hasMoved = true;
-            cluster.command(node, server -> server.clustering().changeAddress(database, address));
         }
     }
 
@@ -270,7 +321,7 @@ final class Round {
         });
     }
 
-    private void heal() throws IOException {
+    void heal() throws IOException {
         cluster.trace.add("-- heal");
         network.heal();
         for (String database : cluster.databases) {
@@ -291,9 +342,7 @@ final class Round {
     /** Delivers all held messages to a healthy cluster, and expects an answer to every client of a member. */
     private void finish() throws IOException {
         heal();
-        while (network.heldCount() > 0) {
-            network.release(0);
-        }
+        network.releaseAllBut(0);
         for (String database : cluster.databases) {
             for (int number = 0; number <= gate; number++) {
                 String name = "gate" + number;
@@ -314,6 +363,13 @@ final class Round {
             });
         }
         heal();
+        for (String database : cluster.databases) {
+            Clients clients = cluster.clients(database);
+            cluster.await(() -> clients.isWaitingOn(relay.node) ? "REPLIES: a client of the relay gets no answer" : clients.fault(relay.node));
+        }
+        for (Node node : cluster.members(cluster.databases.getLast())) {
+            cluster.await(() -> new Contenders(cluster, cluster.databases.getLast(), newName()).ungranted(node));
+        }
         for (Node node : cluster.nodes) {
             cluster.await(node::unfinishedClose);
         }

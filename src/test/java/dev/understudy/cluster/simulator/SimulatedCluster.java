@@ -57,6 +57,7 @@ final class SimulatedCluster implements AutoCloseable {
     /** The ids of the members that have a reason to repair themselves. */
     final Set<String> harmed = new HashSet<>();
 
+    private final int electionTimerMs;
     private final ClusterCreator creator = new ClusterCreator(new FileLocks(), new LocalDisk(), new RandomUuids());
     private final Map<String, Clients> clients = new HashMap<>();
     /** The id that each node had last in each database. */
@@ -70,13 +71,19 @@ final class SimulatedCluster implements AutoCloseable {
     /** Creates the first node's files, and starts nothing. */
     SimulatedCluster(List<String> databases, int electionTimerMs) throws IOException {
         this.databases = databases;
+        this.electionTimerMs = electionTimerMs;
         this.nodes = Stream.of("a", "b", "c", "d", "e").map(name -> new Node(name, directory, network, trace, threads)).toList();
         for (String database : databases) {
             clients.put(database, new Clients(database, trace));
-            String address = nodes.getFirst().address(database);
-            create(nodes.getFirst(), database, file -> creator.create(file, SchemaReader.read(Clients.schema(database, 0).getBytes(StandardCharsets.UTF_8)),
-                    EphemeralColumns.NONE, null, address, electionTimerMs));
+            found(nodes.getFirst(), database);
         }
+    }
+
+    /** Gives a node the first file of a cluster. No other node joins it unless it is one of {@link #databases}. */
+    void found(Node node, String database) throws IOException {
+        String address = node.address(database);
+        create(node, database, file -> creator.create(file, SchemaReader.read(Clients.schema(database, 0).getBytes(StandardCharsets.UTF_8)),
+                EphemeralColumns.NONE, null, address, electionTimerMs));
     }
 
     private void create(Node node, String database, Consumer<Path> tool) throws IOException {
@@ -137,6 +144,12 @@ final class SimulatedCluster implements AutoCloseable {
                     .ifPresent(member -> leaders.put(member.term(), node));
         }
         return leaders.isEmpty() ? null : leaders.lastEntry().getValue();
+    }
+
+    /** The running nodes that are members, and were not asked to leave. */
+    List<Node> members(String database) {
+        return nodes.stream().filter(node -> Optional.ofNullable(node.state(database))
+                .filter(state -> state.condition() == MemberCondition.MEMBER && !dismissed.contains(state.serverId().toString())).isPresent()).toList();
     }
 
     void await(Goal goal) throws IOException {

@@ -4,6 +4,7 @@ import dev.understudy.cluster.file.MemberHint;
 import dev.understudy.store.disk.FaultyDisk;
 import dev.understudy.store.disk.FileIdentity;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -24,6 +25,12 @@ final class SimulatedDisk implements FaultyDisk.Fault {
     /** The contents of a member's file and of its hint. Either is null if it is missing. */
     record Image(byte[] file, byte[] hint) {
         static final Image NONE = new Image(null, null);
+
+        /** The files as a restored backup has them. Unlike a snapshot of the disk, the hint then lacks the birthmark that it records. */
+        Image copy() {
+            return new Image(file, hint == null ? null
+                    : new String(hint, StandardCharsets.UTF_8).replace(FaultyDisk.BIRTHMARK, "another").getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     SimulatedDisk(Path directory, Map<String, Image> images, Runnable onCrash) throws IOException {

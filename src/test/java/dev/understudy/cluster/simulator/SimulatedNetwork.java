@@ -14,6 +14,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,6 +33,7 @@ final class SimulatedNetwork {
     /** How soon a caller notices that its request or the answer is lost. */
     private static final int LOSS_MS = 150;
     private static final int DELAY_MS = 400;
+    private static final int LAG_MESSAGES = 8;
 
     enum Fault {
         DROP, DROP_ANSWER, DELAY, DELAY_ANSWER,
@@ -67,15 +69,29 @@ final class SimulatedNetwork {
         checker.forget();
     }
 
+    /** Lets a member that has lost its vote cast another in the same term. */
+    void forgetVotes(String member) {
+        checker.forgetVotes(member);
+    }
+
     /** Applies a fault to the next messages whose line in the trace contains a pattern. */
     void inject(Fault fault, String pattern, int count) {
         trace.add("-- " + fault + " " + count + " of " + pattern);
         rules.add(new Rule(fault, Pattern.compile(pattern), new AtomicInteger(count)));
     }
 
+    /** Applies a fault to the next entries for an address, so that its member lags although it hears from the leader. */
+    void lag(Fault fault, String address) {
+        inject(fault, ">" + address.substring("unix:".length()) + " APPEND.*entries", LAG_MESSAGES);
+    }
+
     /** Drops everything between some nodes and all others. */
     void isolate(String nodes) {
-        inject(Fault.DROP, "^[%1$s]>.-[^%1$s]|^[^%1$s]>.-[%1$s]".formatted(nodes), Integer.MAX_VALUE);
+        isolate(nodes, Fault.DROP);
+    }
+
+    void isolate(String nodes, Fault fault) {
+        inject(fault, "^[%1$s]>.-[^%1$s]|^[^%1$s]>.-[%1$s]".formatted(nodes), Integer.MAX_VALUE);
     }
 
     /** New connections to an address reach another one. */
@@ -103,6 +119,19 @@ final class SimulatedNetwork {
         Message message = held.remove(number);
         Host.Port port = ports.get(message.address);
         return port == null ? CompletableFuture.completedFuture(null) : port.deliver(message, "LATE ").exceptionally(_ -> null);
+    }
+
+    void releaseSome(Random random) {
+        for (int left = random.nextInt(heldCount() / 2 + 1); left > 0; left--) {
+            release(random.nextInt(heldCount()));
+        }
+    }
+
+    /** Delivers the held messages, except for so many of the oldest. */
+    void releaseAllBut(int kept) {
+        while (heldCount() > kept) {
+            release(kept);
+        }
     }
 
     private Fault faultOf(Message message) {

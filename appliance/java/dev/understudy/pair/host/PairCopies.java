@@ -5,10 +5,15 @@ import dev.understudy.pair.peering.PairAdministration;
 import dev.understudy.pair.peering.Participation;
 import dev.understudy.serve.role.DatabaseStatus;
 import dev.understudy.serve.role.PeerStatus;
+import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.transact.Copies;
+import dev.understudy.serve.transact.ServedDatabase;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
@@ -33,6 +38,19 @@ record PairCopies(Participations participations, String database, boolean repair
         List<String> absent = status.peers().stream().filter(peer -> !peer.role().equals(PeerStatus.WITNESS)).map(peer -> peer.id().name())
                 .filter(name -> !present.contains(name)).toList();
         return absent.isEmpty() && present.isEmpty() ? List.of("the partner") : absent;
+    }
+
+    /** An active server that was cut off or suspended may not know of its successor yet, but a shared register does. */
+    @Override
+    public CompletableFuture<Void> catchUp(ServedDatabase served, long reserveMs) {
+        LocalServer.Kept kept = participations.find(database);
+        RoleStatus status = kept == null || kept.participation() == null ? null : kept.participation().roleStatus();
+        CompletableFuture<Register> register = new CompletableFuture<>();
+        participations.registers().filter(_ -> status != null)
+                .ifPresentOrElse(shared -> shared.store(database).read(register::complete), () -> register.complete(null));
+        return register.thenCompose(current -> current != null && current.epoch().number() > status.epoch().number()
+                ? CompletableFuture.failedFuture(new IOException(current.epoch().active() + " has become the active server"))
+                : Copies.super.catchUp(served, reserveMs));
     }
 
     /** An active server goes on: only a person, or the cluster's manager, can tell whether a switchover is the smaller harm. */

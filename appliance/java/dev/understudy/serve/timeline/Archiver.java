@@ -7,6 +7,7 @@ import dev.understudy.data.monitor.HistoryCursor;
 import dev.understudy.data.monitor.HistorySnapshot;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.ServiceModel;
 import dev.understudy.serve.transact.WorkerThreads;
@@ -66,6 +67,7 @@ public final class Archiver implements AutoCloseable {
     private final Path file;
     private final ArchiveLimits limits;
     private final Account backlog;
+    private final Copies copies;
     private final BooleanSupplier isCurrent;
     private final ArchiveScrubber scrubber;
     private final Executor thread;
@@ -97,10 +99,11 @@ public final class Archiver implements AutoCloseable {
      * @param file the database's
      * @param isCurrent whether the server has what the other servers commit
      */
-    public Archiver(Path directory, Path file, ArchiveLimits limits, BooleanSupplier isCurrent, WorkerThreads threads) {
+    public Archiver(Path directory, Path file, ArchiveLimits limits, Copies copies, BooleanSupplier isCurrent, WorkerThreads threads) {
         this.directory = directory;
         this.file = file;
         this.limits = limits;
+        this.copies = copies;
         this.isCurrent = isCurrent;
         this.scrubber = new ArchiveScrubber(directory, threads.database("archive-scrub"));
         this.backlog = threads.budget().open();
@@ -161,7 +164,23 @@ public final class Archiver implements AutoCloseable {
     /** The archive with all that is committed, and the database. It waits for the disk. */
     public Timeline timeline() {
         String lag = flush();
-        return new Timeline(Archive.open(directory), sources.getLast().database(), lag);
+        return new Timeline(Archive.open(directory), sources.getLast().database(), lag, null);
+    }
+
+    /**
+     * Carries out a command, as {@link Timeline#answer} does. Blocks.
+     *
+     * @param isAbandoned whether the operator has left; called on this thread. An undo or a restore then ends, and withdraws its transaction
+     */
+    public String answer(Request request, BooleanSupplier isAbandoned) {
+        if (!request.kind().writes()) {
+            return timeline().answer(request);
+        }
+        Leader leader = new Leader(copies, () -> sources.getLast().database(), isAbandoned);
+        // First, so that the archive has the leader's transactions when ids and times are looked up.
+        ServedDatabase database = leader.catchUp(0);
+        String lag = flush();
+        return new Timeline(Archive.open(directory), database, lag, leader).answer(request);
     }
 
     /** Reads every file. Returns what is damaged or missing. */

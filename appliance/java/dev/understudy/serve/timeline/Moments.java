@@ -48,6 +48,16 @@ record Moments(Archive archive, TimeText times, String lag) {
         return text.equals("now") && archive.end().equals(archive.intactEnd()) ? archive.end() : after(text);
     }
 
+    /** Returns the point of a restore. If a time named it, the archive must show that its transactions have survived. */
+    Point surviving(Point point, String text) {
+        if (id(text) == null && archive.segments().stream().skip(point.segment() + 1L)
+                .anyMatch(segment -> segment.start() == Segment.Start.GAP || segment.start() == Segment.Start.FAULT)) {
+            throw chronology().refusal(times.parse(text),
+                    "is before a gap in the archive, during which the transactions of that time may have been rolled back");
+        }
+        return point;
+    }
+
     /** For a listing, which starts early if the dates disagree, and includes a gap around the time. */
     Point since(String text) {
         if (id(text) != null) {

@@ -34,15 +34,17 @@ import java.util.concurrent.TimeUnit;
 /** The transaction of an undo or a restore. It takes the way of a client's transaction, so a cluster's follower forwards it. */
 final class OperatorTransaction implements PendingTransaction.Client {
     private static final int ANSWER_LIMIT_SECONDS = 120;
-    /** A guard for a weak reference reads a whole table on the writer. Beyond this, a lost reference is only reported afterwards. */
+    /** A guard for a weak reference reads a whole table on the writer. Beyond this, only the last rehearsal finds a new reference. */
     private static final long GUARD_LIMIT_ROWS = 500_000;
     private static final String UNKNOWN = "it is not known whether the change was committed; check with \"understudy log\" on the active server or leader";
 
     private final ServedDatabase database;
+    private final Leader leader;
     private final String origin;
     private final JsonRpcMessage request;
     /** Null if the outcome is unknown. */
     private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    private volatile boolean isWithdrawn;
 
     /** The database has refused the transaction, and nothing has changed. */
     static final class RefusedException extends Exception {
@@ -55,7 +57,11 @@ final class OperatorTransaction implements PendingTransaction.Client {
             this.tag = tag;
         }
 
-        /** Whether a guard has failed: a row has changed since the plan was made. */
+        static RefusedException outdated() {
+            return new RefusedException(ErrorTag.TIMED_OUT.word(), "");
+        }
+
+        /** Whether a guard has failed: a row has changed since the plan was made. The end of the reservation counts too. */
         boolean isOutdated() {
             return tag.equals(ErrorTag.TIMED_OUT.word());
         }
@@ -66,11 +72,12 @@ final class OperatorTransaction implements PendingTransaction.Client {
     }
 
     /** @param guarded the database of the plan, if the transaction is to fail when more than bookkeeping has changed in its way; or null */
-    OperatorTransaction(ServedDatabase database, Plan plan, DatabaseSnapshot guarded, String comment, String origin) {
+    OperatorTransaction(ServedDatabase database, Leader leader, Plan plan, DatabaseSnapshot guarded, String comment, String origin) {
         this.database = database;
+        this.leader = leader;
         this.origin = origin;
         JsonWriter text = new JsonWriter();
-        JsonRpcWriter.beginRequest(text, 0, "transact");
+        JsonRpcWriter.beginRequest(text, PendingTransaction.OPERATOR_ID, "transact");
         text.beginArray().value(database.name());
         List<RowDifference> rows = plan.deltas().stream().map(RowDelta::key)
                 .map(row -> new RowDifference(row.table(), row.uuid(), plan.now(row), plan.then(row))).toList();
@@ -126,8 +133,13 @@ final class OperatorTransaction implements PendingTransaction.Client {
 
     void commit() throws RefusedException {
         MessageId id = new MessageId(request.text(), request.idFrom(), request.idTo());
-        database.model().transact(new PendingTransaction(this, database, request, id, System.nanoTime()), null);
-        byte[] text = answer.completeOnTimeout(null, ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS).join();
+        PendingTransaction transaction = new PendingTransaction(this, database, request, id, System.nanoTime());
+        database.model().transact(transaction, null);
+        byte[] text = leader.await(answer, ANSWER_LIMIT_SECONDS);
+        if (text == null) {
+            isWithdrawn = true;
+            database.model().cancel(transaction, null);
+        }
         JsonRpcMessage reply = text == null ? null : JsonRpcMessage.parse(text);
         if (reply != null && !reply.hasResult()) {
             requireNoError(reply.error());
@@ -163,6 +175,11 @@ final class OperatorTransaction implements PendingTransaction.Client {
         if (tag != null) {
             throw new RefusedException(tag, details);
         }
+    }
+
+    @Override
+    public boolean isGone() {
+        return isWithdrawn;
     }
 
     @Override

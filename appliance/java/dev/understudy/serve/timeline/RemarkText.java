@@ -4,6 +4,7 @@ import dev.understudy.data.engine.ClientIdentity;
 import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchiveException;
+import dev.understudy.store.archive.RowConverter;
 import dev.understudy.store.archive.RowDelta;
 import dev.understudy.store.archive.RowKey;
 import dev.understudy.store.archive.RowParser;
@@ -67,10 +68,10 @@ record RemarkText(Archive archive, Request request, Plan plan, Names names) {
 
     private List<String> culprits(Plan.Remark conflict, Revision.Target target) {
         List<String> found = new ArrayList<>();
-        RowParser parser = new RowParser(plan.present().schema());
+        RowConverter converter = new RowConverter(archive, new RowParser(plan.present().schema()));
         List<Archive.Clue> clues = rows(conflict).map(row -> Archive.Clue.ofRow(row.uuid())).toList();
         archive.scan(target.since(), archive.end(), true, clues, Archive.tolerating(_ -> { }, (transaction, _) -> {
-            if (!target.isChosen(transaction) && transaction.rows(parser).stream().anyMatch(row -> touches(row, conflict))) {
+            if (!target.isChosen(transaction) && converter.rows(transaction).stream().anyMatch(row -> touches(row, conflict))) {
                 found.add(ReportText.heading(transaction.id(), transaction.provenance(), request.times()));
             }
             return found.size() < NAMED_TRANSACTIONS;

@@ -15,7 +15,6 @@ import dev.understudy.store.archive.Point;
 import dev.understudy.store.archive.RowDelta;
 import dev.understudy.store.archive.RowKey;
 import dev.understudy.store.archive.RowParser;
-import dev.understudy.store.archive.Segment;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -31,21 +30,20 @@ final class Restore implements Revision.Target {
     /** The commit from which the changes lead back. */
     private final Commit base;
     private final NetDeltas back;
+    /** Whether the changes were summed up from the archive alone, without a look at the database. */
+    private final boolean isUnchecked;
 
     Restore(Moments moments, String to, ServedDatabase database) {
         Archive archive = moments.archive();
         this.database = database;
-        this.point = moments.after(to);
+        this.point = moments.surviving(moments.after(to), to);
         this.dateMs = Moments.id(to) == null ? moments.times().parse(to) : 0;
         this.moment = dateMs == 0 ? to : Instant.ofEpochMilli(dateMs).toString();
-        if (dateMs != 0 && archive.segments().stream().skip(point.segment() + 1L)
-                .anyMatch(segment -> segment.start() == Segment.Start.GAP || segment.start() == Segment.Start.FAULT)) {
-            throw moments.chronology().refusal(dateMs, "is before a gap in the archive, during which the transactions of that time may have been rolled back");
-        }
         RowParser parser = new RowParser(database.schema());
         Commit archived = database.history().find(archive.segments().getLast().after());
         NetDeltas direct = archived == null ? null : Timeline.netChanges(archive, archive.end(), point, parser);
         HistorySnapshot present = direct == null ? Revision.moment(database) : null;
+        isUnchecked = direct != null;
         base = direct == null ? present.commit() : archived;
         back = direct == null ? PastContents.read(archive, point, parser, Contents.of(present.snapshot())::changesTo) : direct;
     }
@@ -75,6 +73,13 @@ final class Restore implements Revision.Target {
             all.takeBack(RowDelta.of(step.changes()));
         }
         all.add(back.rows());
+        if (isUnchecked) {
+            requireMatch(all, now);
+        }
+        return List.of(new Revision.Step(moment, all.rows()));
+    }
+
+    private static void requireMatch(NetDeltas all, HistorySnapshot now) {
         Map<RowKey, Datum[]> present = Contents.of(now.snapshot()).find(all.rows().stream().map(RowDelta::key).collect(Collectors.toSet()));
         for (RowDelta row : all.rows()) {
             if (row.obstacle(present.get(row.key())) != null) {
@@ -82,6 +87,5 @@ final class Restore implements Revision.Target {
                         + " does not match the archive; run \"understudy verify\"");
             }
         }
-        return List.of(new Revision.Step(moment, all.rows()));
     }
 }

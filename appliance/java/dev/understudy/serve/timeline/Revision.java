@@ -3,13 +3,16 @@ package dev.understudy.serve.timeline;
 import dev.understudy.data.engine.ClientIdentity;
 import dev.understudy.data.monitor.HistoryCursor;
 import dev.understudy.data.monitor.HistorySnapshot;
+import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.transact.PendingTransaction;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.store.archive.ArchivedTransaction;
 import dev.understudy.store.archive.Contents;
 import dev.understudy.store.archive.Point;
+import dev.understudy.store.archive.RowConverter;
 import dev.understudy.store.archive.RowDelta;
 import dev.understudy.store.archive.RowHash;
 import dev.understudy.store.archive.RowKey;
@@ -20,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,13 +32,17 @@ final class Revision {
     /** How often a change is planned again because one of its rows changed at that moment. */
     private static final int ATTEMPTS_LIMIT = 10;
     private static final int MOMENT_LIMIT_MS = 30_000;
+    /** A reservation lasts this long, plus twice the time that all attempts have taken, so that a large change or a slow link fits in. */
+    private static final int RESERVE_MS = 1_000;
 
     private final Archive archive;
     private final ServedDatabase database;
+    private final Leader leader;
     private final Request request;
     private final Names names;
     private final String origin;
     private final Bookkeeping bookkeeping;
+    private long startNs;
 
     /** What is to be taken back. */
     interface Target {
@@ -53,16 +61,14 @@ final class Revision {
     /** @param id of the transaction that the changes take back */
     record Step(String id, Collection<RowDelta> changes) {}
 
-    Revision(Archive archive, ServedDatabase database, Request request, Names names) {
+    Revision(Archive archive, ServedDatabase database, Leader leader, Request request, Names names) {
         this.archive = archive;
         this.database = database;
+        this.leader = leader;
         this.request = request;
         this.names = names;
         this.bookkeeping = new Bookkeeping(database.name());
-        this.origin = ClientIdentity.with("socket=control", "claimed-user", request.option("user"));
-        if (database.model().service() instanceof ClientService.Backup) {
-            throw new ArchiveException("nothing was changed: this server is a backup; run the command on the active server");
-        }
+        this.origin = ClientIdentity.with(PendingTransaction.OPERATOR_ORIGIN, "claimed-user", request.option("user"));
     }
 
     static HistorySnapshot moment(ServedDatabase database) {
@@ -74,15 +80,35 @@ final class Revision {
     }
 
     List<Report.Item> run(Target target) {
+        startNs = System.nanoTime();
+        try {
+            return repeat(target);
+        } finally {
+            leader.release();
+        }
+    }
+
+    private List<Report.Item> repeat(Target target) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return attempt(target);
             } catch (OperatorTransaction.RefusedException e) {
                 if (!e.isOutdated() || attempt == ATTEMPTS_LIMIT) {
                     throw refusal(e);
+                } else if (isConfirmed()) {
+                    reserve();
                 }
             }
         }
+    }
+
+    private boolean isConfirmed() {
+        return request.option("yes") != null;
+    }
+
+    /** Catches up with the leader, and has the database stay as it is then. */
+    private void reserve() {
+        leader.catchUp(RESERVE_MS + 2 * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
     }
 
     private List<Report.Item> attempt(Target target) throws OperatorTransaction.RefusedException {
@@ -105,8 +131,9 @@ final class Revision {
         }
         RemarkText text = new RemarkText(archive, request, plan, names);
         requireNoConflict(plan, text, target);
-        // Such a state overwrites the present one. Unless a plan was confirmed, a write that arrives just now counts as coming after it.
-        OperatorTransaction transaction = new OperatorTransaction(database, plan, !isWhole || request.option("plan") != null ? now.snapshot() : null,
+        requireFit(plan);
+        // The preview of such a state has no guards, which busy clients would keep failing.
+        OperatorTransaction transaction = new OperatorTransaction(database, leader, plan, !isWhole || isConfirmed() ? now.snapshot() : null,
                 target.comment(), origin);
         List<RowDelta> effects = RowDelta.of(transaction.rehearse());
         if (!isWhole) {
@@ -124,7 +151,7 @@ final class Revision {
         if (!kept.isEmpty()) {
             items.add(new Report.Notice("omitted", "left out: these counters and status columns keep their current values: " + String.join(", ", kept)));
         }
-        items.addAll(finish(transaction, plan, effects, target.comment()));
+        items.addAll(finish(transaction, plan, now, effects, target.comment()));
         return items;
     }
 
@@ -133,6 +160,17 @@ final class Revision {
             hasChanged = new DuplicateCheck(plan).run() || new ReferenceCheck(plan).run();
         }
         new DuplicateCheck(plan).warn();
+    }
+
+    /** A conversion may have narrowed a column since. */
+    private static void requireFit(Plan plan) {
+        for (RowKey row : plan.rows()) {
+            for (ColumnSchema column : plan.then(row) == null ? List.<ColumnSchema>of() : row.table().columns()) {
+                if (!Plan.fits(column, plan.then(row)[column.index()])) {
+                    throw new ArchiveException("nothing was changed: " + RowConverter.misfit(row.table(), column).getMessage());
+                }
+            }
+        }
     }
 
     private void requireNoConflict(Plan plan, RemarkText text, Target target) {
@@ -169,12 +207,15 @@ final class Revision {
         return essence == null ? 0 : new RowHash().of(essence);
     }
 
-    private static ArchiveException refusal(OperatorTransaction.RefusedException e) {
+    private ArchiveException refusal(OperatorTransaction.RefusedException e) {
+        if (e.isReadOnly() && database.model().service() instanceof ClientService.Refusing refusing) {
+            return new ArchiveException("nothing was changed: this server refuses writes: " + refusing.reason() + "; see \"understudy status\"", e);
+        }
         return new ArchiveException("nothing was changed: " + (e.isOutdated() ? "clients keep changing the same values; try again" : ClientIdentity.printable(
                 e.getMessage())) + (e.isReadOnly() ? "; see \"understudy status\" for the server that accepts writes" : ""), e);
     }
 
-    private List<Report.Notice> finish(OperatorTransaction transaction, Plan plan, List<RowDelta> effects, String comment)
+    private List<Report.Notice> finish(OperatorTransaction transaction, Plan plan, HistorySnapshot planned, List<RowDelta> effects, String comment)
             throws OperatorTransaction.RefusedException {
         String fingerprint = HexFormat.of().toHexDigits(fingerprint(effects)
                 + plan.remarks().stream().filter(remark -> remark.kind() == Plan.Kind.WARNING).mapToLong(remark -> remark.row().uuid().low()).sum());
@@ -182,9 +223,13 @@ final class Revision {
             throw new ArchiveException(Timeline.PLAN_CHANGED);
         } else if (effects.isEmpty()) {
             return List.of(new Report.Notice("unchanged", Timeline.NOTHING_TO_CHANGE));
-        } else if (request.option("yes") == null) {
+        } else if (!isConfirmed()) {
             return List.of(new Report.Notice("fingerprint", Timeline.CONFIRMATION + fingerprint),
                     new Report.Notice("plan", comment + " would change " + effects.size() + (effects.size() == 1 ? " row" : " rows")));
+        }
+        reserve();
+        if (database.history().head() != planned.commit() && fingerprint(RowDelta.of(transaction.rehearse())) != fingerprint(effects)) {
+            throw OperatorTransaction.RefusedException.outdated();
         }
         HistoryCursor cursor = new HistoryCursor(database.history(), database.history().head());
         transaction.commit();

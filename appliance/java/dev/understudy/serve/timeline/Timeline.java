@@ -37,13 +37,16 @@ public final class Timeline {
     private final ServedDatabase database;
     /** Why the archive may lack the latest transactions; or null. */
     private final String lag;
+    /** Null unless the command may change the database. */
+    private final Leader leader;
     private final Names names = new Names();
     private Contents present;
 
-    Timeline(Archive archive, ServedDatabase database, String lag) {
+    Timeline(Archive archive, ServedDatabase database, String lag, Leader leader) {
         this.archive = archive;
         this.database = database;
         this.lag = lag;
+        this.leader = leader;
     }
 
     /** For an archive alone, which may be a copy. */
@@ -53,7 +56,7 @@ public final class Timeline {
 
     /** @param lag null if its server has just confirmed that it is up to date */
     public static Timeline of(Path directory, String lag) {
-        return new Timeline(Archive.open(directory), null, lag);
+        return new Timeline(Archive.open(directory), null, lag, null);
     }
 
     private Moments moments(Request request) {
@@ -113,11 +116,11 @@ public final class Timeline {
     }
 
     private Revision revision(Request request) {
-        if (database == null) {
+        if (leader == null) {
             throw new ArchiveException(request.kind().word() + " changes a running database, so it does not accept --archive"
                     + (request.kind() == Request.Kind.RESTORE ? " without --output" : ""));
         }
-        return new Revision(archive, database, request, names);
+        return new Revision(archive, database, leader, request, names);
     }
 
     private List<Report.Item> show(Request request) {
@@ -154,7 +157,8 @@ public final class Timeline {
         if (request.isPartial() || request.option("plan") != null) {
             throw new ArchiveException("--output writes a whole database, so it cannot be combined with --table, --row, --exclude, --keep-later or --plan");
         }
-        Point point = moments(request).afterOrEnd(request.option("to"));
+        Moments moments = moments(request);
+        Point point = moments.surviving(moments.afterOrEnd(request.option("to")), request.option("to"));
         RowParser parser = archive.parser(point.segment());
         String text = describe(point, request.times());
         PastContents.read(archive, point, parser, contents -> {

@@ -7,6 +7,7 @@ import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.store.archive.ArchivedTransaction;
 import dev.understudy.store.archive.Contents;
 import dev.understudy.store.archive.Point;
+import dev.understudy.store.archive.RowConverter;
 import dev.understudy.store.archive.RowDelta;
 import dev.understudy.store.archive.RowKey;
 import dev.understudy.store.archive.RowParser;
@@ -30,7 +31,7 @@ final class Undo implements Revision.Target {
 
     private final Moments moments;
     private final Request request;
-    private final RowParser parser;
+    private final RowConverter converter;
     /** By the point before each. */
     private final NavigableMap<Point, Revision.Step> chosen = new TreeMap<>();
     private int rowCount;
@@ -39,7 +40,7 @@ final class Undo implements Revision.Target {
     Undo(Moments moments, Request request, DatabaseSchema schema) {
         this.moments = moments;
         this.request = request;
-        this.parser = new RowParser(schema);
+        this.converter = new RowConverter(moments.archive(), new RowParser(schema));
         for (String operand : request.operands()) {
             String[] bounds = operand.split("\\.\\.", 2);
             if (bounds.length == 1) {
@@ -83,7 +84,7 @@ final class Undo implements Revision.Target {
         if (!request.isOfClient(transaction.provenance())) {
             return;
         }
-        List<RowDelta> rows = transaction.rows(parser);
+        List<RowDelta> rows = converter.rows(transaction);
         rowCount += rows.size();
         if (rowCount > LIMIT_ROWS) {
             throw new ArchiveException("these transactions change more than " + LIMIT_ROWS + " rows; undo fewer at a time, or use \"understudy restore\"");
@@ -118,7 +119,7 @@ final class Undo implements Revision.Target {
         Map<RowKey, Revision.Step> released = new HashMap<>();
         int[] seen = {0};
         moments.archive().scan(since(), moments.archive().end(), false, null, Archive.tolerating(_ -> { }, (transaction, _) -> {
-            for (RowDelta row : isChosen(transaction) ? List.<RowDelta>of() : transaction.rows(parser)) {
+            for (RowDelta row : isChosen(transaction) ? List.<RowDelta>of() : converter.rows(transaction)) {
                 if (!row.isInsert() && !row.isDelete() && bookkeeping.dynamicAddresses(row.table()).stream()
                         .anyMatch(column -> row.concerns(column) && row.added()[column.index()].isEmpty()) && bookkeeping.essence(row) == null) {
                     released.putIfAbsent(row.key(), new Revision.Step(transaction.id(), List.of(row.inverse())));

@@ -5,6 +5,7 @@
  * <ul>
  *   <li>The archive gets only what clients have been shown, and no write waits for it.
  *   <li>An undo or a restore is one ordinary transaction. Its plan shows every effect, and lists what it leaves out.
+ *   <li>It is planned on the leader's state, commits only with the effects that were planned, and is withdrawn when its command ends.
  *   <li>A time means one position on the surviving history, or it is refused.
  *   <li>A stretch that the archive lacks is reported as a gap. No command works across one as if nothing had happened.
  * </ul>

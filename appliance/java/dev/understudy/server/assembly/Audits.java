@@ -13,8 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -25,6 +27,7 @@ public final class Audits implements AutoCloseable {
     private final WorkerThreads threads;
     private final Map<String, Archiver> archivers = new ConcurrentSkipListMap<>();
     private final Map<String, Verifier> verifiers = new ConcurrentSkipListMap<>();
+    private final Set<String> relayed = ConcurrentHashMap.newKeySet();
 
     /** @param settings null if nothing is archived */
     Audits(ArchiveSettings settings, WorkerThreads threads) {
@@ -41,8 +44,10 @@ public final class Audits implements AutoCloseable {
     synchronized void follow(ServedDatabase database, Path file, Copies copies, BooleanSupplier isCurrent) {
         verifiers.computeIfAbsent(database.name(), name -> new Verifier(copies, file != null, threads)).follow(database);
         if (settings != null && file != null) {
-            archivers.computeIfAbsent(database.name(), name -> new Archiver(settings.directoryOf(name, file), file, settings.limits(), isCurrent, threads))
-                    .follow(database);
+            archivers.computeIfAbsent(database.name(),
+                    name -> new Archiver(settings.directoryOf(name, file), file, settings.limits(), copies, isCurrent, threads)).follow(database);
+        } else if (file == null) {
+            relayed.add(database.name());
         }
     }
 
@@ -58,9 +63,11 @@ public final class Audits implements AutoCloseable {
      * @throws AdministrationException when there is none
      */
     public Archiver choose(String database) {
-        if (archivers.isEmpty()) {
-            throw new AdministrationException(settings == null ? "this server keeps no archive of transactions; to keep one, restart it with --archive"
-                    : "this server has no archive, because it serves no database file; for a relay, run the command on its source");
+        if (database != null ? relayed.contains(database) : relayed.containsAll(verifiers.keySet())) {
+            throw new AdministrationException("this server has no archive, because it serves no " + (database == null ? "database file" : "file of " + database)
+                    + "; for a relay, run the command on its source");
+        } else if (settings == null) {
+            throw new AdministrationException("this server keeps no archive of transactions; to keep one, restart it with --archive");
         }
         Archiver chosen = database != null ? archivers.get(database) : archivers.size() == 1 ? archivers.values().iterator().next() : null;
         if (chosen == null) {
@@ -124,6 +131,7 @@ public final class Audits implements AutoCloseable {
 
     /** The archive stays on the disk. */
     void remove(String database) {
+        relayed.remove(database);
         Optional.ofNullable(verifiers.remove(database)).ifPresent(Verifier::close);
         Optional.ofNullable(archivers.remove(database)).ifPresent(Archiver::close);
     }

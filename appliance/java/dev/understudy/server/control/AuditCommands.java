@@ -21,7 +21,7 @@ public final class AuditCommands {
             commands.add(new Command("understudy/" + kind.word(), kind.usage(), 0, Command.ANY_NUMBER, (options, arguments) -> {
                 try {
                     Request request = new Request(kind, arguments);
-                    return CommandReply.text(audits.get().choose(request.option("db")).timeline().answer(request));
+                    return CommandReply.text(audits.get().choose(request.option("db")).answer(request, options::hasClientLeft));
                 } catch (ArchiveException e) {
                     throw new CommandException(e.getMessage());
                 }

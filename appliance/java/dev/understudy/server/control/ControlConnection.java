@@ -36,7 +36,7 @@ final class ControlConnection {
     private final String name;
     private final ByteChannel channel;
     private final CommandTable commands;
-    private final ReplyOptions options = new ReplyOptions();
+    private final ReplyOptions options = new ReplyOptions(this::hasClientLeft);
 
     ControlConnection(String name, ByteChannel channel, CommandTable commands) {
         this.name = name;
@@ -53,6 +53,16 @@ final class ControlConnection {
             return;
         } catch (IOException e) {
             LOG.debug("{}: {}", name, e.getMessage());
+        }
+    }
+
+    /** Sends a space, which JSON allows between messages. Reading would not tell a client that has exited from one that has only stopped sending. */
+    private boolean hasClientLeft() {
+        try {
+            channel.write(ByteBuffer.wrap(new byte[] {' '}));
+            return false;
+        } catch (IOException closed) {
+            return true;
         }
     }
 

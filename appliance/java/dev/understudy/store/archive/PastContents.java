@@ -24,14 +24,19 @@ public final class PastContents implements Contents {
     private static final int ATTEMPTS_LIMIT = 3;
 
     private final Archive archive;
+    private final DatabaseSchema schema;
+    private final RowConverter converter;
+    /** That of the point. */
     private final RowParser parser;
     /** The index of the segment before which the snapshot is. */
     private final int base;
     private final NetDeltas changes;
 
-    PastContents(Archive archive, int base, Point point, RowParser parser) {
+    PastContents(Archive archive, int base, Point point, RowParser wanted) {
         this.archive = archive;
-        this.parser = parser;
+        this.schema = wanted.schema();
+        this.converter = new RowConverter(archive, wanted);
+        this.parser = converter.source(point.segment());
         this.base = base;
         this.changes = NetDeltas.between(archive, new Point(base, 0), point, parser);
     }
@@ -56,12 +61,12 @@ public final class PastContents implements Contents {
 
     @Override
     public DatabaseSchema schema() {
-        return parser.schema();
+        return schema;
     }
 
     @Override
     public void forEachRow(Predicate<TableSchema> tables, BiConsumer<TableSchema, Row> consumer) {
-        new Reading(tables) {
+        new Reading(table -> schema.table(table.name()) != null && tables.test(schema.table(table.name()))) {
             @Override
             void unchanged(TableSchema table, UuidAtom uuid, byte[] line, int from, int to) {
                 changed(table, uuid, parse(table, line, from, to));
@@ -69,7 +74,7 @@ public final class PastContents implements Contents {
 
             @Override
             void changed(TableSchema table, UuidAtom uuid, Datum[] columns) {
-                consumer.accept(table, new Row(uuid, 0, 0, columns));
+                consumer.accept(schema.table(table.name()), new Row(uuid, 0, 0, converter.values(base, table, columns, true)));
             }
         }.run();
     }
@@ -136,7 +141,7 @@ public final class PastContents implements Contents {
 
         @Override
         public final void table(String name) {
-            TableSchema table = schema().table(name);
+            TableSchema table = parser.schema().table(name);
             current = table != null && wanted.test(table) ? table : null;
             for (RowDelta delta : changes.rows()) {
                 if (delta.table() == current && delta.isInsert()) {

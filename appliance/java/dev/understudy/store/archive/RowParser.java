@@ -15,10 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * Reads archived rows under a schema, which may be a later one than they were written under. As in a conversion, it drops the tables and columns that the
- * schema lacks. Used by one thread.
- */
+/** Reads archived rows under the schema that they were written under; {@link RowConverter} brings them under another. Used by one thread. */
 public final class RowParser {
     private static final int INTERNED_VALUES = 1 << 12;
 

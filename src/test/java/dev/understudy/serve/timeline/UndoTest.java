@@ -161,6 +161,9 @@ class UndoTest {
     void aGapIsReportedAndARestoreCrossesIt() {
         String first = servers.idOf(0, "first");
         SortedSet<String> then = rows();
+        Instant beforeGap = Instant.now();
+        Waiting.until("the clock has moved on", () -> System.currentTimeMillis() > beforeGap.toEpochMilli());
+        write("may be rolled back", update("Switch", "red", "{'mtu':2}"));
         servers.server(0).stop();
         Program.of(ServerKind.PEER.tool(), "transact", servers.file(0).toString(), Json.of("['Net'," + Network.addSwitch("blue") + "]").toString()).output();
         Program.of(ServerKind.PEER.tool(), "compact", servers.file(0).toString()).output();
@@ -169,6 +172,9 @@ class UndoTest {
         assertHas(ask("log"), "lacks the transactions between");
         assertHas(ask("verify"), "but has gaps");
         assertHas(ask("restore", "--to=" + Instant.ofEpochMilli(offlineMs - 1)), "is in a gap");
+        assertHas(ask("restore", "--to=" + beforeGap), "is before a gap");
+        assertHas(servers.understudy(0, "restore", "--archive=" + servers.archive(0), "--to=" + beforeGap, "--output=" + directory.resolve("out")).run().err(),
+                "is before a gap", first);
         assertHas(ask("undo", first + "..now"), "spans a gap");
         assertHas(ask("diff", first, "now", "--table=Switch"), "inserted Switch blue");
         write("after", update("Switch", "red", "{'mtu':1}"));
@@ -177,14 +183,44 @@ class UndoTest {
         assertHas(ask("restore", "--to=" + first), "already has these contents");
     }
 
+    private void convert(String schema) {
+        try (JsonRpcClient client = servers.server(0).connect()) {
+            client.call("set_db_change_aware", Json.of("[true]"));
+            client.call("convert", Json.array(Json.text(Network.NAME), Json.parse(schema))).expectResult();
+        }
+    }
+
+    @Test
+    void archivedRowsTakeTheDefaultsOfTheirOwnSchema() {
+        write("blue", Network.addSwitch("blue"));
+        String deletion = write("deletion", "{'op':'delete','table':'Switch','where':[['name','==','blue']]}");
+        convert(Network.schema(1));
+        convert(Network.schema(3).replaceAll("(mtu|extra)\":\\{\"type\":(\"\\w+\")", "$1\":{\"type\":{\"key\":$2,\"min\":0}"));
+        SortedSet<String> converted = rows();
+        write("mistake", Network.addSwitch("green"));
+        assertHas(ask("diff", deletion, "now"), "Switch: 1 inserted (green)");
+        assertFalse(ask("diff", deletion, "now").contains("red"));
+        assertHas(ask("restore", "--to=" + deletion, "--yes"), "is committed");
+        assertEquals(converted, rows());
+        assertHas(ask("undo", deletion, "--yes"), "is committed");
+        assertHas(rows().toString(), "mtu=0, name=\"blue\"", "extra=\"\", name=\"blue-1\"");
+    }
+
+    @Test
+    void aValueThatTheSchemaDoesNotAllowAnyMoreIsRefused() {
+        write("up", "{'op':'update','table':'Port','where':[],'row':{'up':true}}");
+        convert(Network.schema(2).replace("\"boolean\",\"min\":0", "\"boolean\",\"min\":1"));
+        write("mistake", update("Switch", "red", "{'mtu':1}"));
+        String first = servers.idOf(0, "first");
+        assertHas(ask("restore", "--to=" + first, "--yes"), "nothing was changed: the type of Port.up has changed");
+        assertHas(ask("restore", "--to=" + first, "--table=Switch", "--yes"), "mtu: 1 -> 0", "is committed");
+    }
+
     @Test
     void aRestoreCrossesAConversionAndNeedsNoServerForAFile() {
         SortedSet<String> then = rows();
         String first = servers.idOf(0, "first");
-        try (JsonRpcClient client = servers.server(0).connect()) {
-            client.call("set_db_change_aware", Json.of("[true]"));
-            client.call("convert", Json.array(Json.text(Network.NAME), Json.parse(Network.schema(1))));
-        }
+        convert(Network.schema(1));
         SortedSet<String> converted = rows();
         write("mistake", "{'op':'delete','table':'Switch','where':[]}");
         assertHas(ask("restore", "--to=" + first, "--yes"), "is committed");
